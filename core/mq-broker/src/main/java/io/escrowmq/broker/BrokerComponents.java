@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.admin.BrokerOperations;
+import io.escrowmq.broker.admin.ClusterConfiguration;
 import io.escrowmq.broker.admin.UncheckedBrokerAdmin;
 import io.escrowmq.broker.catalog.PlacedTopic;
 import io.escrowmq.broker.devices.DevicePublisher;
@@ -264,7 +265,15 @@ final class BrokerComponents {
         core.quotas(),
         core.audit(),
         core.counters().flow,
-        new UncheckedBrokerAdmin(directory.admin(), core.history(), messages.deadLetters()),
+        new UncheckedBrokerAdmin(
+            directory.admin(),
+            core.history(),
+            messages.deadLetters(),
+            new ClusterConfiguration(
+                core.catalog(),
+                core.runtime().peers(),
+                core.storage().tables(),
+                core.settings().security().administrator())),
         core.unread(),
         this::isReady,
         core.runtime().time().nowMs());

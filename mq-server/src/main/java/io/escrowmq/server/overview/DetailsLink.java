@@ -47,7 +47,8 @@ record DetailsLink(String page, String command) {
    * or finds the broker itself.
    */
   String commandFor(String broker) {
-    return command.matches("(?s)(doctor|device|link|outbox|streams|user keys)\\b.*")
+    return command.matches(
+            "(?s)(cluster differences|doctor|device|link|outbox|streams|user keys)\\b.*")
         ? command
         : command + " --broker " + broker;
   }

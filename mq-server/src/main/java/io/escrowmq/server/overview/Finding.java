@@ -77,6 +77,8 @@ public record Finding(
     DELAYED_FAILING(Severity.ACT),
     /** A stored ACL entry does not match the resources that it appears to name. */
     PERMISSION_WITHOUT_EFFECT(Severity.ACT),
+    /** The settings of a user, topic, group or other object differ between brokers. */
+    BROKERS_DIFFER(Severity.LOOK),
     /** The last call to the LDAP directory or the OpenID provider failed. */
     LOGIN_PROVIDER_DOWN(Severity.ACT),
     /** Transactions are parked: their check-backs are used up, and an operator must decide them. */

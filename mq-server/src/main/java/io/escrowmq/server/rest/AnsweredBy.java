@@ -29,9 +29,9 @@ public @interface AnsweredBy {
     CHOSEN_BY_CONTROLLER,
     /** The broker that the request names. Without a name, {@link MergedBy} combines all brokers. */
     ONE_BROKER,
-    /** Any broker, because all have the same data. */
-    ANY_BROKER,
-    /** Every broker. Each one stores its own copy of the data, and the copies must stay equal. */
+    /** The catalog: one broker answers for the whole cluster. For a change, it is the first one. */
+    CATALOG,
+    /** Every broker, because the route concerns each shard's own data. */
     EACH_BROKER,
     /** The broker of the first shard. */
     FIRST_BROKER

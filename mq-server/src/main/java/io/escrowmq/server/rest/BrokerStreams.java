@@ -25,6 +25,8 @@ public final class BrokerStreams implements AutoCloseable {
           HttpHeaders.CONTENT_TYPE,
           HttpHeaders.CACHE_CONTROL,
           HttpHeaders.CONTENT_DISPOSITION,
+          HttpHeaders.LOCATION,
+          ResponseHeaders.PENDING_BROKERS,
           ResponseHeaders.BUFFERING,
           ResponseHeaders.TRAIL_COMPLETE,
           OmissionNotice.HEADER);

@@ -58,8 +58,8 @@ public interface MergeFunction {
     }
   }
 
-  /** Applies a change on every broker. */
-  final class ReplicatedChange implements MergeFunction {
+  /** Changes data that each shard has for itself, such as its archive. Not for the catalog. */
+  final class ShardDataChange implements MergeFunction {
     /**
      * Sends the change to all brokers. Returns an error if any broker rejected the change.
      * Otherwise returns a success, or, if no broker had anything to change, the 409 or 404 of the
@@ -71,7 +71,7 @@ public interface MergeFunction {
     }
 
     /** Combines the responses of all brokers to a change. */
-    public static BrokerResponse result(Map<String, BrokerResponse> responses, String method) {
+    private static BrokerResponse result(Map<String, BrokerResponse> responses, String method) {
       Map<String, BrokerResponse> rejected = new LinkedHashMap<>(responses);
       rejected.values().removeIf(response -> response.isInRequestedState(method));
       BrokerResponse first = responses.values().iterator().next();

@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
  * Declares how a route is answered if the cluster has several brokers and the request names none.
  * Without this annotation, a route for {@link AnsweredBy.RouteTarget#ONE_BROKER} refuses such a
  * request, and a route for {@link AnsweredBy.RouteTarget#EACH_BROKER} uses {@link
- * MergeFunction.ReplicatedChange}.
+ * MergeFunction.ShardDataChange}.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

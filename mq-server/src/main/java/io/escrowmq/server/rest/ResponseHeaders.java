@@ -1,6 +1,6 @@
 package io.escrowmq.server.rest;
 
-/** The headers of streamed responses that controllers set and forwarding servers pass on. */
+/** The response headers that controllers set and forwarding servers pass on. */
 public final class ResponseHeaders {
 
   /**
@@ -14,6 +14,9 @@ public final class ResponseHeaders {
    * requested time range.
    */
   public static final String TRAIL_COMPLETE = "X-EscrowMQ-Trail-Complete";
+
+  /** The response header with the brokers that will apply a change later, by themselves. */
+  public static final String PENDING_BROKERS = "EscrowMQ-Pending-Brokers";
 
   private ResponseHeaders() {}
 }

@@ -98,11 +98,11 @@ final class ReplicatedStoreServerIT {
       assertThat(made.out()).contains(" of the shards [0,1], verified, in ");
       send(firstShard(server), "later");
 
-      // The single server's topics are only on the first broker, until an operator creates them on
+      // The single server's topics are only on the first broker, until an operator moves them to
       // others.
       MessageBroker second = broker(server, "escrowmq-1");
       assertThat(second.topics().configured(QUEUE.topic())).isEmpty();
-      run("topic", "create", QUEUE.topic(), "--data=" + data);
+      run("topic", "update", QUEUE.topic(), "--brokers=all", "--data=" + data);
       assertThat(second.topics().configured(QUEUE.topic())).isPresent();
       transactionsAreDecidedWhereverTheyAre(firstShard(server), second, "--data=" + data);
     }

@@ -59,8 +59,14 @@ final class TopicCommand extends ParentCommand {
   int create(
       @Mixin AdminApiClient api,
       @Parameters(paramLabel = "TOPIC") String topic,
-      @Option(names = "--queues", paramLabel = "N", description = "Number of queues")
+      @Option(names = "--queues", paramLabel = "N", description = "Number of queues on each broker")
           @Nullable Integer queues,
+      @Option(
+              names = "--brokers",
+              paramLabel = "NAME",
+              split = ",",
+              description = "The brokers that take the messages; default: all")
+          @Nullable List<String> brokers,
       @Option(
               names = "--type",
               paramLabel = "TYPE",
@@ -73,7 +79,16 @@ final class TopicCommand extends ParentCommand {
             "POST",
             PATH,
             RestFields.of(
-                "name", topic, "queues", queues, "type", type, "retention", retention.fields()));
+                "name",
+                topic,
+                "queues",
+                queues,
+                "brokers",
+                brokers,
+                "type",
+                type,
+                "retention",
+                retention.fields()));
     String line = "created " + topic + " with " + answer.path("writeQueues").asInt() + " queues";
     return api.print(
         answer,

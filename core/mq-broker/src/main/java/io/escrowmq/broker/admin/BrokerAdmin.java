@@ -36,4 +36,7 @@ public interface BrokerAdmin {
 
   /** Resends, moves and purges of dead letters. */
   DeadLetterChanges deadLetters();
+
+  /** The configuration of the whole cluster. */
+  CatalogAdmin catalog();
 }

@@ -29,4 +29,9 @@ record CheckedBrokerAdmin(
   public DeadLetterChanges deadLetters() {
     return new CheckedDeadLetterChanges(broker.offsets(), admin.deadLetters(), permissionChecker);
   }
+
+  @Override
+  public CatalogAdmin catalog() {
+    return new CheckedCatalogAdmin(broker, admin.catalog(), permissionChecker);
+  }
 }

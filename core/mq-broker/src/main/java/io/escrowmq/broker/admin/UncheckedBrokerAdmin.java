@@ -6,5 +6,5 @@ import io.escrowmq.broker.operating.GroupAdmin;
 
 /** The broker's own admin services, which check no permissions. */
 public record UncheckedBrokerAdmin(
-    GroupAdmin groups, MetricHistory history, DeadLetterChanges deadLetters)
+    GroupAdmin groups, MetricHistory history, DeadLetterChanges deadLetters, CatalogAdmin catalog)
     implements BrokerAdmin {}

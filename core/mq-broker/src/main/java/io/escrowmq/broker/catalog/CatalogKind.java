@@ -79,4 +79,14 @@ public record CatalogKind<V>(String table, String label, Class<V> type) {
   CatalogKey key(String name) {
     return new CatalogKey(table, name);
   }
+
+  /** Returns the scope in the name of {@link #CHECK_RULES}. */
+  public static CheckRulesDesk.Scope scopeOf(String name) {
+    return name.startsWith("g:") ? CheckRulesDesk.Scope.GROUP : CheckRulesDesk.Scope.TOPIC;
+  }
+
+  /** Returns the group or topic in the name of {@link #CHECK_RULES}. */
+  public static String subjectOf(String name) {
+    return name.substring(name.indexOf(':') + 1);
+  }
 }

@@ -5,6 +5,7 @@ import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ClientConnection;
@@ -16,6 +17,7 @@ import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.stream.coordinator.ApplicationRow;
@@ -336,5 +338,12 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
             ? 0
             : storage.log().bounds(new QueueId(name.topic(), name.number())).min();
     return TaskRow.first(name, position, activeMs);
+  }
+
+  /** Reads the names of the applications in a shard's tables. Blocks. */
+  public static List<String> applicationsIn(Tables shard) {
+    return TableScan.all(shard, StreamTables.APPLICATIONS).stream()
+        .map(row -> row.key().asUtf8())
+        .toList();
   }
 }

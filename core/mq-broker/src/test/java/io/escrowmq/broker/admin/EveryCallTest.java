@@ -42,8 +42,10 @@ final class EveryCallTest {
           // A client without the right must get as far as the refusal that says so.
 
           "Routes.isCutOff",
+          "Routes.layout",
           "Routes.of",
           "Routes.shardCount",
+          "TopicServices.layout",
           "TopicServices.route");
 
   static final Principal NOBODY =

@@ -1,11 +1,15 @@
 package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.broker.letters.DeadLetterChange;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.ServerPush;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Approval;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Secret;
@@ -71,10 +75,23 @@ record Samples(Principal user, String text, Message message) {
     if (plain.isEnum()) {
       return plain.getEnumConstants()[0];
     }
-    return plain.isRecord() && plain != QueueStride.class ? record(plain) : simple(plain);
+    return plain.isRecord() && plain != QueueStride.class && plain != TopicLayout.class
+        ? record(plain)
+        : simple(plain);
   }
 
   private Object container(Class<?> type, Type[] of) {
+    if (type == CatalogKind.class) {
+      return CatalogKind.TOPIC;
+    }
+    if (type == CatalogObject.class) {
+      return BrokerConfiguration.objectOf(
+          CatalogKind.TOPIC, text, TopicConfig.of(text, 1), List.of(0));
+    }
+    return collection(type, of);
+  }
+
+  private Object collection(Class<?> type, Type[] of) {
     if (type == UnaryOperator.class) {
       return UnaryOperator.identity();
     }
@@ -138,6 +155,8 @@ record Samples(Principal user, String text, Message message) {
             Map.entry(QueueStride.class, QueueStride.ALL),
             Map.entry(RetryPolicy.class, RetryPolicy.LEVELS),
             Map.entry(DeadLetterChange.Operation.class, new DeadLetterChange.Move("allowed")),
+            Map.entry(ConfigurationEdit.class, ConfigurationEdit.remove(CatalogKind.TOPIC, text)),
+            Map.entry(TopicLayout.class, TopicLayout.first(List.of(1))),
             Map.entry(Message.class, message),
             Map.entry(ClientConnection.class, new Connection(user)));
     if (type == void.class || type == Void.class) {

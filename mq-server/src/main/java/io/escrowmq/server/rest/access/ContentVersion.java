@@ -2,10 +2,13 @@ package io.escrowmq.server.rest.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.User;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,5 +53,21 @@ final class ContentVersion {
           subject + " changed after you read version " + expected,
           "Read the current state, and repeat the change if it is still needed.");
     }
+  }
+
+  /**
+   * Returns the version to compare with each shard's value. If the shards differ, the client has
+   * read only one value, so that one is compared at once.
+   */
+  static <V> @Nullable String forEachShard(
+      @Nullable String expected,
+      Optional<CatalogObject<V>> stored,
+      Function<V, String> versionOf,
+      String subject) {
+    if (stored.isEmpty() || !stored.get().differs()) {
+      return expected;
+    }
+    require(expected, versionOf.apply(stored.get().value()), subject);
+    return ANY;
   }
 }

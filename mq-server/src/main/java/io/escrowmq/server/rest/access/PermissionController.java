@@ -1,15 +1,16 @@
 package io.escrowmq.server.rest.access;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.server.login.LoginProviders;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.access.RightsController.Entry;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.security.Acl;
-import io.escrowmq.spi.protocol.security.Acls;
 import io.escrowmq.spi.protocol.security.ExternalNames;
 import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.Role;
@@ -30,14 +31,14 @@ import org.springframework.web.bind.annotation.RestController;
 /**
  * The permissions of subjects. A subject is a local user, a directory user ({@code sso/NAME}), a
  * directory group ({@code sso-group/NAME}), or {@code *} for the device paths of all users. Each
- * change is one operation of the broker.
+ * change is atomic.
  */
 @RestController
 @RequiresRole(Role.ADMIN)
-@AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+@AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
 @RequestMapping("/api/v1/permissions")
 public record PermissionController(
-    BrokerResolver brokers, RestCaller caller, LoginProviders providers) {
+    ScopeResolver scopes, RestCaller caller, LoginProviders providers) {
   /**
    * The access control list of a subject.
    *
@@ -87,11 +88,11 @@ public record PermissionController(
    */
   @GetMapping
   @RequiresRole(Role.LOOK)
-  @AnsweredBy(AnsweredBy.RouteTarget.ANY_BROKER)
   PermissionList list(
       @RequestParam(required = false) @Nullable String subject,
       @RequestParam(defaultValue = "false") boolean directory) {
-    List<Acl> lists = subject == null ? acls().list() : List.of(find(subject));
+    List<Acl> lists =
+        subject == null ? scopes.current().list(CatalogKind.ACL) : List.of(find(subject));
     return new PermissionList(
         lists.stream()
             .filter(it -> !directory || ExternalNames.subject(it.user()).isPresent())
@@ -165,24 +166,33 @@ public record PermissionController(
     }
     caller.recordReason(request.reason());
     String subject = normalized(request.subject());
+    ConfigurationScope scope = scopes.current();
+    String title = "The permissions of " + subject;
+    String version =
+        ContentVersion.forEachShard(
+            request.version(),
+            scope.admin().find(CatalogKind.ACL, subject),
+            ContentVersion::of,
+            title);
     return Permissions.of(
-        acls()
+        scope
             .update(
+                CatalogKind.ACL,
                 subject,
-                before -> {
+                stored -> {
+                  Acl before = stored.orElse(Acl.empty(subject));
                   if (before.isEmpty()) {
                     requireMatchableGroup(subject);
                   }
                   Acl after = change.apply(before);
                   String current = ContentVersion.of(before);
-                  // A request without effect passes, so that it can be repeated after only some
-                  // brokers applied it.
+                  // A request without effect passes, so that it can be repeated after a timeout.
                   if (!current.equals(ContentVersion.of(after))) {
-                    ContentVersion.require(
-                        request.version(), current, "The permissions of " + subject);
+                    ContentVersion.require(version, current, title);
                   }
-                  return after;
-                }));
+                  return Optional.of(after);
+                })
+            .orElseThrow());
   }
 
   private static List<PolicyEntry> parsed(PermissionChange request, Acl.Policy policy) {
@@ -194,7 +204,7 @@ public record PermissionController(
    */
   Acl find(String subject) {
     String name = normalized(subject);
-    return acls().find(name).orElseGet(() -> Acl.empty(name));
+    return scopes.current().find(CatalogKind.ACL, name).orElseGet(() -> Acl.empty(name));
   }
 
   /**
@@ -211,7 +221,7 @@ public record PermissionController(
     if (subject != null && !subject.contains("/")) {
       return subject.equals(Acl.ALL_DEVICES)
           ? subject
-          : UserController.existing(brokers.current().authority().users(), subject).name();
+          : UserController.existing(scopes.current(), subject).name();
     }
     return Optional.ofNullable(subject)
         .flatMap(ExternalNames::subject)
@@ -233,9 +243,5 @@ public record PermissionController(
           subject + " cannot match, because LDAP groups have distinguished names",
           "Write, for example, sso-group/CN=Support,OU=Groups,DC=bank,DC=example.");
     }
-  }
-
-  private Acls acls() {
-    return brokers.current().authority().acls();
   }
 }

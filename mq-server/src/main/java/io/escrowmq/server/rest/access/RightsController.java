@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 @RequiresRole(Role.LOOK)
-@AnsweredBy(AnsweredBy.RouteTarget.ANY_BROKER)
+@AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
 @RequestMapping("/api/v1/users/{name}/rights")
 record RightsController(PermissionController permissions) {
 
@@ -130,7 +130,6 @@ record RightsController(PermissionController permissions) {
    * @param name the user's name, or {@code *} for the device paths of all users
    */
   @PutMapping
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
   Rights put(@PathVariable String name, @RequestBody RightsRequest request) {
     PermissionController.Permissions stored =

@@ -1,19 +1,19 @@
 package io.escrowmq.server.rest.access;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.BrokerResolver;
-import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.server.sessions.LoginSessionStore;
-import io.escrowmq.spi.protocol.BrokerException;
-import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
-import io.escrowmq.spi.protocol.security.Users;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -34,9 +34,9 @@ import org.springframework.web.bind.annotation.RestController;
 /** Manages users. Secrets are accepted but never returned. */
 @RestController
 @RequiresRole(Role.LOOK)
-@AnsweredBy(AnsweredBy.RouteTarget.ANY_BROKER)
+@AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
 @RequestMapping("/api/v1/users")
-record UserController(BrokerResolver brokers, RestCaller caller, LoginSessionStore sessions) {
+record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore sessions) {
 
   private static final int MAX_LIMIT = 500;
 
@@ -131,7 +131,7 @@ record UserController(BrokerResolver brokers, RestCaller caller, LoginSessionSto
     String part = query.search() == null ? "" : query.search().toLowerCase(Locale.ROOT);
     String after = query.cursor() == null ? "" : query.cursor();
     List<User> matching =
-        users().list().stream()
+        scopes.current().list(CatalogKind.USER).stream()
             .filter(user -> user.name().toLowerCase(Locale.ROOT).contains(part))
             .toList();
     List<UserView> page =
@@ -152,7 +152,7 @@ record UserController(BrokerResolver brokers, RestCaller caller, LoginSessionSto
    */
   @GetMapping("/{name}")
   UserView show(@PathVariable String name) {
-    return UserView.of(existing(users(), name));
+    return UserView.of(existing(scopes.current(), name));
   }
 
   /**
@@ -161,30 +161,43 @@ record UserController(BrokerResolver brokers, RestCaller caller, LoginSessionSto
    * @param name the user's name
    */
   @PutMapping("/{name}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
   ResponseEntity<UserView> put(@PathVariable String name, @RequestBody UserRequest request) {
     caller.recordReason(request.reason());
-    if (request.version() == null && createIfAbsent(name, request)) {
-      return ResponseEntity.status(HttpStatus.CREATED).body(show(name));
-    }
-    User before = existing(users(), name);
+    ConfigurationScope scope = scopes.current();
+    Optional<CatalogObject<User>> stored = scope.admin().find(CatalogKind.USER, name);
+    String version =
+        ContentVersion.forEachShard(request.version(), stored, ContentVersion::of, "User " + name);
+    // Only a request with a secret extends a user to the brokers that lack the user.
+    boolean creates =
+        request.version() == null && (stored.isEmpty() || request.newSecret().isPresent());
     User updated =
-        users()
+        scope
             .update(
+                CatalogKind.USER,
                 name,
                 current -> {
-                  User after = request.applied(current);
-                  if (!after.equals(current)) {
-                    ContentVersion.require(
-                        request.version(), ContentVersion.of(current), "User " + name);
+                  if (current.isEmpty()) {
+                    return creates ? Optional.of(newUser(name, request)) : current;
                   }
-                  return after;
-                });
-    if (!before.secret().equals(updated.secret()) || updated.status() != User.Status.ENABLED) {
-      sessions.endAllOf(name);
+                  User after = request.applied(current.get());
+                  if (!after.equals(current.get())) {
+                    ContentVersion.require(
+                        version, ContentVersion.of(current.get()), "User " + name);
+                  }
+                  return Optional.of(after);
+                })
+            .orElseThrow(() -> notFound(name));
+    stored.ifPresent(it -> endOutdatedSessions(it, updated));
+    return ResponseEntity.status(stored.isEmpty() ? HttpStatus.CREATED : HttpStatus.OK)
+        .body(UserView.of(updated));
+  }
+
+  private void endOutdatedSessions(CatalogObject<User> before, User after) {
+    if (after.status() != User.Status.ENABLED
+        || before.byShard().values().stream().anyMatch(it -> !it.secret().equals(after.secret()))) {
+      sessions.endAllOf(after.name());
     }
-    return ResponseEntity.ok(UserView.of(updated));
   }
 
   /**
@@ -193,37 +206,36 @@ record UserController(BrokerResolver brokers, RestCaller caller, LoginSessionSto
    * @param name the user's name
    */
   @PostMapping("/{name}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
-  @MergedBy(UserCreationMerge.class)
   @ResponseStatus(HttpStatus.CREATED)
   UserView create(@PathVariable String name, @RequestBody UserRequest request) {
     if (request.version() != null) {
       throw ApiException.invalid("A new user has no version", "Omit 'version'.");
     }
     caller.recordReason(request.reason());
-    if (!createIfAbsent(name, request)) {
+    ConfigurationScope scope = scopes.current();
+    User user = newUser(name, request);
+    requireAbsent(scope.find(CatalogKind.USER, name), name);
+    scope.update(
+        CatalogKind.USER,
+        name,
+        current -> {
+          requireAbsent(current, name);
+          return Optional.of(user);
+        });
+    return UserView.of(user);
+  }
+
+  private static User newUser(String name, UserRequest request) {
+    return request.applied(new User(name, new Secret(""), User.Type.NORMAL, User.Status.ENABLED));
+  }
+
+  private static void requireAbsent(Optional<User> user, String name) {
+    if (user.isPresent()) {
       throw ApiException.conflict(
           "USER_EXISTS",
           "User " + name + " already exists",
           "Choose another name, or change the user with './mq user update " + name + "'.");
-    }
-    return show(name);
-  }
-
-  /** Returns false if the broker refuses the user because the name is in use. */
-  private boolean createIfAbsent(String name, UserRequest request) {
-    try {
-      users()
-          .create(
-              request.applied(
-                  new User(name, new Secret(""), User.Type.NORMAL, User.Status.ENABLED)));
-      return true;
-    } catch (BrokerException e) {
-      if (e.code() == ErrorCode.INVALID_PARAMETER && users().find(name).isPresent()) {
-        return false;
-      }
-      throw e;
     }
   }
 
@@ -233,29 +245,23 @@ record UserController(BrokerResolver brokers, RestCaller caller, LoginSessionSto
    * @param name the user's name
    */
   @DeleteMapping("/{name}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void delete(@PathVariable String name) {
-    User _ = existing(users(), name);
-    users().delete(name);
+    User _ = existing(scopes.current(), name);
+    scopes.current().change(ConfigurationEdit.remove(CatalogKind.USER, name));
     sessions.endAllOf(name);
   }
 
-  private Users users() {
-    return brokers.current().authority().users();
+  /** Returns the user with this name, or rejects the request if there is none. */
+  static User existing(ConfigurationScope scope, String name) {
+    return scope.find(CatalogKind.USER, name).orElseThrow(() -> notFound(name));
   }
 
-  /** Returns the user with this name, or rejects the request if there is none. */
-  static User existing(Users users, String name) {
-    return users
-        .find(name)
-        .orElseThrow(() ->
-            ApiException.notFound(
-                "USER_NOT_FOUND",
-                "There is no user " + name,
-                "List users with './mq user list', create one with './mq user create "
-                    + name
-                    + "'."));
+  private static ApiException notFound(String name) {
+    return ApiException.notFound(
+        "USER_NOT_FOUND",
+        "There is no user " + name,
+        "List users with './mq user list', create one with './mq user create " + name + "'.");
   }
 }

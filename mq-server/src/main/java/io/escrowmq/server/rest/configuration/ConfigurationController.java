@@ -1,20 +1,25 @@
 package io.escrowmq.server.rest.configuration;
 
 import io.escrowmq.broker.settings.BrokerSettings;
-import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.BrokerResponses;
+import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.ScatterGather;
 import io.escrowmq.server.rest.access.PermissionController;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
 import io.escrowmq.server.settings.EscrowSettings;
-import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
+import java.util.Map;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
@@ -24,20 +29,24 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Topics, groups, quotas and permissions as one YAML file. */
 @RestController
+@AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
 @RequestMapping("/api/v1/configuration")
 final class ConfigurationController {
 
   private final BrokerResolver brokers;
+  private final ScopeResolver scopes;
   private final PermissionController permissions;
   private final EscrowSettings settings;
   private final TimeSource time;
 
   ConfigurationController(
       BrokerResolver brokers,
+      ScopeResolver scopes,
       PermissionController permissions,
       EscrowSettings settings,
       TimeSource time) {
     this.brokers = brokers;
+    this.scopes = scopes;
     this.permissions = permissions;
     this.settings = settings;
     this.time = time;
@@ -46,9 +55,30 @@ final class ConfigurationController {
   /** Exports the configuration, without users and secrets. */
   @GetMapping
   @RequiresRole(Role.LOOK)
-  @MergedBy(ExportMerge.class)
+  @MergedBy(ExportWithoutCatalog.class)
   ConfigurationFile export() {
-    return ConfigurationFile.export(sections());
+    ConfigurationScope scope = scopes.current();
+    return ConfigurationFile.export(scope, sections(scope));
+  }
+
+  /** Until the catalog is active, exports the first broker, and names the brokers that differ. */
+  static final class ExportWithoutCatalog implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      BrokerResponses responses = request.gather().requireAll();
+      Map<String, ConfigurationFile> files = responses.bodies(ConfigurationFile.class);
+      ConfigurationFile first = files.values().iterator().next();
+      return responses.merged(
+          new ConfigurationFile(
+              first.yaml(),
+              files.keySet().stream()
+                  .filter(it -> !first.equals(files.get(it)))
+                  .map(it ->
+                      "the file has only the first broker's configuration, from which "
+                          + it
+                          + " differs; export that broker with --broker, or finish the rolling update")
+                  .toList()));
+    }
   }
 
   /**
@@ -59,8 +89,6 @@ final class ConfigurationController {
    */
   @PutMapping
   @RequiresRole(Role.OPERATE)
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
-  @MergedBy(ApplyMerge.class)
   ConfigurationDiff apply(
       @RequestParam(defaultValue = "false") boolean preview,
       @RequestBody ConfigurationRequest request) {
@@ -69,14 +97,10 @@ final class ConfigurationController {
           "The request has no 'yaml'", "Send a JSON object with the text of the file as 'yaml'.");
     }
     brokers.caller().recordReason(request.reason());
-    String broker = brokers.current().identity().name();
-    List<String> allBrokers =
-        brokers.lifecycle().require() instanceof ClusterServer cluster
-            ? cluster.brokers()
-            : List.of(broker);
+    ConfigurationScope scope = scopes.current();
     ConfigurationPlan plan =
-        new ConfigurationPlanner(broker, allBrokers, Boolean.TRUE.equals(request.prune()))
-            .plan(request.yaml(), sections());
+        new ConfigurationPlanner(scope, Boolean.TRUE.equals(request.prune()))
+            .plan(request.yaml(), sections(scope));
     return preview ? plan.preview() : plan.apply(request, time);
   }
 
@@ -84,20 +108,16 @@ final class ConfigurationController {
    * Returns the sections in the order of applying. Permissions are last, because they can restrict
    * the caller.
    */
-  private List<ConfigurationSection<?>> sections() {
-    BrokerServices broker = brokers.current();
+  private List<ConfigurationSection<?>> sections(ConfigurationScope scope) {
     RetentionPolicy store =
         new RetentionPolicy(settings.storage().retention().maxAge(), Long.MAX_VALUE);
     return List.of(
         new TopicSection(
-            broker,
+            scope,
             new TopicRetentionAdmin(store, brokers.archiveTier()),
             settings.topics().defaultQueues()),
-        new GroupSection(
-            broker,
-            brokers::isStreamApplication,
-            BrokerSettings.Topics.DEFAULT.maxReconsumeTimes()),
-        new QuotaSection(broker.operations().quotas(), broker.authority()),
-        new PermissionSection(broker.authority().acls(), permissions::newSubject));
+        new GroupSection(scope, BrokerSettings.Topics.DEFAULT.maxReconsumeTimes()),
+        new QuotaSection(scope),
+        new PermissionSection(scope, permissions::newSubject));
   }
 }

@@ -1,15 +1,16 @@
 package io.escrowmq.server.rest.configuration;
 
+import io.escrowmq.server.rest.scope.ConfigurationScope;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
@@ -22,19 +23,47 @@ import org.yaml.snakeyaml.representer.Representer;
  */
 record ConfigurationFile(String yaml, List<String> notes) {
 
-  static ConfigurationFile export(List<ConfigurationSection<?>> sections) {
+  static ConfigurationFile export(
+      ConfigurationScope scope, List<ConfigurationSection<?>> sections) {
     Map<String, Map<String, Object>> file = new LinkedHashMap<>();
-    sections.forEach(section -> file.put(section.key(), describeAll(section)));
-    return of(file, List.of());
+    List<String> notes = new ArrayList<>();
+    sections.forEach(section -> file.put(section.key(), describeAll(scope, section, notes)));
+    return of(file, notes);
   }
 
-  private static <T> Map<String, Object> describeAll(ConfigurationSection<T> section) {
+  private static <T> Map<String, Object> describeAll(
+      ConfigurationScope scope, ConfigurationSection<T> section, List<String> notes) {
     Map<String, Object> objects = new TreeMap<>();
-    section.stored().forEach((name, settings) -> objects.put(name, section.describe(settings)));
+    Set<Integer> all = Set.copyOf(scope.admin().shards());
+    new TreeMap<>(section.stored())
+        .forEach((name, stored) -> {
+          Set<Integer> shards = section.brokersOf(stored).filter(it -> !it.isEmpty()).orElse(all);
+          int first =
+              stored.byShard().keySet().stream()
+                  .filter(shards::contains)
+                  .findFirst()
+                  .orElse(stored.byShard().firstKey());
+          Object description =
+              section.describe(Objects.requireNonNull(stored.byShard().get(first)));
+          if (shards.stream()
+              .map(stored.byShard()::get)
+              .anyMatch(it -> it == null || !section.describe(it).equals(description))) {
+            notes.add(
+                "%s/%s differs between brokers; the file has the settings of %s"
+                    .formatted(section.key(), name, scope.namesOf(List.of(first)).getFirst()));
+          }
+          objects.put(name, description);
+          if (!shards.equals(all) && description instanceof Map<?, ?> settings) {
+            Map<Object, Object> placed = new LinkedHashMap<>(settings);
+            placed.put(ConfigurationSection.BROKERS, scope.namesOf(shards));
+            objects.put(name, placed);
+          }
+        });
     return objects;
   }
 
-  static ConfigurationFile of(Map<String, Map<String, Object>> sections, List<String> notes) {
+  private static ConfigurationFile of(
+      Map<String, Map<String, Object>> sections, List<String> notes) {
     DumperOptions options = new DumperOptions();
     options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
     options.setSplitLines(false);
@@ -53,13 +82,6 @@ record ConfigurationFile(String yaml, List<String> notes) {
           }
         };
     return new ConfigurationFile(new Yaml(listsOnOneLine, options).dump(sections), notes);
-  }
-
-  /** Parses the export of another broker. A user's file is read by {@link YamlValue}. */
-  Map<String, Map<String, Object>> sections() {
-    LoaderOptions options = new LoaderOptions();
-    options.setCodePointLimit(Integer.MAX_VALUE);
-    return new Yaml(new SafeConstructor(options)).load(yaml);
   }
 
   /** Returns one line for each setting or list item of an object's description. */

@@ -1,14 +1,23 @@
 package io.escrowmq.server.rest.configuration;
 
+import io.escrowmq.broker.admin.CatalogAdmin;
+import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerRefusalException;
+import io.escrowmq.server.rest.MessageLossGuard;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import java.util.stream.Gatherers;
+import org.springframework.http.HttpStatus;
 
-/** The validated changes that bring one broker into the state of a file. Single-use. */
+/** The validated changes that bring the configuration into the state of a file. Single-use. */
 final class ConfigurationPlan {
 
   /**
@@ -17,13 +26,19 @@ final class ConfigurationPlan {
    */
   private static final Duration TIME_BUDGET = Duration.ofSeconds(2);
 
-  record Step(ConfigurationChange change, LongConsumer action) {}
+  /** The most objects in one change of the catalog, which the shards must apply within seconds. */
+  private static final int MAX_OBJECTS_PER_CHANGE = 500;
 
+  record Step(ConfigurationChange change, LongFunction<ConfigurationEdit> edit) {}
+
+  private final ConfigurationScope scope;
   private final List<Step> steps;
   private final List<String> unlisted;
   private final List<String> notes;
 
-  ConfigurationPlan(List<Step> steps, List<String> unlisted, List<String> notes) {
+  ConfigurationPlan(
+      ConfigurationScope scope, List<Step> steps, List<String> unlisted, List<String> notes) {
+    this.scope = scope;
     this.steps = steps;
     this.unlisted = unlisted;
     this.notes = notes;
@@ -33,26 +48,45 @@ final class ConfigurationPlan {
     return diffOfFirst(steps.size());
   }
 
-  /** Applies the changes in order, and stops at the first failure. Blocks. */
+  /** Applies the changes in as few writes as possible, and stops at the first failure. Blocks. */
   ConfigurationDiff apply(ConfigurationRequest request, TimeSource time) {
     request.requireConfirmed(preview().changes());
     long startNanos = time.nanos();
     int applied = 0;
-    for (Step step : steps) {
-      ApiException failure =
-          failureOf(() -> step.action().accept(request.maxUnread(step.change()))).orElse(null);
+    int size = scope.admin() instanceof CatalogAdmin ? MAX_OBJECTS_PER_CHANGE : 1;
+    for (List<Step> batch : steps.stream().gather(Gatherers.windowFixed(size)).toList()) {
+      ApiException failure = failureOf(() -> write(batch, request)).orElse(null);
       if (failure != null) {
         throw failure.reworded(
-            "'%s' failed after %s of %s changes were applied (%s)"
-                .formatted(step.change().title(), applied, steps.size(), failure.detail()),
+            "%s failed after %s of %s changes were applied (%s)"
+                .formatted(
+                    batch.size() == 1 ? "'" + batch.getFirst().change().title() + "'" : "The file",
+                    applied,
+                    steps.size(),
+                    failure.detail()),
             failure.hint() + " Then apply the file again.");
       }
-      applied++;
+      applied += batch.size();
       if (time.nanos() - startNanos > TIME_BUDGET.toNanos()) {
         break;
       }
     }
     return diffOfFirst(applied);
+  }
+
+  private void write(List<Step> batch, ConfigurationRequest request) {
+    List<ConfigurationEdit> edits =
+        batch.stream().map(it -> it.edit().apply(request.maxUnread(it.change()))).toList();
+    Map<String, TopicChanges.Effect> effects = scope.change(edits).effects();
+    for (ConfigurationEdit edit : edits) {
+      TopicChanges.Effect effect = effects.get(edit.name());
+      if (effect != null && edit instanceof ConfigurationEdit.Removal removal) {
+        MessageLossGuard.require(
+            removal.maxUnread(),
+            effect.loss().unread(),
+            "unread messages of topics/" + edit.name());
+      }
+    }
   }
 
   private ConfigurationDiff diffOfFirst(int count) {
@@ -69,6 +103,9 @@ final class ConfigurationPlan {
       return Optional.empty();
     } catch (ApiException e) {
       return Optional.of(e);
+    } catch (BrokerRefusalException e) {
+      return Optional.of(
+          new ApiException(HttpStatus.valueOf(e.statusCode()), e.code(), e.detail(), e.hint()));
     } catch (BrokerException e) {
       return Optional.of(ApiException.of(e));
     } catch (IllegalArgumentException e) { // the broker's check of a name

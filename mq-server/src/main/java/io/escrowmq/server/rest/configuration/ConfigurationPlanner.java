@@ -1,9 +1,15 @@
 package io.escrowmq.server.rest.configuration;
 
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.configuration.ConfigurationSection.ListedObject;
 import io.escrowmq.server.rest.configuration.ConfigurationSection.Operation;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,24 +18,24 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Compares a file with one broker, and validates every resulting change. Changes nothing.
- * Single-use; blocks.
+ * Compares a file with the stored configuration, and validates every resulting change. Changes
+ * nothing. Single-use; blocks.
  */
 final class ConfigurationPlanner {
 
   private static final int MAX_REPORTED_PROBLEMS = 5;
 
-  private final String broker;
-  private final List<String> allBrokers;
+  private final ConfigurationScope scope;
+  private final List<Integer> shards;
   private final boolean prune;
   private final List<ConfigurationPlan.Step> steps = new ArrayList<>();
   private final List<String> unlisted = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private final List<ApiException> problems = new ArrayList<>();
 
-  ConfigurationPlanner(String broker, List<String> allBrokers, boolean prune) {
-    this.broker = broker;
-    this.allBrokers = allBrokers;
+  ConfigurationPlanner(ConfigurationScope scope, boolean prune) {
+    this.scope = scope;
+    this.shards = scope.admin().shards();
     this.prune = prune;
   }
 
@@ -44,7 +50,7 @@ final class ConfigurationPlanner {
     if (!problems.isEmpty()) {
       throw rejection();
     }
-    return new ConfigurationPlan(steps, unlisted, notes);
+    return new ConfigurationPlan(scope, steps, unlisted, notes);
   }
 
   private <T> void planSection(ConfigurationSection<T> section, YamlValue objects) {
@@ -52,7 +58,7 @@ final class ConfigurationPlanner {
       throw objects.invalid(
           "'" + section.key() + "' is empty", "Write {} for no objects, or remove the key.");
     }
-    Map<String, T> remaining = new TreeMap<>(section.stored());
+    Map<String, CatalogObject<T>> remaining = new TreeMap<>(section.stored());
     Map<String, YamlValue> seen = new HashMap<>();
     objects
         .members()
@@ -62,10 +68,17 @@ final class ConfigurationPlanner {
                 () -> {
                   String name = section.normalize(written);
                   value.requireFirst(seen.put(name, value));
-                  Optional<T> stored = Optional.ofNullable(remaining.remove(name));
-                  T wanted = section.parse(name, value, stored);
-                  if (isForThisBroker(value)) {
-                    planUpdate(section, name, stored, wanted);
+                  Optional<CatalogObject<T>> stored = Optional.ofNullable(remaining.remove(name));
+                  T _ = section.parse(name, value, stored.map(CatalogObject::value));
+                  Optional<Set<Integer>> brokers = brokersOf(value);
+                  if (brokers.isEmpty() || !Collections.disjoint(brokers.get(), shards)) {
+                    planUpdate(
+                        section,
+                        new ListedObject<>(
+                            name,
+                            stored.map(CatalogObject::byShard).orElseGet(TreeMap::new),
+                            it -> section.parse(name, value, it),
+                            brokers.filter(_ -> shards.size() > 1)));
                   } else {
                     stored.ifPresent(it -> remaining.put(name, it));
                   }
@@ -77,78 +90,118 @@ final class ConfigurationPlanner {
             "delete " + object,
             () ->
                 add(
-                    ConfigurationChange.DELETE,
                     section,
                     name,
-                    Optional.of(stored),
-                    section.planDeletion(name, stored)));
+                    stored.byShard(),
+                    section.planDeletion(stored),
+                    Optional.empty()));
       } else {
         unlisted.add(object);
       }
     });
   }
 
-  private boolean isForThisBroker(YamlValue object) {
-    YamlValue list =
-        object.isMapping() ? object.find(ConfigurationSection.BROKERS).orElse(null) : null;
-    if (list == null) {
-      return true;
-    }
-    if (list.texts().isEmpty() || !allBrokers.containsAll(list.texts())) {
-      throw list.invalid(
-          "'brokers' cannot be " + list.texts(),
-          "Name some of " + allBrokers + ", or remove the key.");
-    }
-    return list.texts().contains(broker);
+  private Optional<Set<Integer>> brokersOf(YamlValue object) {
+    return Optional.of(object)
+        .filter(YamlValue::isMapping)
+        .flatMap(it -> it.find(ConfigurationSection.BROKERS))
+        .map(list -> {
+          List<String> names = list.texts();
+          try {
+            return scope.shardsOf(names);
+          } catch (ApiException e) {
+            throw list.invalid(e.detail(), e.hint());
+          }
+        });
   }
 
-  private <T> void planUpdate(
-      ConfigurationSection<T> section, String name, Optional<T> stored, T listed) {
-    T wanted = prune ? listed : stored.map(it -> section.withUnlisted(it, listed)).orElse(listed);
-    if (!wanted.equals(listed)) {
+  private <T> void planUpdate(ConfigurationSection<T> section, ListedObject<T> listed) {
+    String title = section.key() + "/" + listed.name();
+    ListedObject<T> object = prune ? listed : withUnlisted(section, listed);
+    Map<Integer, T> wanted = section.wantedByShard(object, shards);
+    if (!wanted.equals(section.wantedByShard(listed, shards))) {
+      notes.add(title + ": the entries that the file omits stay in force; pruning deletes them");
+    }
+    List<Integer> others =
+        object.stored().keySet().stream().filter(it -> !wanted.containsKey(it)).toList();
+    if (!others.isEmpty()) {
       notes.add(
-          section.key()
-              + "/"
-              + name
-              + ": the entries that the file omits stay in force; pruning deletes them");
+          title
+              + ": stays unchanged on "
+              + scope.namesOf(others)
+              + "; remove 'brokers' to cover all brokers, or prune there with --broker");
     }
-    if (stored.isEmpty() || !lines(section, stored).equals(lines(section, Optional.of(wanted)))) {
-      add(
-          stored.isEmpty() ? "create" : "update",
-          section,
-          name,
-          stored,
-          section.planUpdate(name, stored, wanted));
+    Optional<Set<Integer>> placement = object.brokers().filter(_ -> section.moves(object));
+    if (placement.isPresent()
+        || wanted.keySet().stream()
+            .anyMatch(it ->
+                object.storedOn(it).isEmpty()
+                    || !lines(section, object.stored(), it).equals(lines(section, wanted, it)))) {
+      add(section, object.name(), object.stored(), section.planUpdate(object, wanted), placement);
     }
+  }
+
+  private static <T> ListedObject<T> withUnlisted(
+      ConfigurationSection<T> section, ListedObject<T> object) {
+    return new ListedObject<>(
+        object.name(),
+        object.stored(),
+        stored -> {
+          T listed = object.wanted().apply(stored);
+          return stored.map(it -> section.withUnlisted(it, listed)).orElse(listed);
+        },
+        object.brokers());
   }
 
   private <T> void add(
-      String action,
       ConfigurationSection<T> section,
       String name,
-      Optional<T> stored,
-      Operation<T> operation) {
+      Map<Integer, T> stored,
+      Operation<T> operation,
+      Optional<Set<Integer>> newPlacement) {
     String object = section.key() + "/" + name;
-    Set<String> before = lines(section, stored);
-    Set<String> after = lines(section, operation.result());
+    boolean deletion = operation.result().isEmpty();
+    Set<String> removed = new LinkedHashSet<>();
+    Set<String> added = new LinkedHashSet<>();
+    Set<Integer> affected = new HashSet<>();
+    for (int shard : (deletion ? stored : operation.result()).keySet()) {
+      Set<String> before = lines(section, stored, shard);
+      Set<String> after = lines(section, operation.result(), shard);
+      before.stream().filter(it -> !after.contains(it)).forEach(removed::add);
+      after.stream().filter(it -> !before.contains(it)).forEach(added::add);
+      if (!before.equals(after)) {
+        affected.add(shard);
+      }
+    }
+    newPlacement.ifPresent(it -> {
+      removed.add(
+          ConfigurationSection.BROKERS + ": " + scope.namesOf(scope.admin().placement(name)));
+      added.add(ConfigurationSection.BROKERS + ": " + scope.namesOf(it));
+      affected.addAll(operation.result().keySet());
+    });
     operation.note().ifPresent(note -> notes.add(object + ": " + note));
-    if (!before.equals(after)) {
+    if (!affected.isEmpty()) {
+      String action = stored.isEmpty() ? "create" : "update";
       ConfigurationChange change =
           new ConfigurationChange(
-              action,
+              deletion ? ConfigurationChange.DELETE : action,
               object,
-              before.stream().filter(it -> !after.contains(it)).toList(),
-              after.stream().filter(it -> !before.contains(it)).toList(),
+              List.copyOf(removed),
+              List.copyOf(added),
               operation.destructive(),
               operation.loss().messages(),
               operation.loss().unread(),
-              null);
-      steps.add(new ConfigurationPlan.Step(change, operation.action()));
+              affected.containsAll(shards) ? null : scope.namesOf(affected));
+      steps.add(new ConfigurationPlan.Step(change, operation.edit()));
     }
   }
 
-  private static <T> Set<String> lines(ConfigurationSection<T> section, Optional<T> settings) {
-    return settings.map(section::describe).map(ConfigurationFile::lines).orElse(Set.of());
+  private static <T> Set<String> lines(
+      ConfigurationSection<T> section, Map<Integer, T> byShard, int shard) {
+    return Optional.ofNullable(byShard.get(shard))
+        .map(section::describe)
+        .map(ConfigurationFile::lines)
+        .orElse(Set.of());
   }
 
   /**

@@ -1,13 +1,20 @@
 package io.escrowmq.server.rest.configuration;
 
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.spi.protocol.TopicChanges;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongConsumer;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 
 /**
- * One top-level key of the file, and the objects of one broker that the key describes. All calls
- * use the caller's permissions.
+ * One top-level key of the file, and the objects that the key describes. All calls use the caller's
+ * permissions.
  *
  * @param <T> the settings of one object
  */
@@ -19,7 +26,31 @@ interface ConfigurationSection<T> {
   String key();
 
   /** Returns the stored objects by name, without those that the server manages. */
-  Map<String, T> stored();
+  Map<String, CatalogObject<T>> stored();
+
+  /**
+   * Returns the shards that the key {@code brokers} lists; empty for a section without that key.
+   */
+  default Optional<Set<Integer>> brokersOf(CatalogObject<T> stored) {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the settings that the file asks for, on each shard that the object's entry concerns.
+   */
+  default Map<Integer, T> wantedByShard(ListedObject<T> object, List<Integer> shards) {
+    Map<Integer, T> wanted = new TreeMap<>();
+    object
+        .brokers()
+        .orElse(Set.copyOf(shards))
+        .forEach(it -> wanted.put(it, object.wanted().apply(object.storedOn(it))));
+    return wanted;
+  }
+
+  /** Whether the key {@code brokers} changes an existing object's placement. */
+  default boolean moves(ListedObject<T> object) {
+    return false;
+  }
 
   /** Returns the name under which {@link #stored} lists an object, or rejects the name. */
   String normalize(String name);
@@ -35,37 +66,50 @@ interface ConfigurationSection<T> {
   }
 
   /** Validates a creation or change, including the caller's permission. Changes nothing. */
-  Operation<T> planUpdate(String name, Optional<T> stored, T wanted);
+  Operation<T> planUpdate(ListedObject<T> object, Map<Integer, T> wanted);
 
   /** Validates a deletion, including the caller's permission. Changes nothing. */
-  Operation<T> planDeletion(String name, T stored);
+  Operation<T> planDeletion(CatalogObject<T> stored);
+
+  /**
+   * An object that the file lists.
+   *
+   * @param stored the present settings, by shard
+   * @param wanted returns the file's settings for a shard with the given ones
+   * @param brokers the shards that the key {@code brokers} names
+   */
+  record ListedObject<T>(
+      String name,
+      SortedMap<Integer, T> stored,
+      Function<Optional<T>, T> wanted,
+      Optional<Set<Integer>> brokers) {
+    Optional<T> storedOn(int shard) {
+      return Optional.ofNullable(stored.get(shard));
+    }
+  }
 
   /**
    * A validated operation.
    *
-   * @param result the settings afterwards; empty for a deletion
+   * @param result the settings afterwards, by shard; empty for a deletion
    * @param destructive whether the operation can delete messages, objects or permissions
-   * @param action performs the operation, given the number of unread messages that a deletion may
-   *     lose
+   * @param edit returns the edit, given the number of unread messages that a deletion may lose
    */
   record Operation<T>(
-      Optional<T> result,
+      Map<Integer, T> result,
       boolean destructive,
       TopicChanges.Loss loss,
       Optional<String> note,
-      LongConsumer action) {
+      LongFunction<ConfigurationEdit> edit) {
 
-    static <T> Operation<T> update(T result, boolean destructive, Runnable action) {
+    static <T> Operation<T> update(
+        Map<Integer, T> result, boolean destructive, ConfigurationEdit edit) {
       return new Operation<>(
-          Optional.of(result),
-          destructive,
-          TopicChanges.Loss.NONE,
-          Optional.empty(),
-          _ -> action.run());
+          result, destructive, TopicChanges.Loss.NONE, Optional.empty(), _ -> edit);
     }
 
-    static <T> Operation<T> deletion(TopicChanges.Loss loss, LongConsumer action) {
-      return new Operation<>(Optional.empty(), true, loss, Optional.empty(), action);
+    static <T> Operation<T> deletion(TopicChanges.Loss loss, LongFunction<ConfigurationEdit> edit) {
+      return new Operation<>(Map.of(), true, loss, Optional.empty(), edit);
     }
   }
 

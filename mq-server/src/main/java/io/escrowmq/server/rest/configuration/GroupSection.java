@@ -2,13 +2,16 @@ package io.escrowmq.server.rest.configuration;
 
 import static io.escrowmq.server.rest.configuration.ConfigurationSection.putUnless;
 
-import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.MessageLossGuard;
+import io.escrowmq.server.rest.groups.GroupWriteService;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.retention.RetentionView;
-import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.LinkServices;
@@ -20,8 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** The consumer groups, except those of links, stream applications and SQL jobs. */
@@ -43,13 +46,13 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
   /** RocketMQ's list of retry delays begins with two entries that no retry uses. */
   private static final int UNUSED_DELAYS = 2;
 
-  private final BrokerServices broker;
-  private final Predicate<String> isStreamApplication;
+  private final ConfigurationScope scope;
+  private final Set<String> streamApplications;
   private final int defaultRetries;
 
-  GroupSection(BrokerServices broker, Predicate<String> isStreamApplication, int defaultRetries) {
-    this.broker = broker;
-    this.isStreamApplication = isStreamApplication;
+  GroupSection(ConfigurationScope scope, int defaultRetries) {
+    this.scope = scope;
+    this.streamApplications = scope.admin().streamApplications();
     this.defaultRetries = defaultRetries;
   }
 
@@ -59,20 +62,25 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
   }
 
   private GroupDirectory groups() {
-    return broker.operations().groups();
+    return scope.broker().operations().groups();
   }
 
   @Override
-  public Map<String, GroupConfig> stored() {
-    return groups().list().stream()
-        .filter(it -> !isManaged(it))
-        .collect(Collectors.toMap(GroupConfig::name, it -> it));
+  public Map<String, CatalogObject<GroupConfig>> stored() {
+    return scope.admin().list(CatalogKind.GROUP).stream()
+        .filter(it -> it.byShard().values().stream().noneMatch(this::isManaged))
+        .collect(Collectors.toMap(CatalogObject::name, it -> it));
+  }
+
+  @Override
+  public Optional<Set<Integer>> brokersOf(CatalogObject<GroupConfig> stored) {
+    return Optional.of(stored.byShard().keySet());
   }
 
   private boolean isManaged(GroupConfig group) {
     return group.name().startsWith(LinkServices.GROUP_PREFIX)
         || group.others().containsKey(StoredJob.GROUP_SETTING)
-        || isStreamApplication.test(group.name());
+        || streamApplications.contains(group.name());
   }
 
   @Override
@@ -164,29 +172,37 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
 
   @Override
   public Operation<GroupConfig> planUpdate(
-      String name, Optional<GroupConfig> stored, GroupConfig wanted) {
-    groups().validate(wanted);
-    if (isManaged(groups().find(name).orElse(wanted))) {
+      ListedObject<GroupConfig> object, Map<Integer, GroupConfig> wanted) {
+    String name = object.name();
+    GroupConfig group = object.wanted().apply(object.stored().values().stream().findFirst());
+    groups().validate(group);
+    if (isManaged(groups().find(name).orElse(group))) {
       throw ApiException.invalid(
           "group " + name + " belongs to a link, a stream application or an SQL job",
           "Remove the group from the file.");
     }
-    return Operation.update(wanted, false, () -> groups().createOrUpdate(wanted));
+    return Operation.update(
+        wanted,
+        false,
+        object.brokers().isPresent()
+            ? new ConfigurationEdit.GroupOverride(group, wanted.keySet())
+            : ConfigurationEdit.put(CatalogKind.GROUP, name, group));
   }
 
   @Override
-  public Operation<GroupConfig> planDeletion(String name, GroupConfig stored) {
+  public Operation<GroupConfig> planDeletion(CatalogObject<GroupConfig> stored) {
+    String name = stored.name();
     long lost = lossOfDeletion(name);
     return Operation.deletion(
         TopicChanges.Loss.NONE.plus(lost, lost),
         maxUnread -> {
           MessageLossGuard.requireUnread(maxUnread, lossOfDeletion(name));
-          groups().delete(name, true);
+          return ConfigurationEdit.remove(CatalogKind.GROUP, name);
         });
   }
 
   private long lossOfDeletion(String name) {
-    GroupAdmin.DeletionEffect effect = BrokerAdmin.of(broker).groups().previewDeletion(name);
+    GroupAdmin.DeletionEffect effect = new GroupWriteService(scope).previewDeletion(name);
     MessageLossGuard.requireNoMembers(effect.members());
     return effect.deadLetters() + effect.retries();
   }

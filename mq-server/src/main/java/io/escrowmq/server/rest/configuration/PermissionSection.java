@@ -2,14 +2,19 @@ package io.escrowmq.server.rest.configuration;
 
 import static io.escrowmq.server.rest.configuration.ConfigurationSection.putUnless;
 
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.security.Acl;
-import io.escrowmq.spi.protocol.security.Acls;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.AddressRange;
+import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
+import io.escrowmq.spi.protocol.security.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -25,12 +30,12 @@ import java.util.stream.Stream;
 /** The access control lists, by subject. */
 final class PermissionSection implements ConfigurationSection<Acl> {
 
-  private final Acls acls;
+  private final ConfigurationScope scope;
   private final UnaryOperator<String> subjects;
 
   /** Creates the section with a function that normalizes a subject, or rejects an unknown one. */
-  PermissionSection(Acls acls, UnaryOperator<String> subjects) {
-    this.acls = acls;
+  PermissionSection(ConfigurationScope scope, UnaryOperator<String> subjects) {
+    this.scope = scope;
     this.subjects = subjects;
   }
 
@@ -40,13 +45,14 @@ final class PermissionSection implements ConfigurationSection<Acl> {
   }
 
   @Override
-  public Map<String, Acl> stored() {
-    return acls.list().stream().collect(Collectors.toMap(Acl::user, it -> it));
+  public Map<String, CatalogObject<Acl>> stored() {
+    return scope.admin().list(CatalogKind.ACL).stream()
+        .collect(Collectors.toMap(CatalogObject::name, it -> it));
   }
 
   @Override
   public String normalize(String name) {
-    return acls.find(name).isPresent() ? name : subjects.apply(name);
+    return scope.find(CatalogKind.ACL, name).isPresent() ? name : subjects.apply(name);
   }
 
   @Override
@@ -142,32 +148,45 @@ final class PermissionSection implements ConfigurationSection<Acl> {
   }
 
   @Override
-  public Operation<Acl> planUpdate(String name, Optional<Acl> stored, Acl wanted) {
-    acls.validate(wanted);
-    Acl before = stored.orElse(Acl.empty(name));
+  public Operation<Acl> planUpdate(ListedObject<Acl> object, Map<Integer, Acl> wanted) {
+    Authority authority = scope.broker().authority();
+    authority.requireRole(Role.ADMIN);
+    // The catalog alone validates the entries of a user that this broker lacks.
+    if (authority.users().find(object.name()).isPresent()
+        || scope.find(CatalogKind.USER, object.name()).isEmpty()) {
+      authority.acls().validate(object.wanted().apply(object.storedOn(scope.ownShard())));
+    }
+    boolean removesEntries =
+        object.stored().values().stream()
+            .anyMatch(it ->
+                !Set.copyOf(describe(object.wanted().apply(Optional.of(it))))
+                    .containsAll(describe(it)));
     return Operation.update(
-        wanted,
-        !Set.copyOf(describe(wanted)).containsAll(describe(before)),
-        () -> replace(before, wanted));
+        wanted, removesEntries, replace(object.name(), object.stored(), object.wanted()));
   }
 
   @Override
-  public Operation<Acl> planDeletion(String name, Acl stored) {
-    acls.validate(Acl.empty(name));
-    return Operation.deletion(TopicChanges.Loss.NONE, _ -> replace(stored, Acl.empty(name)));
+  public Operation<Acl> planDeletion(CatalogObject<Acl> stored) {
+    String name = stored.name();
+    scope.broker().authority().requireRole(Role.ADMIN);
+    return Operation.deletion(
+        TopicChanges.Loss.NONE, _ -> replace(name, stored.byShard(), _ -> Acl.empty(name)));
   }
 
-  private void replace(Acl planned, Acl wanted) {
-    acls.update(
-        wanted.user(),
+  private ConfigurationEdit replace(
+      String name, Map<Integer, Acl> planned, Function<Optional<Acl>, Acl> wanted) {
+    boolean absentSomewhere = !planned.keySet().containsAll(scope.admin().shards());
+    return new ConfigurationEdit.Update<>(
+        CatalogKind.ACL,
+        name,
         current -> {
-          if (!current.equals(planned)) {
+          if (!current.map(planned::containsValue).orElse(absentSomewhere)) {
             throw ApiException.conflict(
                 "CONCURRENT_CHANGE",
                 "another request has changed the permissions",
                 "Review the differences.");
           }
-          return wanted;
+          return Optional.of(wanted.apply(current));
         });
   }
 }

@@ -1,14 +1,16 @@
 package io.escrowmq.server.rest.configuration;
 
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.server.files.SizeParser;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.retention.RetentionView;
 import io.escrowmq.spi.protocol.TopicChanges;
-import io.escrowmq.spi.protocol.quotas.QuotaAdmin;
 import io.escrowmq.spi.protocol.quotas.QuotaEntity;
 import io.escrowmq.spi.protocol.quotas.QuotaKind;
 import io.escrowmq.spi.protocol.quotas.QuotaLimits;
-import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Role;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -30,12 +32,10 @@ final class QuotaSection implements ConfigurationSection<QuotaLimits> {
   private static final String UNLIMITED = "unlimited";
   private static final Pattern NAME = Pattern.compile("(?i)(user|topic):(.+)");
 
-  private final QuotaAdmin quotas;
-  private final Authority authority;
+  private final ConfigurationScope scope;
 
-  QuotaSection(QuotaAdmin quotas, Authority authority) {
-    this.quotas = quotas;
-    this.authority = authority;
+  QuotaSection(ConfigurationScope scope) {
+    this.scope = scope;
   }
 
   @Override
@@ -44,9 +44,9 @@ final class QuotaSection implements ConfigurationSection<QuotaLimits> {
   }
 
   @Override
-  public Map<String, QuotaLimits> stored() {
-    return quotas.list().entrySet().stream()
-        .collect(Collectors.toMap(it -> nameOf(it.getKey()), Map.Entry::getValue));
+  public Map<String, CatalogObject<QuotaLimits>> stored() {
+    return scope.admin().list(CatalogKind.QUOTA).stream()
+        .collect(Collectors.toMap(it -> nameOf(CatalogKind.quotaEntityOf(it.name())), it -> it));
   }
 
   @Override
@@ -109,14 +109,21 @@ final class QuotaSection implements ConfigurationSection<QuotaLimits> {
 
   @Override
   public Operation<QuotaLimits> planUpdate(
-      String name, Optional<QuotaLimits> stored, QuotaLimits wanted) {
-    quotas.validate(entityOf(name), wanted);
-    return Operation.update(wanted, false, () -> quotas.put(entityOf(name), wanted));
+      ListedObject<QuotaLimits> object, Map<Integer, QuotaLimits> wanted) {
+    QuotaEntity entity = entityOf(object.name());
+    QuotaLimits limits = object.wanted().apply(Optional.empty());
+    scope.broker().operations().quotas().validate(entity, limits);
+    return Operation.update(
+        wanted,
+        false,
+        ConfigurationEdit.put(CatalogKind.QUOTA, CatalogKind.nameOf(entity), limits));
   }
 
   @Override
-  public Operation<QuotaLimits> planDeletion(String name, QuotaLimits stored) {
-    authority.requireRole(Role.ADMIN);
-    return Operation.deletion(TopicChanges.Loss.NONE, _ -> quotas.remove(entityOf(name)));
+  public Operation<QuotaLimits> planDeletion(CatalogObject<QuotaLimits> stored) {
+    String name = stored.name();
+    scope.broker().authority().requireRole(Role.ADMIN);
+    return Operation.deletion(
+        TopicChanges.Loss.NONE, _ -> ConfigurationEdit.remove(CatalogKind.QUOTA, name));
   }
 }

@@ -2,21 +2,25 @@ package io.escrowmq.server.rest.configuration;
 
 import static io.escrowmq.server.rest.configuration.ConfigurationSection.putUnless;
 
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.TopicChangeService;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.MessageLossGuard;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.topics.TopicPreviewer;
 import io.escrowmq.server.retention.RetentionChange;
 import io.escrowmq.server.retention.RetentionView;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
-import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.tx.audit.AuditTrail;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -84,12 +88,12 @@ final class TopicSection implements ConfigurationSection<TopicConfig> {
   private static final Set<String> SYSTEM_TOPICS =
       Set.of(AuditTrail.QUEUE.topic(), JointServices.TOPIC, SagaDesk.TOPIC, TopicNames.TRACE);
 
-  private final BrokerServices broker;
+  private final ConfigurationScope scope;
   private final TopicRetentionAdmin retention;
   private final int defaultQueues;
 
-  TopicSection(BrokerServices broker, TopicRetentionAdmin retention, int defaultQueues) {
-    this.broker = broker;
+  TopicSection(ConfigurationScope scope, TopicRetentionAdmin retention, int defaultQueues) {
+    this.scope = scope;
     this.retention = retention;
     this.defaultQueues = defaultQueues;
   }
@@ -100,10 +104,36 @@ final class TopicSection implements ConfigurationSection<TopicConfig> {
   }
 
   @Override
-  public Map<String, TopicConfig> stored() {
-    return broker.topics().list().stream()
+  public Map<String, CatalogObject<TopicConfig>> stored() {
+    return scope.admin().list(CatalogKind.TOPIC).stream()
         .filter(it -> !isManaged(it.name()))
-        .collect(Collectors.toMap(TopicConfig::name, it -> it));
+        .collect(Collectors.toMap(CatalogObject::name, it -> it));
+  }
+
+  @Override
+  public Optional<Set<Integer>> brokersOf(CatalogObject<TopicConfig> stored) {
+    return Optional.of(scope.admin().placement(stored.name()));
+  }
+
+  /** An existing topic gains no shard unless the file names that shard. */
+  @Override
+  public Map<Integer, TopicConfig> wantedByShard(
+      ListedObject<TopicConfig> object, List<Integer> shards) {
+    Set<Integer> concerned = new HashSet<>(object.stored().keySet());
+    concerned.addAll(object.brokers().orElse(concerned.isEmpty() ? Set.copyOf(shards) : Set.of()));
+    Map<Integer, TopicConfig> wanted = new TreeMap<>();
+    concerned.forEach(
+        it -> wanted.put(it, object.wanted().apply(TopicPreviewer.baseOn(it, object.stored()))));
+    return wanted;
+  }
+
+  @Override
+  public boolean moves(ListedObject<TopicConfig> object) {
+    return !object.stored().isEmpty()
+        && object
+            .brokers()
+            .filter(it -> !it.equals(scope.admin().placement(object.name())))
+            .isPresent();
   }
 
   private boolean isManaged(String topic) {
@@ -111,8 +141,8 @@ final class TopicSection implements ConfigurationSection<TopicConfig> {
         || TopicNames.isReserved(topic)
         || TopicNames.isRetry(topic)
         || TopicNames.isDeadLetter(topic)
-        || topic.equals(TopicNames.replyOf(broker.identity().cluster()))
-        || topic.equals(broker.identity().name());
+        || topic.equals(TopicNames.replyOf(scope.broker().identity().cluster()))
+        || scope.brokerNames().contains(topic);
   }
 
   @Override
@@ -204,29 +234,40 @@ final class TopicSection implements ConfigurationSection<TopicConfig> {
 
   @Override
   public Operation<TopicConfig> planUpdate(
-      String name, Optional<TopicConfig> stored, TopicConfig wanted) {
-    TopicChanges.Effect effect =
-        broker.topics().changes().previewUpdate(wanted, TopicChanges.RemovedQueues.DRAIN);
+      ListedObject<TopicConfig> object, Map<Integer, TopicConfig> wanted) {
+    var edit =
+        new ConfigurationEdit.TopicUpdate(
+            object.name(),
+            object.wanted(),
+            object.brokers(),
+            TopicChanges.RemovedQueues.DRAIN,
+            TopicChanges.NO_LIMIT);
+    TopicPreviewer.ClusterEffect effect =
+        new TopicPreviewer(scope, retention).effectOf(edit, object.stored());
     boolean destructive =
         effect.loss().messages() > 0
-            || stored.filter(it -> retention.needsConfirmation(it, wanted)).isPresent();
-    return new Operation<>(
-        Optional.of(effect.topic()),
-        destructive,
-        effect.loss(),
-        effect.note(),
-        _ -> broker.topics().createOrUpdate(wanted));
+            || object.stored().values().stream()
+                .anyMatch(
+                    it -> retention.needsConfirmation(it, object.wanted().apply(Optional.of(it))));
+    Map<Integer, TopicConfig> result = new TreeMap<>(wanted);
+    result.replaceAll((shard, it) ->
+        new TopicConfig(
+            it.name(),
+            effect.readQueues().getOrDefault(shard, it.readQueues()),
+            it.writeQueues(),
+            it.permission(),
+            it.systemFlag(),
+            it.ordered(),
+            it.attributes()));
+    return new Operation<>(result, destructive, effect.loss(), effect.note(), _ -> edit);
   }
 
   @Override
-  public Operation<TopicConfig> planDeletion(String name, TopicConfig stored) {
-    TopicChanges changes = broker.topics().changes();
-    TopicChanges.Loss loss = changes.previewDeletion(name).loss();
+  public Operation<TopicConfig> planDeletion(CatalogObject<TopicConfig> stored) {
+    String name = stored.name();
+    TopicChanges.Loss loss = new TopicPreviewer(scope, retention).lossOfDeletion(name);
     TopicChangeService.requireNoTransactions(loss.inTransactions());
     return Operation.deletion(
-        loss,
-        maxUnread ->
-            MessageLossGuard.requireUnread(
-                maxUnread, changes.delete(name, maxUnread).loss().unread()));
+        loss, maxUnread -> new ConfigurationEdit.Removal(CatalogKind.TOPIC, name, maxUnread));
   }
 }

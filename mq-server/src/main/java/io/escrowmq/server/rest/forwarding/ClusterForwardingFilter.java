@@ -29,9 +29,8 @@ import org.springframework.web.filter.OncePerRequestFilter;
 /**
  * Forwards requests between servers that share a store, so that any server can respond for any
  * broker. A request with the parameter {@code broker} goes to the server of that broker; without
- * the parameter, {@code AnsweredBy} determines the target. A topic is therefore created, changed or
- * deleted on all brokers unless one is named. An {@link ApiException} thrown here is rendered by
- * {@code BodyLimitFilter}.
+ * the parameter, {@code AnsweredBy} determines the target. An {@link ApiException} thrown here is
+ * rendered by {@code BodyLimitFilter}.
  */
 @Component
 public final class ClusterForwardingFilter extends OncePerRequestFilter {
@@ -75,9 +74,10 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
     }
     switch (route.answeredBy()) {
       case THIS_SERVER -> chain.doFilter(request, response);
+      case CATALOG -> routeToCatalog(cluster, route, request, response, chain);
       case FIRST_BROKER ->
           routeToBroker(cluster, cluster.brokerOf(0), route, request, response, chain);
-      case THIS_SERVER_FOR_ALL, CHOSEN_BY_CONTROLLER, ONE_BROKER, ANY_BROKER, EACH_BROKER -> {
+      case THIS_SERVER_FOR_ALL, CHOSEN_BY_CONTROLLER, ONE_BROKER, EACH_BROKER -> {
         String broker = request.getParameter(BrokerResolver.BROKER);
         if (broker == null) {
           routeWithoutBroker(cluster, route, request, response, chain);
@@ -85,6 +85,32 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
           routeToBroker(cluster, broker, route, request, response, chain);
         }
       }
+    }
+  }
+
+  private void routeToCatalog(
+      ClusterServer cluster,
+      Route route,
+      HttpServletRequest request,
+      HttpServletResponse response,
+      FilterChain chain)
+      throws ServletException, IOException {
+    String broker = request.getParameter(BrokerResolver.BROKER);
+    if (broker != null && CatalogRouting.isForCatalog(request)) {
+      // Never forwarded again: if the broker has just moved, the controller responds with 503.
+      chain.doFilter(request, response);
+    } else if (broker != null) {
+      routeToBroker(cluster, broker, route, request, response, chain);
+    } else if (CatalogRouting.isActive(cluster)) {
+      CatalogRouting.route(cluster, client, request, response, chain);
+    } else {
+      CatalogRouting.requirePossibleWithoutCatalog(cluster, request);
+      write(
+          response,
+          route.merge().isPresent()
+              ? scatter(cluster, route.merge().get(), request)
+              : forward(
+                  cluster, cluster.brokerOf(0), request, request.getInputStream().readAllBytes()));
     }
   }
 
@@ -102,10 +128,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
     } else if (route.answeredBy() == RouteTarget.EACH_BROKER) {
       write(
           response,
-          scatter(cluster, route.merge().orElse(MergeFunction.ReplicatedChange.class), request));
-    } else if (route.answeredBy() == RouteTarget.ANY_BROKER) {
-      String first = cluster.brokers().iterator().next();
-      write(response, forward(cluster, first, request, new byte[0]));
+          scatter(cluster, route.merge().orElse(MergeFunction.ShardDataChange.class), request));
     } else if (cluster.brokers().size() == 1) {
       String only = cluster.brokers().iterator().next();
       routeToBroker(

@@ -88,4 +88,10 @@ record PeerRequest(
   public String toString() {
     return method + " " + path;
   }
+
+  PeerRequest withHeader(String name, String value) {
+    Map<String, String> changed = new HashMap<>(headers);
+    changed.put(name, value);
+    return new PeerRequest(method, path, parameters, changed, clientAddress, timeout);
+  }
 }

@@ -1,7 +1,6 @@
 package io.escrowmq.server.rest.groups;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.layouts.ResizeWait;
 import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.broker.operating.QueueStatus;
@@ -15,6 +14,7 @@ import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.ResultPage;
 import io.escrowmq.server.rest.groups.ClientView.ConsumerView;
+import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.TimeSource;
@@ -41,7 +41,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/groups")
-record GroupController(BrokerResolver brokers, TimeSource time) {
+record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource time) {
 
   /**
    * The filter for groups.
@@ -217,7 +217,7 @@ record GroupController(BrokerResolver brokers, TimeSource time) {
   /** Creates a group with the default settings. */
   @RequiresRole(Role.OPERATE)
   @PostMapping
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   ResponseEntity<NewGroup> create(@RequestBody NewGroup request) {
     String name = request.name();
     if (name == null || name.isBlank()) {
@@ -225,13 +225,7 @@ record GroupController(BrokerResolver brokers, TimeSource time) {
           "'name' is required",
           "Send a JSON object with 'name', for example {\"name\":\"billing\"}.");
     }
-    if (directory().find(name).isPresent()) {
-      throw ApiException.conflict(
-          "GROUP_EXISTS",
-          "Group " + name + " already exists",
-          "Show it with './mq group show " + name + "'.");
-    }
-    BrokerAdmin.of(brokers.current()).groups().ensureExists(name);
+    new GroupWriteService(scopes.current()).create(name);
     return ResponseEntity.status(HttpStatus.CREATED).body(request);
   }
 

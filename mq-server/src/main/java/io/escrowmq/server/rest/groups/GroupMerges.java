@@ -15,7 +15,6 @@ import io.escrowmq.server.rest.groups.GroupController.GroupQuery;
 import io.escrowmq.server.rest.groups.GroupController.GroupView;
 import io.escrowmq.server.rest.groups.GroupController.Groups;
 import io.escrowmq.server.rest.groups.GroupController.QueueLag;
-import io.escrowmq.server.rest.groups.GroupWriteController.GroupLoss;
 import io.escrowmq.server.rest.groups.GroupWriteController.QueueMove;
 import io.escrowmq.server.rest.groups.GroupWriteController.Reset;
 import io.escrowmq.server.rest.groups.GroupWriteController.ResetResult;
@@ -184,14 +183,6 @@ final class GroupMerges {
     }
   }
 
-  /** Applies an idempotent change on every broker, and creates the group where it is missing. */
-  static final class ChangeMerge implements MergeFunction {
-    @Override
-    public BrokerResponse merge(ScatterGather request) {
-      return MergeFunction.ReplicatedChange.result(sendCreating(request), request.method());
-    }
-  }
-
   /** Resets all queues of all brokers, after checking the sum of their previews. */
   static final class ResetMerge implements MergeFunction {
     @Override
@@ -279,39 +270,6 @@ final class GroupMerges {
           parts.stream().mapToLong(ResetResult::again).sum(),
           parts.stream().mapToLong(ResetResult::skipped).sum(),
           queues);
-    }
-  }
-
-  /** Deletes a group on all brokers, after checking the sum of their previews. */
-  static final class DeleteMerge implements MergeFunction {
-    @Override
-    public BrokerResponse merge(ScatterGather request) {
-      Map<String, BrokerResponse> previews = request.sendToAll(Map.of("preview", "true"));
-      Optional<BrokerResponse> failure = failure(previews);
-      if (failure.isPresent()) {
-        return failure.get();
-      }
-      GroupLoss loss =
-          previews.values().stream()
-              .filter(BrokerResponse::ok)
-              .map(it -> it.read(GroupLoss.class))
-              .reduce(DeleteMerge::sum)
-              .orElseThrow();
-      if (Boolean.parseBoolean(request.parameters().apply("preview"))) {
-        return BrokerResponse.merged(loss, previews.values());
-      }
-      String expected = request.parameters().apply("expected");
-      loss.requireAccepted(expected == null ? null : MessageLossGuard.parse(expected));
-      return new MergeFunction.ReplicatedChange().merge(request);
-    }
-
-    private static GroupLoss sum(GroupLoss a, GroupLoss b) {
-      return new GroupLoss(
-          a.messages() + b.messages(),
-          a.deadLetters() + b.deadLetters(),
-          a.waitingForRetry() + b.waitingForRetry(),
-          a.unread() + b.unread(),
-          union(a.members(), b.members()));
     }
   }
 

@@ -2,6 +2,8 @@ package io.escrowmq.server.rest.groups;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.pop.QueueOrder;
 import io.escrowmq.server.files.DurationParser;
@@ -10,10 +12,11 @@ import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.MessageLossGuard;
-import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.TimeParameters;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.RetryPolicy;
@@ -21,11 +24,13 @@ import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -43,7 +48,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.OPERATE)
 @RequestMapping("/api/v1/groups/{name}")
-record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSource time) {
+record GroupWriteController(
+    BrokerResolver brokers, ScopeResolver scopes, RestCaller caller, TimeSource time) {
 
   /**
    * A request to reset a group's offsets in a topic.
@@ -182,32 +188,31 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
 
   /** Changes a group's settings. A retry limit or delay that a client sends takes precedence. */
   @PutMapping
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
-  @MergedBy(GroupMerges.ChangeMerge.class)
+  @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   GroupSettingsView update(
       @PathVariable String name, GroupCreation options, @RequestBody GroupUpdate request) {
     requireGroup(name, options);
-    BrokerAdmin.of(brokers.current()).groups().ensureExists(name);
-    GroupConfig old = groups().find(name).orElseThrow(() -> NotFoundErrors.group(name));
+    caller.recordReason(request.reason());
+    return GroupSettingsView.of(
+        new GroupWriteService(scopes.current()).update(name, old -> changed(old, request)));
+  }
+
+  private static GroupConfig changed(GroupConfig old, GroupUpdate request) {
     Map<String, String> attributes = new HashMap<>(old.attributes());
     if (request.priorityFactor() != null) {
       attributes.put(QueueOrder.PRIORITY_FACTOR, request.priorityFactor().toString());
     }
-    GroupConfig changed =
-        new GroupConfig(
-            name,
-            old.consumes(),
-            old.broadcasts(),
-            Objects.requireNonNullElse(request.ordered(), old.ordered()),
-            old.notifies(),
-            old.retryQueues(),
-            Objects.requireNonNullElse(request.maxRetries(), old.maxRetries()),
-            attributes,
-            old.others(),
-            request.retryDelays() == null ? old.retryPolicy() : retryPolicy(request.retryDelays()));
-    caller.recordReason(request.reason());
-    groups().createOrUpdate(changed);
-    return GroupSettingsView.of(changed);
+    return new GroupConfig(
+        old.name(),
+        old.consumes(),
+        old.broadcasts(),
+        Objects.requireNonNullElse(request.ordered(), old.ordered()),
+        old.notifies(),
+        old.retryQueues(),
+        Objects.requireNonNullElse(request.maxRetries(), old.maxRetries()),
+        attributes,
+        old.others(),
+        request.retryDelays() == null ? old.retryPolicy() : retryPolicy(request.retryDelays()));
   }
 
   private static RetryPolicy retryPolicy(List<String> delays) {
@@ -235,8 +240,7 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
 
   /** Pauses or resumes a group. Its consumers stay connected, and wait without errors. */
   @PutMapping("/paused")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
-  @MergedBy(GroupMerges.ChangeMerge.class)
+  @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   GroupPause setPaused(
       @PathVariable String name, GroupCreation options, @RequestBody GroupPause request) {
     requireGroup(name, options);
@@ -246,8 +250,8 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
           "'paused' is required", "Send {\"paused\":true} to pause the group, or false to resume.");
     }
     caller.recordReason(request.reason());
-    BrokerAdmin.of(brokers.current()).groups().ensureExists(name);
-    BrokerAdmin.of(brokers.current()).groups().setPaused(name, paused);
+    new GroupWriteService(scopes.current())
+        .setPaused(name, Optional.of(Instant.ofEpochMilli(time.nowMs())).filter(_ -> paused));
     return request;
   }
 
@@ -286,11 +290,11 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
    * its offsets.
    */
   @DeleteMapping
-  @MergedBy(GroupMerges.DeleteMerge.class)
+  @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion request) {
     requireGroup(name, new GroupCreation(false));
     GroupAdmin.DeletionEffect effect =
-        BrokerAdmin.of(brokers.current()).groups().previewDeletion(name);
+        new GroupWriteService(scopes.current()).previewDeletion(name);
     GroupLoss loss =
         new GroupLoss(
             effect.deadLetters() + effect.retries(),
@@ -302,7 +306,7 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
       return ResponseEntity.ok(loss);
     }
     loss.requireAccepted(request.expected());
-    groups().delete(name, true);
+    scopes.current().change(ConfigurationEdit.remove(CatalogKind.GROUP, name));
     return ResponseEntity.noContent().build();
   }
 
@@ -311,7 +315,8 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
    * check too, so that no operator is asked to confirm a change that the broker would reject.
    */
   private void requireGroup(String name, GroupCreation options) {
-    if (brokers.isStreamApplication(name)) {
+    ConfigurationScope scope = scopes.current();
+    if (scope.admin().streamApplications().contains(name)) {
       throw ApiException.conflict(
           "GROUP_OF_STREAM",
           "Group "
@@ -320,7 +325,7 @@ record GroupWriteController(BrokerResolver brokers, RestCaller caller, TimeSourc
               + " state",
           "To delete both the offsets and the state, run './mq streams reset " + name + "'.");
     }
-    if (!Boolean.TRUE.equals(options.create())) {
+    if (!Boolean.TRUE.equals(options.create()) && scope.find(CatalogKind.GROUP, name).isEmpty()) {
       brokers.requireGroup(name);
     }
   }

@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.jobs;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.job.protocol.PlannedChange;
 import io.escrowmq.job.protocol.PlannerRequest;
 import io.escrowmq.job.protocol.PlannerResponse;
@@ -10,6 +11,7 @@ import io.escrowmq.server.jobs.PlannerClient.PlannerSession;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.jobs.JobAdmin;
@@ -45,14 +47,20 @@ final class JobChangeService {
   private static final int SAMPLE_SIZE = 100;
 
   private final BrokerResolver brokers;
+  private final ScopeResolver scopes;
   private final RestCaller caller;
   private final JobSupervisor supervisor;
   private final TimeSource time;
 
   JobChangeService(
-      BrokerResolver brokers, RestCaller caller, JobSupervisor supervisor, TimeSource time) {
+      BrokerResolver brokers,
+      ScopeResolver scopes,
+      RestCaller caller,
+      JobSupervisor supervisor,
+      TimeSource time) {
     this.time = time;
     this.brokers = brokers;
+    this.scopes = scopes;
     this.caller = caller;
     this.supervisor = supervisor;
   }
@@ -144,6 +152,7 @@ final class JobChangeService {
     JobRequirements requirements = new JobRequirements(revision.broker(), job);
     requirements.checkPermissions(caller.current());
     requirements.checkTopics(
+        scopes::topicExists,
         brokers.lifecycle().require().settings().broker().topics().autoCreate());
     new JobGroups(revision.broker(), job.name(), revision.before()).checkAvailable(job);
     revision.checkCompatible(job, planned);
@@ -175,7 +184,7 @@ final class JobChangeService {
     BrokerServices broker = revision.broker();
     JobGroups groups = new JobGroups(broker, job.name(), revision.before());
     boolean reset = revision.change().resets();
-    createOutputTopics(broker, job);
+    createOutputTopics(job);
     if (revision.before().isPresent()) {
       jobs().control(job.name(), it -> it.withPaused(true));
       awaitStopped(broker, job.name());
@@ -194,7 +203,10 @@ final class JobChangeService {
       }
     }
     groups.deleteAllExcept(job.plan().groups(job.name()));
-    groups.create(job, delivery -> revision.continuedDelivery(job.plan(), delivery).isEmpty());
+    groups.create(
+        scopes.uncheckedForCreation(),
+        job,
+        delivery -> revision.continuedDelivery(job.plan(), delivery).isEmpty());
     boolean stopped =
         broker
             .operations()
@@ -218,11 +230,14 @@ final class JobChangeService {
    * Creates the job's missing output topics, so that consumers can subscribe before the worker has
    * started. The job has been validated, so a topic can be missing only if auto-creation is on.
    */
-  private void createOutputTopics(BrokerServices broker, StoredJob job) {
+  private void createOutputTopics(StoredJob job) {
     int queues = brokers.lifecycle().require().settings().broker().topics().queues();
     job.plan().topicsWritten().stream()
-        .filter(topic -> broker.topics().route(topic).isEmpty() && !topic.equals(SagaDesk.TOPIC))
-        .forEach(topic -> broker.topics().createOrUpdate(TopicConfig.of(topic, queues)));
+        .filter(topic -> !scopes.topicExists(topic) && !topic.equals(SagaDesk.TOPIC))
+        .forEach(topic ->
+            scopes
+                .uncheckedForCreation()
+                .change(ConfigurationEdit.createIfAbsent(TopicConfig.of(topic, queues))));
   }
 
   /** Deletes a job for which the caller has called {@link JobAdmin#prepareRemoval}. */

@@ -1,7 +1,9 @@
 package io.escrowmq.server.rest.jobs;
 
+import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.server.jobs.TopicQueues;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
@@ -52,11 +54,11 @@ record JobGroups(BrokerServices broker, String name, Optional<StoredJob> before)
    * topic that the job forwards to a web hook or database). If the job itself writes that topic,
    * the delivery begins at the topic's end. Otherwise it begins at the job's start time.
    */
-  void create(StoredJob job, Predicate<JobDelivery> isNew) {
+  void create(ConfigurationScope scope, StoredJob job, Predicate<JobDelivery> isNew) {
     for (String group : job.plan().groups(name)) {
       if (directory().find(group).isEmpty()) {
-        directory()
-            .createOrUpdate(
+        scope.change(
+            ConfigurationEdit.createIfAbsent(
                 new GroupConfig(
                     group,
                     true,
@@ -67,7 +69,7 @@ record JobGroups(BrokerServices broker, String name, Optional<StoredJob> before)
                     MAX_RETRIES,
                     Map.of(),
                     Map.of(StoredJob.GROUP_SETTING, name),
-                    RetryPolicy.LEVELS));
+                    RetryPolicy.LEVELS)));
       }
     }
     for (JobDelivery delivery : job.plan().deliveries()) {

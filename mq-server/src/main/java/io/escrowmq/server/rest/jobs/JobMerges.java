@@ -105,7 +105,7 @@ final class JobMerges {
     @Override
     public BrokerResponse merge(ScatterGather request) {
       return failure(withJob(request.sendToAll(Map.of(STEP, ChangeStep.PAUSE.name())).values()))
-          .orElseGet(() -> new MergeFunction.ReplicatedChange().merge(request));
+          .orElseGet(() -> new MergeFunction.ShardDataChange().merge(request));
     }
   }
 

@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.User;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.springframework.http.HttpStatus;
 
@@ -67,7 +68,7 @@ record JobRequirements(BrokerServices broker, StoredJob job) {
     }
   }
 
-  void checkTopics(boolean autoCreate) {
+  void checkTopics(Predicate<String> exists, boolean autoCreate) {
     JobPlan plan = job.plan();
     for (String topic :
         Stream.concat(plan.topicsRead().stream(), plan.topicsWritten().stream()).toList()) {
@@ -84,10 +85,7 @@ record JobRequirements(BrokerServices broker, StoredJob job) {
             "Set 'answers' to another topic than " + delivery.topic() + ".");
       }
     }
-    List<String> missing =
-        plan.topicsWritten().stream()
-            .filter(topic -> broker.topics().route(topic).isEmpty())
-            .toList();
+    List<String> missing = plan.topicsWritten().stream().filter(exists.negate()).toList();
     if (!autoCreate && !missing.isEmpty()) {
       throw ApiException.notFound(
           "TOPIC_NOT_FOUND",

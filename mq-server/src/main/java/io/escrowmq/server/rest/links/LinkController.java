@@ -8,6 +8,7 @@ import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.TimeParameters;
+import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.links.LinkAdmin;
 import io.escrowmq.spi.protocol.links.LinkStatus;
 import io.escrowmq.spi.protocol.security.Role;
@@ -32,7 +33,8 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/links")
-record LinkController(BrokerResolver brokers, RestCaller caller, TimeSource time) {
+record LinkController(
+    BrokerResolver brokers, ScopeResolver scopes, RestCaller caller, TimeSource time) {
 
   /** All linked sites, in name order. */
   record LinkList(List<LinkView> links) {}
@@ -99,11 +101,11 @@ record LinkController(BrokerResolver brokers, RestCaller caller, TimeSource time
 
   /** Creates the site's user and missing topics, and adds to its permissions. */
   @PutMapping("/{site}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   @RequiresRole(Role.ADMIN)
   SiteAllowed allow(@PathVariable String site, @RequestBody SiteRequest request) {
     caller.recordReason(request.reason());
-    return new SiteProvisioner(brokers.current(), site)
+    return new SiteProvisioner(scopes.current(), site)
         .allow(names(request.up(), site), names(request.down(), site), request.secret());
   }
 
@@ -117,7 +119,7 @@ record LinkController(BrokerResolver brokers, RestCaller caller, TimeSource time
 
   /** Deletes the site's user and consumer group, and with {@code forget} also its positions. */
   @DeleteMapping("/{site}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void remove(
@@ -125,7 +127,7 @@ record LinkController(BrokerResolver brokers, RestCaller caller, TimeSource time
       @RequestParam(defaultValue = "false") boolean forget,
       @RequestParam(required = false) @Nullable String reason) {
     caller.recordReason(reason);
-    if (!new SiteProvisioner(brokers.current(), site).remove(forget)) {
+    if (!new SiteProvisioner(scopes.current(), site).remove(forget)) {
       throw notFound(site);
     }
   }

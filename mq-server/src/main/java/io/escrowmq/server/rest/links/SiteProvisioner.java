@@ -1,12 +1,16 @@
 package io.escrowmq.server.rest.links;
 
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.links.protocol.LinkLimits;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.PolicyEntry;
@@ -14,50 +18,59 @@ import io.escrowmq.spi.protocol.security.ResourcePattern;
 import io.escrowmq.spi.protocol.security.ResourceType;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
-import io.escrowmq.spi.protocol.security.Users;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 
-/** Creates and deletes the user, permissions and topics of a site on one broker. */
-record SiteProvisioner(BrokerServices broker, String site) {
+/** Creates and deletes the user, permissions and topics of a site. */
+record SiteProvisioner(ConfigurationScope scope, String site) {
 
-  /**
-   * Adds to the site's permissions. Each step is idempotent, so a failed request can be repeated.
-   */
+  /** Adds to the site's permissions. The other brokers list the site from its first contact. */
   LinkController.SiteAllowed allow(List<String> up, List<String> down, @Nullable String secret) {
     validate(up, down);
     boolean known = checkUser(secret);
-    broker.links().admin().register(site);
-    if (!known && secret != null) {
-      broker
-          .authority()
-          .users()
-          .create(new User(site, new Secret(secret), User.Type.NORMAL, User.Status.ENABLED));
+    scope.broker().links().admin().register(site);
+    List<ConfigurationEdit> edits = new ArrayList<>();
+    if (secret != null) {
+      User user = new User(site, new Secret(secret), User.Type.NORMAL, User.Status.ENABLED);
+      edits.add(
+          new ConfigurationEdit.Update<>(
+              CatalogKind.USER, site, it -> Optional.of(it.orElse(user))));
     }
     List<String> created =
         Stream.concat(up.stream(), down.stream())
             .map(SiteProvisioner::topicOf)
             .distinct()
-            .filter(it -> broker.topics().configured(it).isEmpty())
+            .filter(it -> scope.find(CatalogKind.TOPIC, it).isEmpty())
             .toList();
-    created.forEach(it -> broker.topics().createOrUpdate(TopicConfig.of(it, 1)));
+    created.forEach(it -> edits.add(ConfigurationEdit.createIfAbsent(TopicConfig.of(it, 1))));
     if (known || secret != null) {
-      Acl acl = grant(acl(), groupResource(), Action.SUB);
-      for (String path : up) {
-        acl = grant(acl, topicResource(path), Action.PUB);
-      }
-      for (String topic : down) {
-        acl = grant(acl, topicResource(topic), Action.SUB);
-      }
-      broker.authority().acls().put(acl);
+      edits.add(
+          new ConfigurationEdit.Update<>(
+              CatalogKind.ACL,
+              site,
+              it -> Optional.of(grantAll(it.orElse(Acl.empty(site)), up, down))));
     }
+    scope.change(edits);
+    return new LinkController.SiteAllowed(site, created, scope.broker().authority().enforced());
+  }
 
-    return new LinkController.SiteAllowed(site, created, broker.authority().enforced());
+  private Acl grantAll(Acl before, List<String> up, List<String> down) {
+    Acl acl = grant(before, groupResource(), Action.SUB);
+    for (String path : up) {
+      acl = grant(acl, topicResource(path), Action.PUB);
+    }
+    for (String topic : down) {
+      acl = grant(acl, topicResource(topic), Action.SUB);
+    }
+    return acl;
   }
 
   private void validate(List<String> up, List<String> down) {
@@ -104,23 +117,21 @@ record SiteProvisioner(BrokerServices broker, String site) {
    * exists.
    */
   private boolean checkUser(@Nullable String secret) {
-    Users users = broker.authority().users();
-    Optional<User> known = users.find(site);
-    if (known.filter(SiteProvisioner::isOperator).isPresent()) {
+    Collection<User> known = scope.byShard(CatalogKind.USER, site).values();
+    if (known.stream().anyMatch(SiteProvisioner::isOperator)) {
       throw ApiException.invalid(
           "User " + site + " is an operator, and must not be used for a site",
           "Give the site another name.");
     }
-    if (known.isPresent()) {
-      requireUnchanged(known.get(), secret);
-    } else if (secret == null && broker.authority().enforced()) {
+    known.forEach(it -> requireUnchanged(it, secret));
+    if (known.isEmpty() && secret == null && scope.broker().authority().enforced()) {
       throw new ApiException(
           HttpStatus.BAD_REQUEST,
           "SECRET_REQUIRED",
           "The new site " + site + " needs a secret",
           "Add 'secret' to the request.");
     }
-    return known.isPresent();
+    return !known.isEmpty();
   }
 
   /**
@@ -128,7 +139,7 @@ record SiteProvisioner(BrokerServices broker, String site) {
    * into a site's user.
    */
   private void requireUnchanged(User user, @Nullable String secret) {
-    if (!hasLinkGroup() && broker.authority().acls().find(site).isPresent()) {
+    if (!hasLinkGroup() && scope.find(CatalogKind.ACL, site).isPresent()) {
       throw ApiException.conflict(
           "USER_EXISTS",
           "User " + site + " has permissions, but does not belong to a site",
@@ -149,15 +160,9 @@ record SiteProvisioner(BrokerServices broker, String site) {
   }
 
   private boolean hasLinkGroup() {
-    return acl().custom().stream().anyMatch(it -> it.resources().equals(groupResource()));
-  }
-
-  private Acl acl() {
-    return broker
-        .authority()
-        .acls()
-        .find(site)
-        .orElseGet(() -> new Acl(site, List.of(), List.of()));
+    return scope.byShard(CatalogKind.ACL, site).values().stream()
+        .flatMap(it -> it.custom().stream())
+        .anyMatch(it -> it.resources().equals(groupResource()));
   }
 
   private Acl grant(Acl acl, ResourcePattern resource, Action action) {
@@ -193,11 +198,31 @@ record SiteProvisioner(BrokerServices broker, String site) {
    * first, so that the site cannot reconnect and register again in between.
    */
   boolean remove(boolean forget) {
-    Users users = broker.authority().users();
-    boolean ownUser = users.find(site).filter(it -> !isOperator(it)).isPresent() && hasLinkGroup();
+    Collection<User> known = scope.byShard(CatalogKind.USER, site).values();
+    boolean ownUser =
+        !known.isEmpty() && known.stream().noneMatch(SiteProvisioner::isOperator) && hasLinkGroup();
     if (ownUser) {
-      users.delete(site);
+      scope.change(ConfigurationEdit.remove(CatalogKind.USER, site));
     }
-    return broker.links().admin().remove(site, forget) || ownUser;
+    boolean listed = scope.broker().links().admin().remove(site, forget);
+    // Each shard has its own positions of the link.
+    Map<String, String> parameters =
+        Map.of("forget", Boolean.toString(forget), "reason", Author.current().reason());
+    Collection<BrokerResponse> others =
+        scope
+            .askOthers(
+                scope.admin().shards(),
+                "DELETE",
+                "/api/v1/links/" + site,
+                (request, broker) -> request.send(broker, parameters))
+            .values();
+    others.stream()
+        .filter(it -> !it.ok())
+        .forEach(it ->
+            it.withDetail(
+                    "The site is removed, but a broker still lists its link: " + it.text("detail"),
+                    "")
+                .orThrow());
+    return ownUser || listed || !others.isEmpty();
   }
 }

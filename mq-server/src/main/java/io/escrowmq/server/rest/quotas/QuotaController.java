@@ -1,21 +1,24 @@
 package io.escrowmq.server.rest.quotas;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.JsonFigures;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.ResultPage;
 import io.escrowmq.server.rest.SortedPageMerge;
-import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.quotas.QuotaEntity;
 import io.escrowmq.spi.protocol.quotas.QuotaKind;
 import io.escrowmq.spi.protocol.quotas.QuotaLimits;
 import io.escrowmq.spi.protocol.quotas.QuotaUsage;
 import io.escrowmq.spi.protocol.security.Role;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -34,9 +37,9 @@ import org.springframework.web.bind.annotation.RestController;
 /** Manages the quotas of users and topics. Each broker enforces a quota on its own traffic. */
 @RestController
 @RequiresRole(Role.LOOK)
-@AnsweredBy(AnsweredBy.RouteTarget.ANY_BROKER)
+@AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
 @RequestMapping("/api/v1/quotas")
-record QuotaController(BrokerResolver brokers, RestCaller caller) {
+record QuotaController(ScopeResolver scopes, RestCaller caller) {
 
   /**
    * The limits of a user or topic. An absent limit is inherited from the default, and -1 means
@@ -82,7 +85,7 @@ record QuotaController(BrokerResolver brokers, RestCaller caller) {
    *
    * @param type {@code user} or {@code topic}
    * @param name empty for the default
-   * @param exists false if the broker has no user or topic of this name
+   * @param exists false if there is no user or topic of this name
    */
   record QuotaView(String type, String name, boolean exists, QuotaValues limits) {}
 
@@ -127,10 +130,11 @@ record QuotaController(BrokerResolver brokers, RestCaller caller) {
   /** Lists the configured quotas. */
   @GetMapping
   QuotaList list() {
-    BrokerServices broker = brokers.current();
+    ConfigurationScope scope = scopes.current();
     return new QuotaList(
-        broker.operations().quotas().list().entrySet().stream()
-            .map(it -> view(broker, it.getKey(), it.getValue()))
+        scope.admin().list(CatalogKind.QUOTA).stream()
+            .map(it -> view(scope, CatalogKind.quotaEntityOf(it.name()), it.value()))
+            .sorted(Comparator.comparing(QuotaView::type).reversed())
             .toList());
   }
 
@@ -144,7 +148,7 @@ record QuotaController(BrokerResolver brokers, RestCaller caller) {
       @RequestParam(required = false) @Nullable String search) {
     ResultPage<QuotaUsage> page =
         ResultPage.of(
-            brokers.current().operations().quotas().usage(),
+            scopes.current().broker().operations().quotas().usage(),
             ResultPage.PageRequest.of(limit, cursor, search),
             it -> it.entity().name(),
             it -> it.entity().text() + " " + it.kind().label());
@@ -154,7 +158,6 @@ record QuotaController(BrokerResolver brokers, RestCaller caller) {
 
   /** Replaces the default limits of each user ({@code users}) or of each topic ({@code topics}). */
   @PutMapping("/defaults/{type}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
   QuotaView putDefault(
       @PathVariable String type,
@@ -165,7 +168,6 @@ record QuotaController(BrokerResolver brokers, RestCaller caller) {
 
   /** Removes the default limits of users or of topics. */
   @DeleteMapping("/defaults/{type}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void deleteDefault(
@@ -175,7 +177,6 @@ record QuotaController(BrokerResolver brokers, RestCaller caller) {
 
   /** Replaces the limits of one user ({@code users}) or one topic ({@code topics}). */
   @PutMapping("/{type}/{name}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
   QuotaView put(
       @PathVariable String type,
@@ -187,7 +188,6 @@ record QuotaController(BrokerResolver brokers, RestCaller caller) {
 
   /** Removes the limits of one user or topic, to which the default then applies. */
   @DeleteMapping("/{type}/{name}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
   @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void delete(
@@ -199,28 +199,30 @@ record QuotaController(BrokerResolver brokers, RestCaller caller) {
 
   private QuotaView replace(QuotaEntity entity, QuotaValues values, @Nullable String reason) {
     caller.recordReason(reason);
-    BrokerServices broker = brokers.current();
+    ConfigurationScope scope = scopes.current();
     QuotaLimits limits = values.limits();
-    broker.operations().quotas().put(entity, limits);
-    return view(broker, entity, limits);
+    scope.change(ConfigurationEdit.put(CatalogKind.QUOTA, CatalogKind.nameOf(entity), limits));
+    return view(scope, entity, limits);
   }
 
   private void remove(QuotaEntity entity, @Nullable String reason) {
     caller.recordReason(reason);
-    if (!brokers.current().operations().quotas().remove(entity)) {
+    ConfigurationScope scope = scopes.current();
+    if (scope.find(CatalogKind.QUOTA, CatalogKind.nameOf(entity)).isEmpty()) {
       throw ApiException.notFound(
           "QUOTA_NOT_FOUND",
           "There is no quota of " + entity.text(),
           "List the quotas with './mq quota list'.");
     }
+    scope.change(ConfigurationEdit.remove(CatalogKind.QUOTA, CatalogKind.nameOf(entity)));
   }
 
-  private static QuotaView view(BrokerServices broker, QuotaEntity entity, QuotaLimits limits) {
+  private QuotaView view(ConfigurationScope scope, QuotaEntity entity, QuotaLimits limits) {
     boolean exists =
         entity.isDefault()
             || switch (entity.type()) {
-              case USER -> broker.authority().users().find(entity.name()).isPresent();
-              case TOPIC -> broker.topics().route(entity.name()).isPresent();
+              case USER -> scope.find(CatalogKind.USER, entity.name()).isPresent();
+              case TOPIC -> scopes.topicExists(entity.name());
             };
     return new QuotaView(entity.type().label(), entity.name(), exists, QuotaValues.of(limits));
   }

@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.server.retention.RetentionChange;
+import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requested settings of a topic. An absent setting keeps its value or gets the default.
  *
+ * @param queues the number of queues on each of the topic's brokers
+ * @param brokers the brokers that take the topic's messages, or {@code ["all"]}. If absent, a new
+ *     topic gets all brokers, and an existing topic keeps its brokers
  * @param type the attribute {@code message.type}, such as PRIORITY or FIFO
  */
 record TopicChangeRequest(
@@ -25,7 +30,8 @@ record TopicChangeRequest(
     @Nullable Boolean ordered,
     @Nullable Map<String, String> attributes,
     @Nullable RetentionChange retention,
-    @Nullable String type) {
+    @Nullable String type,
+    @Nullable List<String> brokers) {
 
   /** Returns the configuration with the requested settings. */
   TopicConfig applyTo(TopicConfig before) {
@@ -49,5 +55,28 @@ record TopicChangeRequest(
         before.systemFlag(),
         requireNonNullElse(ordered(), before.ordered()),
         change == null ? attributes : change.applyTo(attributes));
+  }
+
+  /** Returns the request that asks a broker for this configuration. */
+  static TopicChangeRequest of(TopicConfig topic, TopicChanges.RemovedQueues removed) {
+    return new TopicChangeRequest(
+        null,
+        topic.readQueues(),
+        removed == TopicChanges.RemovedQueues.HIDE ? (Integer) topic.readQueues() : null,
+        topic.writeQueues(),
+        topic.readable(),
+        topic.writable(),
+        topic.ordered(),
+        topic.attributes(),
+        null,
+        null,
+        null);
+  }
+
+  /**
+   * Removed queues stay readable while they have unread messages, unless {@code readQueues} is set.
+   */
+  TopicChanges.RemovedQueues removedQueues() {
+    return readQueues == null ? TopicChanges.RemovedQueues.DRAIN : TopicChanges.RemovedQueues.HIDE;
   }
 }

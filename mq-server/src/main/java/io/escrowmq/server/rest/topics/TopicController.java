@@ -8,6 +8,7 @@ import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.ResultPage;
+import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.server.rest.topics.TopicFigureReader.TopicFigures;
 import io.escrowmq.server.retention.RetentionLoss;
 import io.escrowmq.server.retention.RetentionView;
@@ -27,12 +28,15 @@ import io.escrowmq.tx.audit.AuditTrail;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
@@ -53,6 +57,7 @@ import org.springframework.web.util.UriUtils;
 final class TopicController {
 
   private final BrokerResolver brokers;
+  private final ScopeResolver scopes;
 
   /** The system topics that are recognized by their full name. */
   private final Set<String> systemTopics;
@@ -64,12 +69,14 @@ final class TopicController {
 
   TopicController(
       BrokerResolver brokers,
+      ScopeResolver scopes,
       EscrowSettings settings,
       TimeSource time,
       TopicFigureReader figureReader) {
     this.figureReader = figureReader;
     this.time = time;
     this.brokers = brokers;
+    this.scopes = scopes;
     this.systemTopics =
         Set.of(
             AuditTrail.QUEUE.topic(),
@@ -277,7 +284,7 @@ final class TopicController {
   /** Creates a topic. */
   @RequiresRole(Role.OPERATE)
   @PostMapping
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
+  @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   ResponseEntity<TopicView> create(@RequestBody TopicChangeRequest request) {
     TopicConfig created = writes().create(request);
     return ResponseEntity.created(
@@ -295,6 +302,7 @@ final class TopicController {
    * @param delayed the number of these messages that wait for their delivery time or a retry
    * @param inTransactions the number of these messages that open transactions hold; the topic
    *     cannot be deleted while there are any
+   * @param readQueues the most queues that a broker keeps readable after a change
    * @param groups the groups that read the topic
    * @param note any other effect of the change; absent if there is none
    * @param retention the part of the loss that a changed retention causes; absent if the retention
@@ -306,20 +314,42 @@ final class TopicController {
       long unread,
       long delayed,
       long inTransactions,
+      int readQueues,
       List<String> groups,
       @Nullable String note,
       @Nullable RetentionLoss retention)
       implements TopicAnswer {
 
-    /** Returns the total loss of several brokers. */
-    static TopicLoss ofAll(List<TopicLoss> losses) {
+    TopicChanges.Loss counts() {
+      return new TopicChanges.Loss(messages, unread, delayed, inTransactions);
+    }
+
+    TopicLoss withGroups(List<String> more) {
+      return new TopicLoss(
+          messages,
+          unread,
+          delayed,
+          inTransactions,
+          readQueues,
+          Stream.concat(groups.stream(), more.stream()).distinct().sorted().toList(),
+          note,
+          retention);
+    }
+
+    /** Returns the total loss of several brokers, with a note about all of them. */
+    static TopicLoss ofAll(Collection<TopicLoss> losses, Optional<String> common) {
       return new TopicLoss(
           losses.stream().mapToLong(TopicLoss::messages).sum(),
           losses.stream().mapToLong(TopicLoss::unread).sum(),
           losses.stream().mapToLong(TopicLoss::delayed).sum(),
           losses.stream().mapToLong(TopicLoss::inTransactions).sum(),
+          losses.stream().mapToInt(TopicLoss::readQueues).max().orElse(0),
           losses.stream().flatMap(it -> it.groups().stream()).distinct().sorted().toList(),
-          losses.stream().map(TopicLoss::note).filter(Objects::nonNull).findFirst().orElse(null),
+          Stream.concat(
+                  common.stream(), losses.stream().map(TopicLoss::note).filter(Objects::nonNull))
+              .distinct()
+              .reduce((a, b) -> a + " " + b)
+              .orElse(null),
           losses.stream()
               .map(TopicLoss::retention)
               .filter(Objects::nonNull)
@@ -331,35 +361,21 @@ final class TopicController {
   /** Creates or changes a topic. Settings that the request omits stay unchanged. */
   @RequiresRole(Role.OPERATE)
   @PutMapping("/{name}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
-  @MergedBy(TopicChangeMerge.class)
+  @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   ResponseEntity<TopicAnswer> put(
       @PathVariable String name,
       TopicChangeOptions options,
       @RequestBody TopicChangeRequest request) {
-    TopicWriteService.Update update = writes().update(name, request, options);
-    TopicChanges.Effect effect = update.effect();
     if (options.isPreview()) {
-      return ResponseEntity.ok(loss(update.before(), effect));
+      return ResponseEntity.ok(writes().previewUpdate(name, request));
     }
+    TopicWriteService.Update update = writes().update(name, request, options);
     return ResponseEntity.status(update.existed() ? HttpStatus.OK : HttpStatus.CREATED)
-        .body(view(effect.topic(), effect.note().orElse(null), null, null));
-  }
-
-  private TopicLoss loss(TopicConfig before, TopicChanges.Effect effect) {
-    TopicChanges.Loss loss = effect.loss();
-    return new TopicLoss(
-        loss.messages(),
-        loss.unread(),
-        loss.delayed(),
-        loss.inTransactions(),
-        brokers.current().operations().groups().consuming(before.name()),
-        effect.note().orElse(null),
-        effect.retention().map(it -> retention().loss(it, before, effect.topic())).orElse(null));
+        .body(view(update.topic(), update.note().orElse(null), null, null));
   }
 
   private TopicWriteService writes() {
-    return new TopicWriteService(brokers.current().topics(), retention(), defaultQueues);
+    return new TopicWriteService(scopes.current(), retention(), defaultQueues);
   }
 
   private RetentionReport report() {
@@ -369,13 +385,12 @@ final class TopicController {
   /** Deletes a topic with its messages. */
   @RequiresRole(Role.OPERATE)
   @DeleteMapping("/{name}")
-  @AnsweredBy(AnsweredBy.RouteTarget.EACH_BROKER)
-  @MergedBy(TopicChangeMerge.class)
+  @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   ResponseEntity<TopicLoss> delete(@PathVariable String name, TopicChangeOptions options) {
-    TopicConfig topic = brokers.topic(name);
-    TopicChanges.Effect effect = writes().delete(name, options);
-    return options.isPreview()
-        ? ResponseEntity.ok(loss(topic, effect))
-        : ResponseEntity.noContent().build();
+    if (options.isPreview()) {
+      return ResponseEntity.ok(writes().previewDeletion(name));
+    }
+    writes().delete(name, options);
+    return ResponseEntity.noContent().build();
   }
 }

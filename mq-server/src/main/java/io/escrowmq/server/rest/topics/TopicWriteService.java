@@ -1,36 +1,42 @@
 package io.escrowmq.server.rest.topics;
 
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.MessageLossGuard;
+import io.escrowmq.server.rest.NotFoundErrors;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.TopicServices;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
- * Applies an operator's request to the topics of one broker: fills in omitted settings, and
- * requires the confirmation of losses. The broker's {@link TopicChanges} computes the losses. A
- * rejected request changes nothing. Thread-safe.
+ * Applies an operator's request to the topics of its scope: fills in omitted settings, and requires
+ * the confirmation of losses. The brokers compute the losses. A rejected request changes nothing.
+ * Thread-safe.
  */
 final class TopicWriteService {
 
-  private final TopicServices topics;
+  private final ConfigurationScope scope;
+  private final TopicPreviewer previewer;
   private final TopicRetentionAdmin retention;
   private final int defaultQueues;
 
-  TopicWriteService(TopicServices topics, TopicRetentionAdmin retention, int defaultQueues) {
-    this.topics = topics;
+  TopicWriteService(ConfigurationScope scope, TopicRetentionAdmin retention, int defaultQueues) {
+    this.scope = scope;
+    this.previewer = new TopicPreviewer(scope, retention);
     this.retention = retention;
     this.defaultQueues = defaultQueues;
   }
 
-  /**
-   * The result of a change or its preview.
-   *
-   * @param before the previous configuration; for a new topic, the requested one
-   */
-  record Update(boolean existed, TopicConfig before, TopicChanges.Effect effect) {}
+  /** The result of a change. */
+  record Update(boolean existed, TopicConfig topic, Optional<String> note) {}
 
   /** Creates a topic that must not exist yet. */
   TopicConfig create(TopicChangeRequest request) {
@@ -40,47 +46,94 @@ final class TopicWriteService {
           "'name' is required",
           "Send a JSON object with 'name', for example {\"name\":\"orders\",\"queues\":4}.");
     }
-    if (topics.configured(name).isPresent()) {
+    requireAbsent(scope.broker().topics().configured(name), name);
+    TopicConfig created = request.applyTo(TopicConfig.of(name, defaultQueues));
+    scope.change(
+        ConfigurationEdit.updateTopic(
+            name,
+            current -> {
+              requireAbsent(current, name);
+              return created;
+            },
+            placement(request)));
+    return created;
+  }
+
+  private static void requireAbsent(Optional<TopicConfig> topic, String name) {
+    if (topic.isPresent()) {
       throw ApiException.conflict(
           "TOPIC_EXISTS",
           "Topic " + name + " already exists",
           "Change it with PUT /api/v1/topics/" + name + ".");
     }
-    TopicConfig created = request.applyTo(TopicConfig.of(name, defaultQueues));
-    topics.createOrUpdate(created);
-    return created;
   }
 
-  /**
-   * Creates or changes a topic, or previews the change. Removed queues stay readable while they
-   * have unread messages, unless the request sets {@code readQueues}.
-   */
+  private Optional<Set<Integer>> placement(TopicChangeRequest request) {
+    Optional<Set<Integer>> shards = Optional.ofNullable(request.brokers()).map(scope::shardsOf);
+    if (shards.isPresent()
+        && scope.admin().shards().size() == 1
+        && scope.brokerNames().size() > 1) {
+      throw ApiException.invalid(
+          "A request to one broker cannot choose the topic's brokers",
+          "Omit ?broker= (command line: --broker).");
+    }
+    return shards;
+  }
+
+  private ConfigurationEdit.TopicUpdate edit(
+      String name, TopicChangeRequest request, long maxUnread) {
+    return new ConfigurationEdit.TopicUpdate(
+        name,
+        it -> request.applyTo(it.orElse(TopicConfig.of(name, defaultQueues))),
+        placement(request),
+        request.removedQueues(),
+        maxUnread);
+  }
+
+  TopicController.TopicLoss previewUpdate(String name, TopicChangeRequest request) {
+    return previewer.update(edit(name, request, TopicChanges.NO_LIMIT)).withGroups(ownGroups(name));
+  }
+
+  TopicController.TopicLoss previewDeletion(String name) {
+    return previewer.deletion(name).withGroups(ownGroups(name));
+  }
+
+  private List<String> ownGroups(String topic) {
+    return scope.broker().operations().groups().consuming(topic);
+  }
+
+  /** Creates or changes a topic. Each shard keeps the settings that the request omits. */
   Update update(String name, TopicChangeRequest request, TopicChangeOptions options) {
-    Optional<TopicConfig> before = topics.configured(name);
-    TopicConfig requested = request.applyTo(before.orElse(TopicConfig.of(name, defaultQueues)));
-    TopicChanges.RemovedQueues removed =
-        request.readQueues() == null
-            ? TopicChanges.RemovedQueues.DRAIN
-            : TopicChanges.RemovedQueues.HIDE;
-    TopicChanges.Effect effect;
-    if (options.isPreview()) {
-      effect = topics.changes().previewUpdate(requested, removed);
-    } else {
-      if (options.expected() == null && before.isPresent()) {
-        requireConfirmation(before.get(), requested, request, options);
-      }
-      effect = topics.changes().update(requested, removed, options.maxUnread());
-      MessageLossGuard.requireUnread(options.expected(), effect.loss().unread());
+    SortedMap<Integer, TopicConfig> before = scope.byShard(CatalogKind.TOPIC, name);
+    ConfigurationEdit.TopicUpdate edit = edit(name, request, options.maxUnread());
+    if (options.expected() == null) {
+      before.values().forEach(it -> requireConfirmation(it, request.applyTo(it), request, options));
     }
-    return new Update(before.isPresent(), before.orElse(requested), effect);
+    if (MessageOrigin.isRetryOrDeadLetter(name)) {
+      // The permission depends on the origins of each shard's messages.
+      previewer.update(edit);
+    }
+    Optional<String> placement = previewer.placementNote(edit, before);
+    TopicChanges.Effect effect = apply(edit, options);
+    return new Update(
+        !before.isEmpty(),
+        effect.topic(),
+        Stream.concat(placement.stream(), effect.note().stream()).reduce((a, b) -> a + " " + b));
   }
 
-  /** Deletes a topic, or previews the deletion. */
-  TopicChanges.Effect delete(String name, TopicChangeOptions options) {
-    if (options.isPreview()) {
-      return topics.changes().previewDeletion(name);
+  void delete(String name, TopicChangeOptions options) {
+    if (scope.find(CatalogKind.TOPIC, name).isEmpty() || MessageOrigin.isRetryOrDeadLetter(name)) {
+      // Rejects an unknown topic, and failed messages whose origin is denied to the caller.
+      previewer.deletion(name);
     }
-    TopicChanges.Effect effect = topics.changes().delete(name, options.maxUnread());
+    apply(new ConfigurationEdit.Removal(CatalogKind.TOPIC, name, options.maxUnread()), options);
+  }
+
+  private TopicChanges.Effect apply(ConfigurationEdit edit, TopicChangeOptions options) {
+    TopicChanges.Effect effect = scope.change(edit).effects().get(edit.name());
+    if (effect == null) {
+      throw NotFoundErrors.topic(edit.name());
+    }
     MessageLossGuard.requireUnread(options.expected(), effect.loss().unread());
     return effect;
   }
@@ -99,7 +152,7 @@ final class TopicWriteService {
         && retention.needsConfirmation(before, after)
         && (request.retention() != null || retention.dropsLongRetention(before, after))) {
       // A change that the broker would reject is reported as such, not as unconfirmed.
-      topics.changes().previewUpdate(after, TopicChanges.RemovedQueues.DRAIN);
+      scope.broker().topics().changes().previewUpdate(after, TopicChanges.RemovedQueues.DRAIN);
       throw unconfirmedRetention(before.name());
     }
   }

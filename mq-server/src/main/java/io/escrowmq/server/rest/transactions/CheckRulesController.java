@@ -1,11 +1,14 @@
 package io.escrowmq.server.rest.transactions;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.server.files.DurationParser;
+import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
@@ -28,8 +31,9 @@ import org.springframework.web.bind.annotation.RestController;
 /** The rules for when and how often producers receive check-backs for undecided transactions. */
 @RestController
 @RequiresRole(Role.LOOK)
+@AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
 @RequestMapping("/api/v1/transactions/rules")
-record CheckRulesController(BrokerResolver brokers, RestCaller caller) {
+record CheckRulesController(ScopeResolver scopes, RestCaller caller) {
 
   /**
    * Check-back rules. For an absent value, the next more general rules apply, and finally those of
@@ -109,12 +113,12 @@ record CheckRulesController(BrokerResolver brokers, RestCaller caller) {
   RulesList all() {
     return new RulesList(
         RulesView.of(desk().of("", "")),
-        desk().all().stream()
+        scopes.current().admin().list(CatalogKind.CHECK_RULES).stream()
             .map(it ->
                 new EntryView(
-                    it.scope().name().toLowerCase(Locale.ROOT),
-                    it.name(),
-                    RulesView.of(it.rules())))
+                    CatalogKind.scopeOf(it.name()).name().toLowerCase(Locale.ROOT),
+                    CatalogKind.subjectOf(it.name()),
+                    RulesView.of(it.value())))
             .toList());
   }
 
@@ -131,7 +135,11 @@ record CheckRulesController(BrokerResolver brokers, RestCaller caller) {
   @PutMapping("/{scope}/{name}")
   RulesView put(
       @PathVariable String scope, @PathVariable String name, @RequestBody RulesView requested) {
-    desk().put(scope(scope), name, requested.rules(), caller.operator(requested.operator()));
+    ConfigurationEdit edit =
+        ConfigurationEdit.put(
+            CatalogKind.CHECK_RULES, CatalogKind.nameOf(scope(scope), name), requested.rules());
+    String _ = caller.operator(requested.operator());
+    scopes.current().change(edit);
     return RulesView.of(requested.rules());
   }
 
@@ -142,7 +150,11 @@ record CheckRulesController(BrokerResolver brokers, RestCaller caller) {
       @PathVariable String scope,
       @PathVariable String name,
       @RequestParam(required = false) @Nullable String operator) {
-    if (!desk().remove(scope(scope), name, caller.operator(operator))) {
+    String key = CatalogKind.nameOf(scope(scope), name);
+    String _ = caller.operator(operator);
+    boolean existed = scopes.current().find(CatalogKind.CHECK_RULES, key).isPresent();
+    scopes.current().change(ConfigurationEdit.remove(CatalogKind.CHECK_RULES, key));
+    if (!existed) {
       throw ApiException.notFound(
           "RULES_NOT_FOUND",
           scope + " " + name + " has no rules of its own",
@@ -167,6 +179,6 @@ record CheckRulesController(BrokerResolver brokers, RestCaller caller) {
   }
 
   private CheckRulesDesk desk() {
-    return brokers.current().operations().transactionAdmin().rules();
+    return scopes.current().broker().operations().transactionAdmin().rules();
   }
 }

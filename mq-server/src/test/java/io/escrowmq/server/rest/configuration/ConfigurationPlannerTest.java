@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
@@ -99,19 +101,32 @@ final class ConfigurationPlannerTest {
     storage.close();
   }
 
+  private ConfigurationScope scope() {
+    return new ConfigurationScope(
+        caller,
+        BrokerAdmin.of(caller).catalog(),
+        List.of("a", "b"),
+        (_, path) -> {
+          throw new AssertionError(path);
+        },
+        pending -> {
+          throw new AssertionError(pending);
+        });
+  }
+
   private List<ConfigurationSection<?>> sections() {
     return List.of(
         new TopicSection(
-            caller,
+            scope(),
             new TopicRetentionAdmin(BrokerSettings.DEFAULT.retention().store(), ArchiveTier.NONE),
             8),
-        new GroupSection(caller, _ -> false, 16),
-        new QuotaSection(caller.operations().quotas(), caller.authority()),
-        new PermissionSection(caller.authority().acls(), it -> it));
+        new GroupSection(scope(), 16),
+        new QuotaSection(scope()),
+        new PermissionSection(scope(), it -> it));
   }
 
   private ConfigurationPlan plan(String yaml, boolean prune) {
-    return new ConfigurationPlanner("a", List.of("a", "b"), prune).plan(yaml, sections());
+    return new ConfigurationPlanner(scope(), prune).plan(yaml, sections());
   }
 
   private static ConfigurationRequest confirming(Map<String, Long> changes) {
@@ -123,7 +138,7 @@ final class ConfigurationPlannerTest {
   }
 
   private String export() {
-    return ConfigurationFile.export(sections()).yaml();
+    return ConfigurationFile.export(scope(), sections()).yaml();
   }
 
   private void send(String topic, int queue) {
@@ -161,9 +176,7 @@ final class ConfigurationPlannerTest {
           sso/ann: [{resource: '*', deny: All, default: true, addresses: ['::1']}]
         """);
     var stored = sections().stream().map(ConfigurationSection::stored).toList();
-    // The exports of several brokers are parsed and written again.
-    String file =
-        ConfigurationFile.of(ConfigurationFile.export(sections()).sections(), List.of()).yaml();
+    String file = export();
     plan("{topics: {}, groups: {}, quotas: {}, permissions: {}}", true)
         .apply(new ConfigurationRequest(null, null, true, null, null), time);
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -17,6 +19,7 @@ import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,7 +30,7 @@ final class TopicWriteServiceTest {
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final TopicChangeOptions PLAIN = new TopicChangeOptions(null, null, null, null);
-  private static final TopicChangeOptions PREVIEW = new TopicChangeOptions(true, null, null, null);
+
   private static final TopicChangeOptions CONFIRM = new TopicChangeOptions(null, null, null, true);
 
   private final ManualTimeSource time = new ManualTimeSource();
@@ -37,7 +40,16 @@ final class TopicWriteServiceTest {
   private final MessageBroker broker = MessageBroker.start(BrokerSettings.DEFAULT, storage, time);
   private final TopicWriteService service =
       new TopicWriteService(
-          broker.topics(),
+          new ConfigurationScope(
+              broker,
+              BrokerAdmin.of(broker).catalog(),
+              List.of("a"),
+              (_, path) -> {
+                throw new AssertionError(path);
+              },
+              pending -> {
+                throw new AssertionError(pending);
+              }),
           new TopicRetentionAdmin(BrokerSettings.DEFAULT.retention().store(), ArchiveTier.NONE),
           4);
 
@@ -81,7 +93,7 @@ final class TopicWriteServiceTest {
   @Test
   void fewerReadQueuesHideAtMostTheExpectedMessages() {
     String change = "{'readQueues':2,'writeQueues':2}";
-    assertThat(update(change, PREVIEW).effect().loss().unread()).isEqualTo(1);
+    assertThat(service.previewUpdate("orders", request(change)).unread()).isEqualTo(1);
     assertRejected("MORE_THAN_EXPECTED", () -> update(change, expecting(0)));
 
     update(change, expecting(1));
@@ -112,7 +124,7 @@ final class TopicWriteServiceTest {
 
   @Test
   void aDeletionLosesAtMostTheExpectedMessages() {
-    assertThat(service.delete("orders", PREVIEW).loss().unread()).isEqualTo(1);
+    assertThat(service.previewDeletion("orders").unread()).isEqualTo(1);
     assertRejected("MORE_THAN_EXPECTED", () -> service.delete("orders", expecting(0)));
 
     service.delete("orders", expecting(1));

@@ -32,16 +32,8 @@ record CheckedTopics(
 
   @Override
   public void createOrUpdate(TopicConfig topic) {
-    requireToChange(topic);
+    permissionChecker.requireToChangeTopic(broker, topic.name());
     topics.createOrUpdate(topic);
-  }
-
-  private void requireToChange(TopicConfig topic) {
-    permissionChecker.requireTopic(topic.name(), PermissionChecker.CREATE);
-    // For a retry or dead-letter topic, also check the origin topics of the messages, because
-    // settings such as the retention affect those messages.
-    new RetryAndDeadLetterGuard(broker, permissionChecker)
-        .require(topic.name(), PermissionChecker.UPDATE);
   }
 
   @Override
@@ -63,13 +55,8 @@ record CheckedTopics(
 
   @Override
   public void delete(String topic) {
-    requireToDelete(topic);
+    permissionChecker.requireToDeleteTopic(broker, topic);
     topics.delete(topic);
-  }
-
-  private void requireToDelete(String topic) {
-    permissionChecker.requireTopic(topic, PermissionChecker.DELETE);
-    new RetryAndDeadLetterGuard(broker, permissionChecker).require(topic, PermissionChecker.DELETE);
   }
 
   @Override
@@ -77,25 +64,25 @@ record CheckedTopics(
     return new TopicChanges() {
       @Override
       public Effect previewUpdate(TopicConfig topic, RemovedQueues removed) {
-        requireToChange(topic);
+        permissionChecker.requireToChangeTopic(broker, topic.name());
         return topics.changes().previewUpdate(topic, removed);
       }
 
       @Override
       public Effect update(TopicConfig topic, RemovedQueues removed, long maxUnread) {
-        requireToChange(topic);
+        permissionChecker.requireToChangeTopic(broker, topic.name());
         return topics.changes().update(topic, removed, maxUnread);
       }
 
       @Override
       public Effect previewDeletion(String topic) {
-        requireToDelete(topic);
+        permissionChecker.requireToDeleteTopic(broker, topic);
         return topics.changes().previewDeletion(topic);
       }
 
       @Override
       public Effect delete(String topic, long maxUnread) {
-        requireToDelete(topic);
+        permissionChecker.requireToDeleteTopic(broker, topic);
         return topics.changes().delete(topic, maxUnread);
       }
     };

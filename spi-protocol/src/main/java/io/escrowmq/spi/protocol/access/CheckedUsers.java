@@ -1,7 +1,6 @@
 package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.security.Role;
-import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.protocol.security.Users;
 import java.util.List;
@@ -14,8 +13,6 @@ import java.util.function.UnaryOperator;
  */
 record CheckedUsers(Users users, PermissionChecker permissionChecker) implements Users {
 
-  private static final Secret HIDDEN = new Secret("");
-
   private void requireAdministrator() {
     permissionChecker.requireRole(Role.ADMIN, "change users");
   }
@@ -23,19 +20,13 @@ record CheckedUsers(Users users, PermissionChecker permissionChecker) implements
   @Override
   public Optional<User> find(String name) {
     permissionChecker.requireCluster(PermissionChecker.GET);
-    return users.find(name).map(this::redactUnlessAdmin);
+    return users.find(name).map(permissionChecker::redactUnlessAdmin);
   }
 
   @Override
   public List<User> list() {
     permissionChecker.requireCluster(PermissionChecker.GET);
-    return users.list().stream().map(this::redactUnlessAdmin).toList();
-  }
-
-  private User redactUnlessAdmin(User user) {
-    return permissionChecker.user().has(Role.ADMIN)
-        ? user
-        : new User(user.name(), HIDDEN, user.type(), user.status(), user.roles());
+    return users.list().stream().map(permissionChecker::redactUnlessAdmin).toList();
   }
 
   @Override

@@ -18,6 +18,9 @@ import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.protocol.security.Secret;
+import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
 import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
@@ -413,5 +416,46 @@ public record PermissionChecker(Authority authority, Caller caller, Resource clu
         .flatMap(letter ->
             offsets.look(new QueueId(topic, letter.queue()), letter.offset(), 1).stream()
                 .filter(message -> message.queueOffset() == letter.offset()));
+  }
+
+  /**
+   * Throws unless the caller may create or change the topic. For a retry or dead-letter topic, the
+   * origins of its messages count too, because settings such as the retention affect them. Blocks.
+   */
+  public void requireToChangeTopic(BrokerServices unchecked, String topic) {
+    requireTopic(topic, CREATE);
+    new RetryAndDeadLetterGuard(unchecked, this).require(topic, UPDATE);
+  }
+
+  /** Throws unless the caller may delete the topic with its messages. Blocks. */
+  public void requireToDeleteTopic(BrokerServices unchecked, String topic) {
+    requireTopic(topic, DELETE);
+    new RetryAndDeadLetterGuard(unchecked, this).require(topic, DELETE);
+  }
+
+  /** Throws unless the caller may set these check-back rules, or remove the rules if empty. */
+  public void requireToChangeRules(
+      CheckRulesDesk.Scope scope, String name, Optional<CheckRulesDesk.Rules> wanted) {
+    requireRole(Role.SETTLE, "change check-back rules");
+    if (scope == CheckRulesDesk.Scope.TOPIC) {
+      requireNotDenied(Resource.topic(name), PUB);
+    }
+    if (wanted
+            .flatMap(CheckRulesDesk.Rules::onGiveUp)
+            .filter(CheckRulesDesk.OnGiveUp.ROLLBACK::equals)
+            .isPresent()
+        && hasDeniedTopics()) {
+      throw rejection(
+          ("user %s may not enable automatic rollback for the transactions of group %s: they"
+                  + " may involve a topic to which an ACL entry denies the user access")
+              .formatted(user().name(), name));
+    }
+  }
+
+  /** Returns the user without the secret, unless the caller is an administrator. */
+  public User redactUnlessAdmin(User stored) {
+    return user().has(Role.ADMIN)
+        ? stored
+        : new User(stored.name(), new Secret(""), stored.type(), stored.status(), stored.roles());
   }
 }

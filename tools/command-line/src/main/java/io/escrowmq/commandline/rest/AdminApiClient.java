@@ -247,6 +247,11 @@ public final class AdminApiClient {
       JsonNode answer = AdminApiResponse.parseBody(response.statusCode(), response.body());
       answer.path("leftOut").stringValueOpt().ifPresent(this::warnOmitted);
       missingBrokers.note(answer, this::warnOmitted);
+      response
+          .headers()
+          .firstValue("EscrowMQ-Pending-Brokers")
+          .ifPresent(
+              it -> err().println("mq: the change is stored; these brokers will follow: " + it));
       return new AdminApiResponse(answer, response.headers());
     } catch (IOException e) {
       throw connectionFailure(e);

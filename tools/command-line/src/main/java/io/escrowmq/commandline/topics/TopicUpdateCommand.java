@@ -7,6 +7,7 @@ import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.RestFields;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
     name = "update",
     description =
-        "Changes a topic's queues, type, retention or compaction. A change that can delete messages"
+        "Changes a topic's queues, brokers, type, retention or compaction. A change that can delete messages"
             + " shows a preview and asks for confirmation.")
 public final class TopicUpdateCommand implements Callable<Integer> {
 
@@ -29,8 +30,15 @@ public final class TopicUpdateCommand implements Callable<Integer> {
   @Parameters(paramLabel = "TOPIC")
   String topic = "";
 
-  @Option(names = "--queues", paramLabel = "N", description = "Number of queues")
+  @Option(names = "--queues", paramLabel = "N", description = "Number of queues on each broker")
   @Nullable Integer queues;
+
+  @Option(
+      names = "--brokers",
+      paramLabel = "NAME",
+      split = ",",
+      description = "The brokers that take the messages, or 'all'; default: unchanged")
+  @Nullable List<String> brokers;
 
   @Option(
       names = "--type",
@@ -53,7 +61,8 @@ public final class TopicUpdateCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Map<String, Object> change =
-        RestFields.of("queues", queues, "type", type, "retention", retention.fields());
+        RestFields.of(
+            "queues", queues, "brokers", brokers, "type", type, "retention", retention.fields());
     if (change.isEmpty()) {
       throw CliException.usage(
           "no change was given",

@@ -54,9 +54,8 @@ final class ConfigurationTaskIT {
       assertThat(fixture.rest().get(200, "/configuration?broker=" + broker))
           .contains("retention: 1h", "coders", "bytes-in: 1MB", "sso/coder")
           .doesNotContain(OperatorFixture.SECRET);
-      assertThat(fixture.rest().get(200, "/audit?subject=coded&broker=" + broker))
-          .contains("release 7");
     }
+    assertThat(fixture.rest().get(200, "/audit?subject=coded")).contains("release 7");
   }
 
   @Test

@@ -1,0 +1,90 @@
+package io.escrowmq.server.rest.forwarding;
+
+import io.escrowmq.node.ClusterServer;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.BrokerStreams;
+import io.escrowmq.spi.storage.StorageException;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/** Passes a request about the cluster's configuration to the one broker that answers it. */
+public final class CatalogRouting {
+  /**
+   * Marks a request whose parameter {@code broker} only names the broker that answers for the
+   * cluster. A header between servers, and an attribute within one.
+   */
+  private static final String MARKER = "EscrowMQ-Catalog";
+
+  private CatalogRouting() {}
+
+  /** Whether a request to a server of a cluster concerns all brokers. */
+  public static boolean isForCatalog(HttpServletRequest request) {
+    return request.getAttribute(MARKER) != null || request.getHeader(MARKER) != null;
+  }
+
+  /** Whether the cluster's catalog is active. Reads the store until it is. */
+  public static boolean isActive(ClusterServer cluster) {
+    try {
+      return cluster.catalog().image().isActive() || cluster.catalog().refresh().isActive();
+    } catch (StorageException e) {
+      throw ApiException.unavailable(
+          "NOT_SERVING",
+          "The catalog cannot be read: " + e.getMessage(),
+          "Retry in a few seconds.");
+    }
+  }
+
+  /**
+   * A read prefers a broker of this server, so that it works while the first shard has no owner.
+   */
+  static void route(
+      ClusterServer cluster,
+      BrokerHttpClient client,
+      HttpServletRequest request,
+      HttpServletResponse response,
+      FilterChain chain)
+      throws ServletException, IOException {
+    List<String> candidates = isRead(request) ? cluster.brokers() : List.of(cluster.brokerOf(0));
+    Optional<String> local =
+        candidates.stream().filter(it -> cluster.localBroker(it).isPresent()).findFirst();
+    if (local.isPresent()) {
+      request.setAttribute(MARKER, true);
+      chain.doFilter(
+          new ParameterOverrideRequest(request, BrokerResolver.BROKER, local.get()), response);
+      return;
+    }
+    String broker =
+        candidates.stream()
+            .filter(it -> cluster.serverOf(it).isPresent())
+            .findFirst()
+            .orElse(candidates.getFirst());
+    BrokerStreams.relay(
+        client.open(
+            cluster,
+            broker,
+            PeerRequest.of(request).withHeader(MARKER, "true"),
+            request.getInputStream().readAllBytes()),
+        response);
+  }
+
+  static void requirePossibleWithoutCatalog(ClusterServer cluster, HttpServletRequest request) {
+    if (!isRead(request) && cluster.brokers().size() > 1) {
+      throw ApiException.unavailable(
+          "CATALOG_INACTIVE",
+          "Nothing was changed: the cluster's catalog is not active, because a server of an earlier release is running, or the brokers are starting",
+          "Finish the rolling update. Until then, change each of "
+              + cluster.brokers()
+              + " with ?broker= (command line: --broker).");
+    }
+  }
+
+  private static boolean isRead(HttpServletRequest request) {
+    return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
+  }
+}

@@ -1,0 +1,93 @@
+package io.escrowmq.server.rest.groups;
+
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.spi.protocol.GroupConfig;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Creates, changes and pauses groups, and previews their deletion on all shards. Blocking. */
+public final class GroupWriteService {
+  private final ConfigurationScope scope;
+
+  public GroupWriteService(ConfigurationScope scope) {
+    this.scope = scope;
+  }
+
+  private static GroupConfig defaults(String name) {
+    return GroupConfig.of(name, BrokerSettings.Topics.DEFAULT.maxReconsumeTimes());
+  }
+
+  void create(String name) {
+    scope.update(
+        CatalogKind.GROUP,
+        name,
+        current -> {
+          if (current.isPresent()) {
+            throw ApiException.conflict(
+                "GROUP_EXISTS",
+                "Group " + name + " already exists",
+                "Show it with './mq group show " + name + "'.");
+          }
+          return Optional.of(defaults(name));
+        });
+  }
+
+  /** Changes a group, and creates it on the shards that lack it. */
+  GroupConfig update(String name, UnaryOperator<GroupConfig> change) {
+    GroupConfig model = scope.find(CatalogKind.GROUP, name).orElse(defaults(name));
+    return scope
+        .update(CatalogKind.GROUP, name, it -> Optional.of(change.apply(it.orElse(model))))
+        .orElseThrow();
+  }
+
+  /** Pauses a group from this time on, or resumes it if the time is empty. */
+  void setPaused(String name, Optional<Instant> since) {
+    List<ConfigurationEdit> edits = new ArrayList<>();
+    Map<Integer, GroupConfig> stored = scope.byShard(CatalogKind.GROUP, name);
+    if (!stored.keySet().containsAll(scope.admin().shards())) {
+      edits.add(
+          ConfigurationEdit.createIfAbsent(
+              stored.values().stream().findFirst().orElse(defaults(name))));
+    }
+    edits.add(new ConfigurationEdit.Update<>(CatalogKind.PAUSE, name, it -> since.map(it::orElse)));
+    scope.change(edits);
+  }
+
+  /** Returns the effect of a deletion. Fails unless all shards answer. */
+  public GroupAdmin.DeletionEffect previewDeletion(String name) {
+    GroupAdmin.DeletionEffect sum = BrokerAdmin.of(scope.broker()).groups().previewDeletion(name);
+    for (BrokerResponse response :
+        scope
+            .askOthers(
+                scope.admin().shards(),
+                "DELETE",
+                "/api/v1/groups/" + name,
+                (request, broker) -> request.send(broker, Map.of("preview", "true")))
+            .values()) {
+      GroupWriteController.GroupLoss part =
+          response.orThrow().read(GroupWriteController.GroupLoss.class);
+      sum =
+          new GroupAdmin.DeletionEffect(
+              sum.deadLetters() + part.deadLetters(),
+              sum.retries() + part.waitingForRetry(),
+              sum.unread() + part.unread(),
+              Stream.concat(sum.members().stream(), part.members().stream())
+                  .distinct()
+                  .sorted()
+                  .toList());
+    }
+    return sum;
+  }
+}

@@ -1,0 +1,208 @@
+package io.escrowmq.server;
+
+import static io.escrowmq.server.DevicesIT.mq;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.node.ClusterServer;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Placements, differences between brokers, and guards that count the messages of four shards. */
+final class ClusterConfigurationIT {
+  private static final String FIRST_THREE = "escrowmq-0,escrowmq-1,escrowmq-2";
+
+  @TempDir static Path directory;
+  private static RunningServer server;
+
+  @BeforeAll
+  static void start() throws Exception {
+    String address;
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      address = "127.0.0.1:" + socket.getLocalPort();
+    }
+    server =
+        RunningServer.start(
+            directory.resolve("data"),
+            "--escrowmq.storage.type=raft",
+            "--escrowmq.storage.raft.members=" + address,
+            "--escrowmq.storage.raft.address=" + address,
+            "--escrowmq.cluster.shards=4");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() ->
+            cluster().catalog().refresh().isActive()
+                && cluster().brokers().stream()
+                    .allMatch(it ->
+                        cluster().localBroker(it).isPresent()
+                            && cluster()
+                                .serverOf(it)
+                                .filter(owner -> !owner.http().isEmpty())
+                                .isPresent()));
+  }
+
+  @AfterAll
+  static void stop() {
+    server.close();
+  }
+
+  private static ClusterServer cluster() {
+    return (ClusterServer) server.context().getBean(NodeLifecycle.class).require();
+  }
+
+  private static String run(String command) {
+    String output = mq(server, command.split(" ", -1));
+    assertThat(output).as(command).startsWith("0");
+    return output;
+  }
+
+  private static String rest(int status, String method, String path, String body) throws Exception {
+    HttpResponse<String> response =
+        server.request(method, "/api/v1/" + path, body.replace('\'', '"'));
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+    return response.body().replace('"', '\'');
+  }
+
+  private static String get(String path) throws Exception {
+    return rest(200, "GET", path, "");
+  }
+
+  private static String apply(String yaml) throws Exception {
+    return run("apply --yes " + Files.writeString(directory.resolve("file.yaml"), yaml));
+  }
+
+  private static List<Integer> queues(String topic) {
+    return IntStream.range(0, 4)
+        .map(cluster().catalog().refresh().topic(topic).orElseThrow().layout()::queuesOf)
+        .boxed()
+        .toList();
+  }
+
+  private static void awaitDifference(String object) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(run("cluster differences")).contains(object));
+  }
+
+  @Test
+  void onlyAResizeMovesATopic() throws Exception {
+    run("topic create orders --queues 2 --brokers " + FIRST_THREE);
+    assertThat(run("topic update orders --retention 90d")).doesNotContain("Ordering keys");
+    assertThat(apply("topics: {orders: {queues: 2, retention: 91d}}")).contains("Applied 1");
+    rest(409, "POST", "topics", "{'name':'orders'}");
+    rest(400, "PUT", "topics/orders", "{'brokers':['escrowmq-9']}");
+    rest(400, "PUT", "topics/orders?broker=escrowmq-1", "{'brokers':['all']}");
+    assertThat(run("topic update orders --queues 4 --brokers all --preview"))
+        .contains("from 6 queues", "to 16 queues", "official RocketMQ producers");
+    assertThat(queues("orders")).containsExactly(2, 2, 2, 0);
+
+    run("topic update orders --queues 4 --brokers all");
+    assertThat(queues("orders")).containsExactly(4, 4, 4, 4);
+    cluster()
+        .localBroker("escrowmq-3")
+        .orElseThrow()
+        .sending()
+        .send(new SendRequestBuilder("orders").queue(3).build())
+        .toCompletableFuture()
+        .join();
+    String smaller =
+        "topics: {orders: {queues: 2, retention: 91d, brokers: [" + FIRST_THREE + "]}}";
+    assertThat(apply(smaller)).contains("escrowmq-3 take no new messages");
+
+    assertThat(queues("orders")).containsExactly(2, 2, 2, 0);
+    assertThat(apply(smaller)).contains("No changes.");
+    assertThat(get("topics/orders?broker=escrowmq-3")).contains("'readQueues':4", "'messages':1");
+    assertThat(get("configuration")).contains("brokers: [escrowmq-0, escrowmq-1, escrowmq-2]");
+  }
+
+  @Test
+  void aDeletionCountsTheMessagesOfAllShardsAndIsAuditedOnce() throws Exception {
+    run("topic create spread --queues 1 --brokers escrowmq-1,escrowmq-2");
+    run("message send spread a --broker escrowmq-1");
+    run("message send spread b --broker escrowmq-2");
+
+    assertThat(run("topic delete spread --preview")).contains("2 of them unread");
+    assertThat(rest(409, "DELETE", "topics/spread?expected=1", "")).contains("lose 2");
+    rest(204, "DELETE", "topics/spread?expected=2", "");
+
+    rest(404, "DELETE", "topics/spread", "");
+    assertThat(get("audit?subject=spread"))
+        .containsOnlyOnce("topic.create")
+        .containsOnlyOnce("topic.delete");
+  }
+
+  @Test
+  void aChangeWidensNoDifferenceAndThePrintedCommandResolvesIt() throws Exception {
+    rest(201, "POST", "users/ann?broker=escrowmq-2", "{'secret':'anns-secret'}");
+    awaitDifference("user ann");
+    rest(409, "POST", "users/ann", "{'secret':'another'}");
+    rest(200, "PUT", "users/ann", "{'roles':['LOOK']}");
+
+    rest(404, "GET", "users/ann?broker=escrowmq-0", "");
+    assertThat(get("users")).contains("'ann'");
+    assertThat(get("overview")).containsOnlyOnce("BROKERS_DIFFER");
+    String command = "cluster resolve user ann --from escrowmq-2";
+    assertThat(run("cluster differences")).contains(command).doesNotContain("anns-secret");
+
+    run(command);
+    assertThat(get("users/ann?broker=escrowmq-0")).contains("LOOK");
+    assertThat(run("cluster differences")).doesNotContain("user ann");
+  }
+
+  @Test
+  void aResolutionThatShortensARetentionNeedsAConfirmation() {
+    run("topic create kept --queues 1");
+    run("topic update kept --retention 90d --broker escrowmq-1");
+    awaitDifference("topic kept");
+
+    assertThat(mq(server, "cluster", "resolve", "topic", "kept", "--from=escrowmq-0"))
+        .contains("shortens the retention");
+    run("cluster resolve topic kept --from escrowmq-0 --yes");
+    assertThat(run("cluster differences")).doesNotContain("topic kept");
+  }
+
+  @Test
+  void eachKindChangesOnOneBrokerAndThenOnAll() throws Exception {
+    String one = "?broker=escrowmq-3";
+    String rules = "transactions/rules/groups/billing";
+    run("group create billing");
+    rest(200, "PUT", "groups/billing" + one, "{'maxRetries':3}");
+    rest(200, "PUT", "groups/billing/paused" + one, "{'paused':true}");
+    rest(200, "PUT", "quotas/topics/bob" + one, "{'messagesIn':5}");
+    rest(200, "PUT", rules + one, "{'limit':3,'operator':'ann@desk'}");
+    rest(
+        200,
+        "POST",
+        "permissions/add" + one,
+        "{'subject':'sso/bob','entries':[{'resource':'Topic:a','actions':['Pub']}]}");
+    List.of(
+            "group billing",
+            "pause billing",
+            "quota topic:bob",
+            "check-rules g:billing",
+            "permissions sso/bob")
+        .forEach(ClusterConfigurationIT::awaitDifference);
+    assertThat(get("configuration")).contains("groups/billing differs", "quotas/Topic:bob differs");
+
+    assertThat(apply("{groups: {billing: {}}, quotas: {'Topic:bob': {messages-in: 5}}}"))
+        .contains("update groups/billing on escrowmq-3");
+    rest(200, "PUT", "groups/billing/paused", "{'paused':false}");
+    rest(200, "DELETE", rules + "?operator=ann@desk", "");
+    rest(200, "PUT", "permissions", "{'subject':'sso/bob','entries':[]}");
+
+    assertThat(run("cluster differences")).doesNotContain("billing", "bob");
+    rest(204, "DELETE", "groups/billing", "");
+    rest(404, "GET", "groups/billing", "");
+  }
+}
