@@ -15,8 +15,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.broker.catalog.CatalogDraft;
 import io.escrowmq.broker.catalog.CatalogResult;
 import io.escrowmq.broker.catalog.ClusterCatalog;
+import io.escrowmq.broker.encryption.KeyRing;
+import io.escrowmq.broker.encryption.KeyRingSource;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
@@ -34,18 +37,21 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.tx.rules.CheckRulesCodec;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class ClusterCatalogTest {
+final class ClusterCatalogTest {
   private static final User ANN =
       new User("ann", new Secret("ann-secret"), User.Type.NORMAL, User.Status.ENABLED);
   private static final TopicConfig PAYMENTS = TopicConfig.of("payments", 2);
@@ -71,7 +77,7 @@ class ClusterCatalogTest {
           it.put(CHECK_RULES, "g:payers", CheckRulesCodec.NONE);
         });
     assertThat(result.pendingShards()).isEmpty();
-    assertThat(IntStream.range(0, 3).map(it -> rows(it, "audit").size())).containsExactly(1, 0, 0);
+    assertThat(IntStream.range(0, 3).map(it -> rows(it, "audit").size())).containsExactly(8, 0, 0);
 
     MessageBroker added = cluster.addShard();
 
@@ -268,6 +274,63 @@ class ClusterCatalogTest {
           .containsExactly(2);
       assertThat(single.broker(0).authority().users().list()).isEmpty();
     }
+  }
+
+  @Test
+  void aResizeNeedsAllShardsOfTheTopic() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    cluster.stop(2);
+    assertThatThrownBy(() -> change(it -> it.put(TOPIC, "payments", TopicConfig.of("payments", 4))))
+        .hasMessageContaining("shards [2]");
+    assertThat(queues("payments")).containsExactly(2, 2, 2);
+  }
+
+  @Test
+  void aChangeMayExceedOneBatch() {
+    change(it -> IntStream.range(0, 2_100).forEach(n -> it.put(PAUSE, "g" + n, Instant.EPOCH)));
+    change(it -> it.remove(PAUSE, "g7"));
+    assertThat(rows(0, "audit")).hasSize(2_101);
+    assertThat(rows(2, PAUSE.table())).hasSize(2_099);
+    assertThat(rows(2, "catalog"))
+        .as("one entry for each object, and the saga topic")
+        .hasSize(2_101);
+  }
+
+  @Test
+  void aShardThatMissesADeletionDoesNotKeepTheGroupsData() {
+    change(it -> it.put(GROUP, "ledger", GroupConfig.of("ledger", 3)));
+    send(2, "%RETRY%ledger");
+    cluster.settle();
+    cluster.stop(2);
+    change(it -> it.remove(GROUP, "ledger"));
+    change(it -> it.put(GROUP, "ledger", GroupConfig.of("ledger", 3)));
+    cluster.start(2);
+    cluster.settle();
+    assertThat(cluster.storage(2).log().bounds(new QueueId("%RETRY%ledger", 0)).size()).isZero();
+    assertThat(queues("%RETRY%ledger")).containsExactly(1, 1, 1);
+  }
+
+  @Test
+  void everyCopyOfASecretFollowsTheKeyFile() {
+    var keys = new AtomicReference<>(KeyRing.NONE);
+    KeyRingSource file =
+        () -> new KeyRingSource.Reading(Optional.of("keys"), keys.get(), Optional.empty());
+    cluster.close();
+    cluster =
+        new CatalogCluster(
+            2,
+            BrokerSettings.DEFAULT.withSecurity(
+                new SecuritySettings(false, Optional.empty(), false, Duration.ofDays(1), file)),
+            true);
+    change(it -> it.put(USER, "ann", ANN));
+    for (String key : List.of("11", "22")) {
+      keys.set(KeyRing.parse(List.of(key.repeat(32))));
+      cluster.pass(Duration.ofSeconds(25));
+      assertThat(Stream.of(0, 1).flatMap(it -> rows(it, "catalog").stream()))
+          .noneMatch(it -> it.value().asUtf8().contains("ann-secret"));
+      assertThat(cluster.catalog().differences()).isEmpty();
+    }
+    assertThat(cluster.addShard().authority().users().list()).containsExactly(ANN);
   }
 
   private CatalogResult change(Consumer<CatalogDraft> edits) {

@@ -125,7 +125,14 @@ final class ResizeTest {
   @Test
   void keyedSendsWaitUntilEveryShardHasSwitched() {
     resize(1, 2);
-    cluster.unreadable.add(2);
+    // The shard disappears after it has answered the check.
+    cluster
+        .catalog()
+        .beforeApply(next -> {
+          if (!next.isBeingChanged(TOPIC)) {
+            cluster.unreadable.add(2);
+          }
+        });
     resize(1, 1);
     assertThat(codeOf(() -> send("a1"))).isEqualTo(ErrorCode.OVERLOADED);
 

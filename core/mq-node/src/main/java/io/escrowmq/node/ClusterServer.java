@@ -4,6 +4,7 @@ import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.broker.StoredAddresses;
 import io.escrowmq.broker.catalog.CatalogReader;
 import io.escrowmq.node.catalog.ServerCatalog;
+import io.escrowmq.node.catalog.UpgradeTracker;
 import io.escrowmq.node.plugin.ProviderRegistry;
 import io.escrowmq.spi.protocol.AdvertisedAddress;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -90,7 +91,9 @@ public final class ClusterServer implements RunningServer {
             store,
             context.time(),
             tables -> ClusterAuthority.load(tables, settings.broker(), context.time()),
-            () -> localNodes().findAny().isPresent());
+            () -> localNodes().findAny().isPresent(),
+            new UpgradeTracker(
+                () -> leaseManager.view().liveServers(), cluster.lease(), context.time()));
     this.routes =
         new ClusterRoutes(
             cluster, store, context.time(), this::nodeOf, leaseManager::view, catalog.reader());
@@ -101,6 +104,7 @@ public final class ClusterServer implements RunningServer {
             background,
             store,
             routes,
+            catalog,
             protocols,
             new SharedSettingsCheck(cluster.serverName(), this::isAlive));
     this.nameServerServices =

@@ -1,10 +1,11 @@
 package io.escrowmq.node;
 
-import io.escrowmq.node.catalog.ServerCatalog;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.StorageException;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -30,11 +31,18 @@ record ClusterView(
         : new ClusterView(shards, servers, reason);
   }
 
-  /** Whether every live server, and every holder of a current lease, follows the catalog. */
-  boolean areServersUpgraded() {
+  /** Returns the names of the registered servers, and of the holders of current leases. */
+  Set<String> liveServers() {
     return Stream.concat(
             servers.stream().map(ServerState::name),
             shards.stream().filter(ShardState::current).map(ShardState::server))
-        .allMatch(ServerCatalog::isUpgraded);
+        .filter(it -> !it.isEmpty())
+        .collect(Collectors.toSet());
+  }
+
+  boolean hasServerWithoutShard() {
+    return servers.stream()
+        .anyMatch(server ->
+            shards.stream().noneMatch(it -> it.isServed() && it.server().equals(server.name())));
   }
 }

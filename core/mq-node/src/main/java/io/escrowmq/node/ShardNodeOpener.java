@@ -1,6 +1,7 @@
 package io.escrowmq.node;
 
 import io.escrowmq.broker.runtime.ShardSignals;
+import io.escrowmq.node.catalog.ServerCatalog;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.ProtocolProvider;
@@ -20,6 +21,7 @@ final class ShardNodeOpener {
   private final BackgroundWork background;
   private final SharedStore store;
   private final ClusterRoutes routes;
+  private final ServerCatalog catalog;
   private final List<ProtocolProvider> protocols;
   private final SharedSettingsCheck sharedSettingsCheck;
   private final ShardSignals signals = new ShardSignals();
@@ -33,6 +35,7 @@ final class ShardNodeOpener {
       BackgroundWork background,
       SharedStore store,
       ClusterRoutes routes,
+      ServerCatalog catalog,
       List<ProtocolProvider> protocols,
       SharedSettingsCheck sharedSettingsCheck) {
     this.cluster = cluster;
@@ -40,6 +43,7 @@ final class ShardNodeOpener {
     this.background = background;
     this.store = store;
     this.routes = routes;
+    this.catalog = catalog;
     this.protocols = protocols;
     this.sharedSettingsCheck = sharedSettingsCheck;
   }
@@ -68,7 +72,8 @@ final class ShardNodeOpener {
     NodeBootstrap bootstrap =
         new NodeBootstrap(
             node,
-            environment.withPeers(new SharedStorePeers(shard.shard(), store, routes, signals)),
+            environment.withPeers(
+                new SharedStorePeers(shard.shard(), store, routes, catalog, signals)),
             background);
     bootstrap.configureAsShard(shard.shard(), new DeviceShard(routes, store, cluster));
     String name = node.storageType() + ", shard " + shard.shard();

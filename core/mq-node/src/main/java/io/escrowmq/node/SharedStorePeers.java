@@ -2,6 +2,7 @@ package io.escrowmq.node;
 
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.ShardSignals;
+import io.escrowmq.node.catalog.ServerCatalog;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.Tables;
@@ -12,12 +13,19 @@ final class SharedStorePeers implements PeerShards {
   private final int self;
   private final SharedStore store;
   private final ClusterRoutes routes;
+  private final ServerCatalog catalog;
   private final ShardSignals signals;
 
-  SharedStorePeers(int self, SharedStore store, ClusterRoutes routes, ShardSignals signals) {
+  SharedStorePeers(
+      int self,
+      SharedStore store,
+      ClusterRoutes routes,
+      ServerCatalog catalog,
+      ShardSignals signals) {
     this.self = self;
     this.store = store;
     this.routes = routes;
+    this.catalog = catalog;
     this.signals = signals;
   }
 
@@ -53,6 +61,16 @@ final class SharedStorePeers implements PeerShards {
 
   @Override
   public boolean areServersUpgraded() {
-    return routes.view().areServersUpgraded();
+    return catalog.upgrade().areServersUpgraded();
+  }
+
+  @Override
+  public boolean hasServerWithoutShard() {
+    return routes.view().hasServerWithoutShard();
+  }
+
+  @Override
+  public void refreshServerCatalog() {
+    catalog.reader().refresh();
   }
 }

@@ -2,7 +2,9 @@ package io.escrowmq.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.catalog.CatalogReader;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.node.catalog.ServerCatalog;
+import io.escrowmq.node.catalog.UpgradeTracker;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Storage;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -44,6 +47,13 @@ final class ShardFencingTest {
     store = new MemorySharedStore(directory, 1, time);
     ClusterSettings settings =
         new ClusterSettings(1, "a", LEASE, (_, _) -> NodeSettings.defaults(directory), Map.of());
+    ServerCatalog catalog =
+        new ServerCatalog(
+            store,
+            time,
+            tables -> ClusterAuthority.load(tables, BrokerSettings.DEFAULT, time),
+            () -> true,
+            new UpgradeTracker(Set::of, LEASE, time));
     ShardNodeOpener opener =
         new ShardNodeOpener(
             settings,
@@ -51,12 +61,8 @@ final class ShardFencingTest {
             BackgroundWork.THREADS,
             store,
             new ClusterRoutes(
-                settings,
-                store,
-                time,
-                _ -> null,
-                () -> manager.view(),
-                new CatalogReader(() -> store.tables(0))),
+                settings, store, time, _ -> null, () -> manager.view(), catalog.reader()),
+            catalog,
             List.of(),
             new SharedSettingsCheck("a", _ -> false));
     manager =

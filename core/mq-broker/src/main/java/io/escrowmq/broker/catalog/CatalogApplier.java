@@ -33,10 +33,10 @@ final class CatalogApplier {
    */
   void apply(CatalogImage next, ShardStatus status, Set<CatalogKey> lost) {
     long applied = status.appliedVersion();
+    List<CatalogEntry> newer = next.changedAfter(applied);
     List<CatalogEntry> changed =
         CatalogKind.ALL.stream()
-            .flatMap(next::entries)
-            .filter(it -> it.version() > applied)
+            .flatMap(kind -> newer.stream().filter(it -> it.key().is(kind)))
             .toList();
     Predicate<CatalogEntry> replaces = it -> lost.contains(it.key()) || isDirected(it, applied);
     Set<String> checked =

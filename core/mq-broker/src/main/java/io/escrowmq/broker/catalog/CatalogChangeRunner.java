@@ -148,7 +148,7 @@ final class CatalogChangeRunner {
     if (!answered) {
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
-          "nothing was changed: the change depends on the messages of the shards "
+          "nothing was changed: the change affects queues of the shards "
               + silent
               + ", which did not answer",
           "Repeat the request when './mq cluster status' shows all brokers as served.");
@@ -158,6 +158,10 @@ final class CatalogChangeRunner {
   /** Returns the shards that have not applied the version in time. */
   private List<Integer> awaitShards(CatalogImage written) {
     worker.tryStep();
+    if (shards.peers().hasServerWithoutShard()) {
+      // Such a server has no table in which to confirm a version.
+      time.sleep(Duration.ofMillis(ClusterCatalog.POLL_MS * 3 / 2));
+    }
     List<Integer> pending =
         new ArrayList<>(IntStream.range(0, written.head().shards()).boxed().toList());
     BooleanSupplier allApplied =

@@ -9,7 +9,6 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.audit.Author;
-import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.User;
@@ -32,6 +31,9 @@ import java.util.stream.IntStream;
  * see it. A draft checks no permissions. Blocking; not thread-safe.
  */
 public final class CatalogDraft {
+  /** Leaves room for the other parts of an {@link EntryRowKey}. */
+  private static final int MAX_NAME_BYTES = Tables.MAX_KEY_BYTES - 40;
+
   private final CatalogOwner owner;
   private final CatalogTables tables;
   private final int shards;
@@ -143,8 +145,12 @@ public final class CatalogDraft {
         .filter(it -> it.startsWith(name + "@"))
         .forEach(it -> removeDependent(CatalogKind.READ_BAN, it));
     owner.image().topicNames().stream()
-        .filter(it -> MessageOrigin.isRetryOrDeadLetter(it) && TopicNames.groupOf(it).equals(name))
-        .forEach(it -> removeDependent(CatalogKind.TOPIC, it));
+        .filter(it -> TopicNames.isRetry(it) && TopicNames.groupOf(it).equals(name))
+        .forEach(it -> edit(CatalogKind.TOPIC, it).replaceAll(_ -> Optional.empty()));
+    String deadLetters = TopicNames.deadLetterOf(name);
+    if (find(CatalogKind.TOPIC, deadLetters).isPresent()) {
+      removeTopic(deadLetters, TopicChanges.NO_LIMIT);
+    }
   }
 
   private void removeDependent(CatalogKind<?> kind, String name) {
@@ -259,6 +265,12 @@ public final class CatalogDraft {
   }
 
   private EntryEditor edit(CatalogKind<?> kind, String name) {
+    if (name.isEmpty() || Bytes.utf8(name).size() > MAX_NAME_BYTES) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the name of the " + kind.label() + " is empty or too long",
+          "Correct the name.");
+    }
     EntryEditor editor = editor(kind, name);
     audited.computeIfAbsent(editor.key(), _ -> editor.build(0));
     editor.direct();

@@ -84,6 +84,9 @@ final class CatalogFollower {
     restoreChecked |= newest.isActive();
     applied = next;
     caughtUp = true;
+    if (newer && newest.isActive()) {
+      shards.peers().refreshServerCatalog();
+    }
     List<CatalogKey> reported = ownChanges.differing(next);
     store(new ShardStatus(shard, next.head().id(), next.version(), false, reported, answers));
     applier.onRecorded();
@@ -145,8 +148,7 @@ final class CatalogFollower {
   private void apply(CatalogImage next, ShardStatus status) {
     beforeApply.accept(next);
     applier.apply(next, status, restoreChecked ? Set.of() : lostByRestore(next, status));
-    next.entries().stream()
-        .filter(it -> it.version() > status.appliedVersion())
+    next.changedAfter(status.appliedVersion()).stream()
         .forEach(it -> ownChanges.onWritten(it.key()));
   }
 

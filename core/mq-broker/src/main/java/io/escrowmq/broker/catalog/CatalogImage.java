@@ -20,15 +20,29 @@ import java.util.stream.Stream;
 /** One version of the catalog, in memory. Immutable. */
 public final class CatalogImage {
   /** The image of a cluster whose catalog is not active yet. */
-  public static final CatalogImage NONE = new CatalogImage(CatalogHead.NONE, new TreeMap<>());
+  public static final CatalogImage NONE =
+      new CatalogImage(CatalogHead.NONE, new TreeMap<>(), 0, new TreeMap<>());
+
+  private static final int MAX_RECENT = 256;
 
   private final CatalogHead head;
-  private final SortedMap<CatalogKey, CatalogEntry> entries;
+
+  /** Shared by successive images, so that a version does not copy the whole catalog. */
+  private final SortedMap<CatalogKey, CatalogEntry> base;
+
+  private final long baseVersion;
+  private final SortedMap<CatalogKey, CatalogEntry> recent;
   private final Map<String, PlacedTopic> decodedTopics = new ConcurrentHashMap<>();
 
-  private CatalogImage(CatalogHead head, SortedMap<CatalogKey, CatalogEntry> entries) {
+  private CatalogImage(
+      CatalogHead head,
+      SortedMap<CatalogKey, CatalogEntry> base,
+      long baseVersion,
+      SortedMap<CatalogKey, CatalogEntry> recent) {
     this.head = head;
-    this.entries = entries;
+    this.base = base;
+    this.baseVersion = baseVersion;
+    this.recent = recent;
   }
 
   /** Whether all servers are upgraded, and the shards' configuration is in the catalog. */
@@ -145,31 +159,48 @@ public final class CatalogImage {
   }
 
   CatalogEntry entry(CatalogKey key) {
-    CatalogEntry found = entries.get(key);
+    CatalogEntry found = recent.containsKey(key) ? recent.get(key) : base.get(key);
     return found == null ? CatalogEntry.absent(key) : found;
   }
 
   Collection<CatalogEntry> entries() {
-    return entries.values();
+    return merged(base, recent).values();
+  }
+
+  private static SortedMap<CatalogKey, CatalogEntry> merged(
+      SortedMap<CatalogKey, CatalogEntry> older, SortedMap<CatalogKey, CatalogEntry> newer) {
+    SortedMap<CatalogKey, CatalogEntry> all = new TreeMap<>(older);
+    all.putAll(newer);
+    return all;
+  }
+
+  List<CatalogEntry> changedAfter(long version) {
+    return (version >= baseVersion ? recent.values() : entries())
+        .stream().filter(it -> it.version() > version).toList();
   }
 
   Stream<CatalogEntry> entries(CatalogKind<?> kind) {
-    return entries.tailMap(kind.key("")).values().stream().takeWhile(it -> it.key().is(kind));
+    CatalogKey from = kind.key("");
+    CatalogKey to = new CatalogKey(kind.table() + "\0", "");
+    return merged(base.subMap(from, to), recent.subMap(from, to)).values().stream();
   }
 
   /** Returns the entries that the other image lacks, or has in an older version. */
   List<CatalogEntry> newerThan(CatalogImage other) {
     boolean related = other.head.id() == head.id();
-    return entries.values().stream()
-        .filter(it -> !related || it.version() > other.entry(it.key()).version())
-        .toList();
+    boolean sameHistory =
+        related && other.head.writer() == head.writer() && other.version() < version();
+    return (sameHistory ? changedAfter(other.version()) : entries())
+        .stream().filter(it -> !related || it.version() > other.entry(it.key()).version()).toList();
   }
 
   /** Returns the image of another version. The entries of another catalog are dropped. */
   CatalogImage with(CatalogHead next, Collection<CatalogEntry> changed) {
-    SortedMap<CatalogKey, CatalogEntry> all =
-        next.id() == head.id() ? new TreeMap<>(entries) : new TreeMap<>();
+    CatalogImage from = next.id() == head.id() ? this : NONE;
+    SortedMap<CatalogKey, CatalogEntry> all = new TreeMap<>(from.recent);
     changed.forEach(it -> all.put(it.key(), it));
-    return new CatalogImage(next, all);
+    return all.size() > MAX_RECENT
+        ? new CatalogImage(next, merged(from.base, all), next.version(), new TreeMap<>())
+        : new CatalogImage(next, from.base, from.baseVersion, all);
   }
 }

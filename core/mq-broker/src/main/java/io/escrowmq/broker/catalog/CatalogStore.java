@@ -25,7 +25,7 @@ final class CatalogStore {
   static final String TABLE = "catalog";
   static final String STATE_TABLE = "catalog-state";
   private static final Bytes HEAD_KEY = Bytes.utf8("head");
-  private static final int MAX_ROWS_PER_BATCH = 1_000;
+  private static final int MAX_ROWS_PER_BATCH = 2_000;
 
   private final Storage storage;
   private final CatalogReader reader;
@@ -63,7 +63,10 @@ final class CatalogStore {
     return reader.refresh();
   }
 
-  /** Stores the version that follows {@link #image}, with further mutations in the head's batch. */
+  /**
+   * Stores the version that follows {@link #image}, with further mutations. As many of those as fit
+   * are in the head's batch, and the others precede it.
+   */
   CatalogImage write(CatalogHead head, List<CatalogEntry> changed, List<Mutation> records) {
     CatalogImage before = image();
     Mutation unchanged = requireVersion(storage.tables(), before);
@@ -72,7 +75,9 @@ final class CatalogStore {
     }
     clean = false;
     List<List<Mutation>> puts =
-        chunks(changed.stream().flatMap(it -> rowsOf(head.id(), it)).toList());
+        chunks(
+            Stream.concat(changed.stream().flatMap(it -> rowsOf(head.id(), it)), records.stream())
+                .toList());
     Stream<CatalogEntry> replaced =
         head.id() == before.head().id()
             ? changed.stream().map(it -> before.entry(it.key())).filter(it -> it.version() > 0)
@@ -84,7 +89,7 @@ final class CatalogStore {
                 .map(it -> new Mutation.Delete(TABLE, it.key()))
                 .toList());
     List<Mutation> commit = new ArrayList<>(puts.isEmpty() ? List.of() : puts.removeLast());
-    commit.addAll(records);
+
     commit.add(new Mutation.Put(STATE_TABLE, HEAD_KEY, CatalogCodec.encode(head)));
     commit.addAll(deletions.isEmpty() ? List.of() : deletions.removeFirst());
     puts.forEach(chunk -> write(unchanged, chunk));
@@ -127,19 +132,20 @@ final class CatalogStore {
                         bytes, part * size, Math.min(bytes.length, (part + 1) * size)))));
   }
 
+  /** Splits from the end, so that the last batch is full. */
   private static List<List<Mutation>> chunks(List<? extends Mutation> mutations) {
     List<List<Mutation>> chunks = new ArrayList<>();
     long bytes = 0;
-    for (Mutation mutation : mutations) {
+    for (Mutation mutation : mutations.reversed()) {
       if (chunks.isEmpty()
           || chunks.getLast().size() == MAX_ROWS_PER_BATCH
           || bytes > WriteBatch.MAX_BYTES / 4) {
         chunks.add(new ArrayList<>());
         bytes = 0;
       }
-      chunks.getLast().add(mutation);
+      chunks.getLast().addFirst(mutation);
       bytes += mutation instanceof Mutation.Put put ? put.value().size() : 0;
     }
-    return chunks;
+    return chunks.reversed();
   }
 }

@@ -57,7 +57,7 @@ final class CatalogWorker {
       if (runtime.peers().self() == 0) {
         stepAsOwner();
       } else {
-        follower.follow(readOwner());
+        stepAsFollower();
       }
     } finally {
       stepping = false;
@@ -76,12 +76,18 @@ final class CatalogWorker {
     }
   }
 
-  private CatalogImage readOwner() {
+  /** The shard uses its copy while the owner's tables are unreadable. */
+  private void stepAsFollower() {
+    CatalogImage newest = CatalogImage.NONE;
     try {
-      return ownerReader.refresh();
+      newest = ownerReader.refresh();
     } catch (StorageException e) {
-      LOG.debug("the catalog cannot be read, so this shard uses its copy: {}", e.getMessage());
-      return CatalogImage.NONE;
+      // The first shard of a new cluster may have no tables yet.
+      if (follower.applied().isActive()) {
+        throw e;
+      }
+    } finally {
+      follower.follow(newest);
     }
   }
 

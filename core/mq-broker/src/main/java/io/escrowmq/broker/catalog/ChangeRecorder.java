@@ -8,10 +8,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Builds the one audit record of a change of the catalog. Single-use. */
+/**
+ * Builds the audit records of a change of the catalog: one for each object, whatever the number of
+ * shards. Single-use.
+ */
 final class ChangeRecorder {
   private final CatalogDraft draft;
   private final int shards;
@@ -61,23 +63,8 @@ final class ChangeRecorder {
   }
 
   List<Mutation> records(StoredAuditLog log) {
-    if (changes.size() == 1) {
-      CatalogTable.AuditedChange only = changes.getFirst();
-      records.add(log.record(only.action(), only.subject(), only.before(), only.after()));
-    } else if (!changes.isEmpty()) {
-      Map<String, Object> before = new LinkedHashMap<>();
-      Map<String, Object> after = new LinkedHashMap<>();
-      for (CatalogTable.AuditedChange change : changes) {
-        before.put(change.action() + " " + change.subject(), change.before());
-        after.put(change.action() + " " + change.subject(), change.after());
-      }
-      String subjects =
-          changes.stream()
-              .map(CatalogTable.AuditedChange::subject)
-              .distinct()
-              .collect(Collectors.joining(", "));
-      records.add(log.record("configuration.apply", subjects, before, after));
-    }
+    changes.forEach(
+        it -> records.add(log.record(it.action(), it.subject(), it.before(), it.after())));
     return records;
   }
 }

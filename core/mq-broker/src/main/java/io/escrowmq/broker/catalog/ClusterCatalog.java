@@ -166,8 +166,8 @@ public final class ClusterCatalog implements BrokerFeature {
   }
 
   /**
-   * Changes objects on all shards, atomically and with one audit record. Returns when the serving
-   * shards have applied the change, or after a few seconds. Only shard 0 accepts changes.
+   * Changes objects on all shards, atomically and with one audit record for each. Returns when the
+   * serving shards have applied the change, or after a few seconds. Only shard 0 accepts changes.
    *
    * @param edits runs once, on the caller's thread; an exception cancels the change
    */

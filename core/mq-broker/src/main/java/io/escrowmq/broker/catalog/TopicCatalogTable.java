@@ -62,7 +62,7 @@ final class TopicCatalogTable implements CatalogTable<TopicConfig> {
   public AuditedChange describe(
       String name, Optional<TopicConfig> before, Optional<TopicConfig> after, CatalogDraft draft) {
     Map<String, Object> old = AuditDescriptions.of(before.orElse(null));
-    if (after.isEmpty()) {
+    if (after.isEmpty() && draft.guard().covers(name)) {
       old.put("messages", draft.guard().lossOf(name).messages());
     }
     return new AuditedChange(

@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.storage.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,7 +21,11 @@ import java.util.TreeMap;
 /** Derives the checks that a draft's topic changes need, and sums the answers. Not thread-safe. */
 final class TopicChangeGuard {
   private record GuardedChange(
-      EntryEditor editor, List<Optional<Bytes>> before, boolean hides, long maxUnread) {}
+      EntryEditor editor,
+      List<Optional<Bytes>> before,
+      Optional<TopicLayout> layout,
+      boolean hides,
+      long maxUnread) {}
 
   private final Map<String, GuardedChange> changes = new TreeMap<>();
   private final Map<String, TopicChanges.Loss> losses = new HashMap<>();
@@ -30,7 +35,11 @@ final class TopicChangeGuard {
   void add(EntryEditor topic, TopicChanges.RemovedQueues removed, long maxUnread) {
     var change =
         new GuardedChange(
-            topic, topic.rows(), removed == TopicChanges.RemovedQueues.HIDE, maxUnread);
+            topic,
+            topic.rows(),
+            topic.build(0).layout(),
+            removed == TopicChanges.RemovedQueues.HIDE,
+            maxUnread);
     if (changes.putIfAbsent(topic.key().name(), change) != null) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
@@ -43,15 +52,13 @@ final class TopicChangeGuard {
     List<TopicCheck> checks = new ArrayList<>();
     changes.forEach((name, change) -> {
       boolean limited = change.maxUnread() != TopicChanges.NO_LIMIT;
+      // Keyed sends wait until all shards have a new layout, so each of them must be serving.
+      boolean resized =
+          change.layout().isPresent() && !change.layout().equals(change.editor().build(0).layout());
       for (int shard = 0; shard < change.before().size(); shard++) {
         Optional<Bytes> before = change.before().get(shard);
         Optional<Bytes> after = change.editor().row(shard);
-        if (before.isPresent()
-            && (after.isEmpty()
-                || ClusterTopicChanges.dependsOnMessages(
-                    TopicCodec.decode(name, before.get()),
-                    TopicCodec.decode(name, after.get()),
-                    limited))) {
+        if ((resized && after.isPresent()) || dependsOnMessages(name, before, after, limited)) {
           checks.add(new TopicCheck(name, shard, after, change.hides(), limited));
         }
       }
@@ -110,5 +117,19 @@ final class TopicChangeGuard {
                       Optional.empty())));
     });
     return effects;
+  }
+
+  boolean covers(String topic) {
+    return changes.containsKey(topic);
+  }
+
+  private static boolean dependsOnMessages(
+      String name, Optional<Bytes> before, Optional<Bytes> after, boolean limited) {
+    return before.isPresent()
+        && (after.isEmpty()
+            || ClusterTopicChanges.dependsOnMessages(
+                TopicCodec.decode(name, before.get()),
+                TopicCodec.decode(name, after.get()),
+                limited));
   }
 }

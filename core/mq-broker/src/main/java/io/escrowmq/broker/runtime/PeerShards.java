@@ -43,4 +43,12 @@ public interface PeerShards {
   default boolean areServersUpgraded() {
     return true;
   }
+
+  /** Whether a server follows the catalog only by polling. Does not block. */
+  default boolean hasServerWithoutShard() {
+    return false;
+  }
+
+  /** Lets this server's routes see the newest catalog. Blocks, and can fail like a read. */
+  default void refreshServerCatalog() {}
 }

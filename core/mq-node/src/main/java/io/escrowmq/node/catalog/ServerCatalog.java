@@ -4,6 +4,7 @@ import io.escrowmq.broker.catalog.CatalogImage;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogReader;
 import io.escrowmq.broker.catalog.ClusterCatalog;
+import io.escrowmq.broker.encryption.EncryptionKeyException;
 import io.escrowmq.broker.jobs.JobTable;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.security.Authority;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,11 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class ServerCatalog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCatalog.class);
 
-  /**
-   * Releases without a catalog end a server's name with eight random digits, later ones with ten.
-   */
-  private static final Pattern EARLIER_RELEASE = Pattern.compile(".*/[0-9a-f]{8}");
-
   /** The interval of scans for rows that the catalog lacks. */
   private static final long SCAN_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -44,6 +39,7 @@ public final class ServerCatalog implements AutoCloseable {
   private final Function<Tables, Authority> authorities;
   private final BooleanSupplier hasShard;
   private final CatalogReader reader;
+  private final UpgradeTracker upgrade;
   private volatile @Nullable LoadedLogins logins;
   private volatile boolean failing;
   private volatile boolean closed;
@@ -61,7 +57,9 @@ public final class ServerCatalog implements AutoCloseable {
       SharedStore store,
       TimeSource time,
       Function<Tables, Authority> authorities,
-      BooleanSupplier hasShard) {
+      BooleanSupplier hasShard,
+      UpgradeTracker upgrade) {
+    this.upgrade = upgrade;
     this.store = store;
     this.time = time;
     this.authorities = authorities;
@@ -69,9 +67,8 @@ public final class ServerCatalog implements AutoCloseable {
     this.reader = new CatalogReader(() -> store.tables(0));
   }
 
-  /** Whether the server of this name follows the catalog. */
-  public static boolean isUpgraded(String serverName) {
-    return !EARLIER_RELEASE.matcher(serverName).matches();
+  public UpgradeTracker upgrade() {
+    return upgrade;
   }
 
   public CatalogReader reader() {
@@ -92,11 +89,15 @@ public final class ServerCatalog implements AutoCloseable {
 
   /** Reads the changes. After a failure, the last state stays in force. Blocks. */
   public void poll() {
+    boolean _ = upgrade.areServersUpgraded();
     try {
       reader.refresh();
       loadLogins();
       failing = false;
     } catch (RuntimeException e) {
+      if (e instanceof EncryptionKeyException) {
+        logins = null; // the former users may include a revoked one
+      }
       if (!failing && !closed) {
         LOG.info("this server cannot read the catalog yet, and tries again: {}", e.getMessage());
       }

@@ -19,7 +19,10 @@ record MemoryTables(MemoryStoreLock storeLock, MemoryContents contents) implemen
   @Override
   public List<TableRow> scan(String table, Bytes prefix, Optional<Bytes> after, int limit) {
     return storeLock.withLock(() ->
-        rows(table).tailMap(prefix).values().stream()
+        rows(table)
+            .tailMap(after.filter(it -> it.compareTo(prefix) > 0).orElse(prefix))
+            .values()
+            .stream()
             .takeWhile(row -> row.key().startsWith(prefix))
             .filter(row -> after.isEmpty() || row.key().compareTo(after.get()) > 0)
             .limit(limit)
