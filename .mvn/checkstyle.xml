@@ -26,6 +26,11 @@
       <property name="max" value="12" />
       <property name="tokens" value="CTOR_DEF" />
     </module>
+    <module name="SuppressionXpathSingleFilter">
+      <!-- A released record that gains a component keeps its former constructor. -->
+      <property name="id" value="ConstructorParameters" />
+      <property name="query" value="//RECORD_DEF/OBJBLOCK/CTOR_DEF/IDENT" />
+    </module>
     <module name="CyclomaticComplexity">
       <property name="max" value="10" />
       <!-- An exhaustive switch over a sealed type is one decision. -->

@@ -37,7 +37,7 @@ record KeyLayout(int version, List<Share> shares) {
    */
   record TargetQueue(ServerChannel broker, int queue, int version) {}
 
-  /** Parses an element of a route's {@code layouts}, and records the brokers' addresses. */
+  /** Parses one of a route's layouts, and records the brokers' addresses. */
   static KeyLayout parse(String topic, JsonElement layout, BrokerRegistry registry) {
     List<Share> shares = new ArrayList<>();
     for (JsonElement share : layout.get("brokers").items()) {

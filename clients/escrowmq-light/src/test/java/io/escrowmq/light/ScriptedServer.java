@@ -198,9 +198,8 @@ final class ScriptedServer implements AutoCloseable {
 
   private void take(ReceivedRequest request) {
     int code = request.frame().code();
-    if (code != ProtocolCodes.ROUTE
-        && code != ProtocolCodes.HEARTBEAT
-        && code != ProtocolCodes.UNREGISTER) {
+    if (!List.of(ProtocolCodes.ROUTE, ProtocolCodes.HEARTBEAT, ProtocolCodes.UNREGISTER)
+        .contains(code)) {
       asked.add(request);
     } else if (SCRIPTED_TOPIC.equals(request.frame().fields().get("topic"))) {
       asked.add(request);

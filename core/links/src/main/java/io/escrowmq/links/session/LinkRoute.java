@@ -37,9 +37,11 @@ public record LinkRoute(
 
   /** Returns this route with another endpoint for its receiving broker. */
   public LinkRoute withReceiver(LinkEndpoint endpoint) {
-    SortedMap<String, LinkEndpoint> all = new TreeMap<>();
+    TreeMap<String, LinkEndpoint> all = new TreeMap<>();
     // The copy constructor fails if a broker is added concurrently.
-    receivers.forEach(all::put);
+    for (var receiver : receivers.entrySet()) {
+      all.put(receiver.getKey(), receiver.getValue());
+    }
     all.put(receiverBroker, endpoint);
     return new LinkRoute(sourceSite, sourceBroker, source, all, receiverBroker, topics);
   }

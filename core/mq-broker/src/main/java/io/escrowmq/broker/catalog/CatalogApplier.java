@@ -39,8 +39,6 @@ final class CatalogApplier {
             .flatMap(kind -> newer.stream().filter(it -> it.key().is(kind)))
             .toList();
     Predicate<CatalogEntry> replaces = it -> lost.contains(it.key()) || isDirected(it, applied);
-    Set<String> checked =
-        status.answers().stream().map(TopicCheck.Answer::topic).collect(Collectors.toSet());
     for (CatalogEntry entry : changed.reversed()) {
       if (applied > 0) {
         erase(entry, applied);
@@ -51,6 +49,13 @@ final class CatalogApplier {
         store(entry);
       }
     }
+    storePresent(changed, replaces, status);
+  }
+
+  private void storePresent(
+      List<CatalogEntry> changed, Predicate<CatalogEntry> replaces, ShardStatus status) {
+    Set<String> checked =
+        status.answers().stream().map(TopicCheck.Answer::topic).collect(Collectors.toSet());
     for (CatalogEntry entry : changed) {
       if (entry.key().is(CatalogKind.TOPIC)) {
         tables

@@ -21,6 +21,8 @@ public record CatalogObject<V>(
    * Returns the common value if a shard has it, or else that of the first shard with the object.
    */
   public V value() {
-    return common.filter(byShard::containsValue).orElseGet(() -> byShard.firstEntry().getValue());
+    return common
+        .filter(byShard::containsValue)
+        .orElseGet(() -> byShard.values().iterator().next());
   }
 }

@@ -7,9 +7,9 @@ import io.escrowmq.spi.storage.Storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -25,7 +25,7 @@ final class OwnChangeTracker {
   private final CatalogTables tables;
   private final int shard;
   private final Set<CatalogKey> written = ConcurrentHashMap.newKeySet();
-  private final SortedSet<CatalogKey> candidates = new TreeSet<>();
+  private final NavigableSet<CatalogKey> candidates = new TreeSet<>();
   private long comparedCatalogId;
 
   OwnChangeTracker(Storage storage, CatalogTables tables, int shard) {

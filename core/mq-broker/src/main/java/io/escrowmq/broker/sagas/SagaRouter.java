@@ -179,7 +179,7 @@ public final class SagaRouter {
 
     private Optional<Set<SagaInputMessage>> read(int shard) {
       try {
-        Map<SagaInputMessage, Bytes> ids = new IdentityHashMap<>();
+        IdentityHashMap<SagaInputMessage, Bytes> ids = new IdentityHashMap<>();
         inputs.forEach(input -> idOf(shard, input).ifPresent(id -> ids.put(input, Bytes.utf8(id))));
         List<Bytes> keys = ids.values().stream().distinct().sorted().toList();
         ids.values().retainAll(peers.tables(shard).getAll(SagaTables.SAGAS, keys).keySet());
