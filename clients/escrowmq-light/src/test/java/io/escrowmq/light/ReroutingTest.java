@@ -90,6 +90,25 @@ final class ReroutingTest {
   }
 
   @Test
+  void aTransactionMovesOnlyWhileItHoldsNoMessage() throws Exception {
+    Transactions transactions = client.transactions("bank", key -> Outcome.UNKNOWN);
+    Transaction open = transactions.begin("open");
+    open.sendAllAsync(List.of(keyed("1")));
+    expect(former, "1", 1).answer(ProtocolCodes.SUCCESS, "transactionId", "A");
+    former.addLayout("b", next);
+
+    CompletableFuture<Void> moved =
+        CompletableFuture.runAsync(() -> transactions.begin("new").send(keyed("2")));
+    expect(former, "2", 1).answer(ProtocolCodes.STALE_LAYOUT);
+    expect(next, "2", 2).answer(ProtocolCodes.SUCCESS, "transactionId", "B");
+    moved.join();
+
+    open.sendAllAsync(List.of(keyed("3")));
+    expect(former, "3", 1).answer(ProtocolCodes.SUCCESS, "transactionId", "A");
+    open.awaitHeld();
+  }
+
+  @Test
   void anIdleProducerFetchesTheRouteBeforeItSends() throws Exception {
     cacheRoute();
     former.addLayout("b", next);
