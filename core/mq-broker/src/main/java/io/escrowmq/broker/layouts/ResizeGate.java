@@ -52,7 +52,7 @@ public final class ResizeGate implements BrokerFeature {
   private record Unfinished(int epoch, int shard, Reason reason, long messages) {}
 
   /** A group's unfinished epochs before that of the row's layout, oldest first. */
-  private record Progress(LayoutRow row, List<Unfinished> unfinished, long readAtMs) {
+  private record Progress(LayoutRow row, List<Unfinished> unfinished) {
     boolean isComplete() {
       return unfinished.isEmpty();
     }
@@ -102,7 +102,7 @@ public final class ResizeGate implements BrokerFeature {
     }
     GroupTopic key = new GroupTopic(group, queue.topic());
     Progress progress = known.get(key);
-    if (progress == null || isOutdated(progress, queue, position)) {
+    if (progress == null || isOutdated(key, progress, queue, position)) {
       progress = refresh(key);
     }
     if (!progress.isComplete()) {
@@ -112,17 +112,16 @@ public final class ResizeGate implements BrokerFeature {
     return progress.limit(queue.queue());
   }
 
-  private boolean isOutdated(Progress progress, QueueId queue, long position) {
+  private boolean isOutdated(GroupTopic key, Progress progress, QueueId queue, long position) {
     if (!progress.row().equals(layouts.state(queue.topic()).row())) {
       return true;
     }
     if (progress.isComplete()) {
       return position < progress.row().lastEnd(queue.queue());
     }
-    // A single server releases the next epoch at once. A cluster limits its reads of other shards.
+    // A single server releases the next epoch at once. In a cluster, only the poll reads again.
     return position >= progress.limit(queue.queue())
-        && (runtime.peers().count() == 1
-            || runtime.time().steadyMs() - progress.readAtMs() > POLL_INTERVAL_MS);
+        && (runtime.peers().count() == 1 || !heldAtMs.containsKey(key));
   }
 
   /** Discards a group's known progress, after its offsets were reset or deleted. Does not block. */
@@ -162,7 +161,7 @@ public final class ResizeGate implements BrokerFeature {
             .filter(it -> it.epoch() < row.currentEpoch())
             .sorted(Comparator.comparingInt(Unfinished::epoch))
             .toList();
-    Progress progress = new Progress(row, unfinished, runtime.time().steadyMs());
+    Progress progress = new Progress(row, unfinished);
     Progress before = known.put(key, progress);
     if (before == null || before.epoch() < progress.epoch()) {
       listener.accept(key.topic());
