@@ -3,6 +3,7 @@ package io.escrowmq.broker.catalog;
 import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.StorageException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,11 @@ final class CatalogMigration {
         used.put(shard, shards.tryRead(shard, CatalogKey::allRowsIn).orElse(Map.of()));
       } else if (!ShardStatus.isUnused(shards.tables(shard))) {
         used.put(shard, CatalogKey.allRowsIn(shards.tables(shard)));
+      } else if (ShardStatus.read(shards.tables(shard)).isEmpty()) {
+        // A replica that is still being filled looks new too, so only the shard itself can tell.
+        throw StorageException.retriable(
+            "the catalog is not active, because shard " + shard + " has not been opened yet",
+            "See './mq cluster status'.");
       }
     }
     Map<CatalogKey, EntryEditor> editors = new TreeMap<>();

@@ -125,7 +125,7 @@ public final class ClusterCatalog implements BrokerFeature {
             ACTIVATION_TIMEOUT,
             () -> {
               worker.tryStep();
-              return isActive()
+              return (isActive() && !worker.isFailing())
                   || shards.peers().count() == 1
                   || !shards.peers().areServersUpgraded();
             });
