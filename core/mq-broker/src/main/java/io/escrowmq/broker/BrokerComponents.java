@@ -15,6 +15,7 @@ import io.escrowmq.broker.layouts.TopicLayouts;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
 import io.escrowmq.broker.letters.DeadLetterCopier;
+import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.operating.AclCatalogTable;
 import io.escrowmq.broker.operating.BrokerGroupDirectory;
 import io.escrowmq.broker.operating.BrokerTransactionAdmin;
@@ -116,7 +117,10 @@ final class BrokerComponents {
     operations = operations();
     core.topicManager()
         .changes()
-        .setReports(operations.groups().progress(), core.unread(), core.storage()::countFrom);
+        .setReports(
+            new ClusterReaders(operations.groups().progress(), core.runtime().peers())::offsetsIn,
+            core.unread(),
+            core.storage()::countFrom);
     periodicTaskRunner = new PeriodicTaskRunner(core.runtime(), core.counters());
     // Features close in this order. Sagas stop before admission control rejects their writes, and
     // the others wake their waiting requests only after it rejects new requests.

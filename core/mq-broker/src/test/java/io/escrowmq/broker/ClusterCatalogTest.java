@@ -163,6 +163,20 @@ final class ClusterCatalogTest {
   }
 
   @Test
+  void aMessageIsUnreadForAGroupWhoseOffsetsAreOnAnotherShard() {
+    change(it -> it.put(TOPIC, "payments", TopicConfig.of("payments", 1)));
+    send(1, "payments");
+    QueueId queue = new QueueId("payments", 0);
+    cluster.broker(0).offsets().commit("stopped", queue, 0);
+    cluster.broker(1).offsets().commit("running", queue, 1);
+
+    assertThat(change(it -> it.removeTopic("payments", 0)).applied()).isFalse();
+
+    cluster.broker(1).offsets().commit("stopped", queue, 1);
+    assertThat(change(it -> it.removeTopic("payments", 0)).applied()).isTrue();
+  }
+
+  @Test
   void aDeletionCountsTheMessagesOfAllShards() {
     change(it -> it.put(TOPIC, "payments", PAYMENTS));
     send(1, "payments");

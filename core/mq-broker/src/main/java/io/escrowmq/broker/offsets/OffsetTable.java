@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -322,6 +323,15 @@ public final class OffsetTable implements AutoCloseable {
   public static Map<QueueId, Long> storedIn(Tables tables, String group, String topic) {
     List<TableRow> rows = TableScan.all(tables, TABLE, Bytes.utf8(group + "@" + topic + "@"));
     return byGroup(rows.stream(), Map.of()).getOrDefault(group, Map.of());
+  }
+
+  /** Returns the groups with a stored offset in the topic, from one scan of any shard's table. */
+  static Set<String> groupsIn(Tables tables, String topic) {
+    return TableScan.rows(tables, TABLE, Bytes.EMPTY, Optional.empty(), PAGE_SIZE)
+        .map(Key::of)
+        .filter(it -> it.queue().topic().equals(topic))
+        .map(Key::group)
+        .collect(Collectors.toSet());
   }
 
   /** Must be called before the scan, or an offset that is written in between would be missed. */

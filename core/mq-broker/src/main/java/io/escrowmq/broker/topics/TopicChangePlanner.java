@@ -2,7 +2,6 @@ package io.escrowmq.broker.topics;
 
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges.Effect;
 import io.escrowmq.spi.protocol.TopicChanges.Loss;
@@ -16,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -34,7 +34,7 @@ final class TopicChangePlanner {
   private final Storage storage;
   private final StoredQueues storedQueues;
   private final QueueSelector selector;
-  private final GroupProgress progress;
+  private final Function<String, Collection<Map<QueueId, Long>>> readers;
   private final RetentionReport retention;
   private final TopicChangeService.MessageCounter counter;
 
@@ -42,14 +42,14 @@ final class TopicChangePlanner {
       Storage storage,
       StoredQueues storedQueues,
       QueueSelector selector,
-      GroupProgress progress,
+      Function<String, Collection<Map<QueueId, Long>>> readers,
       RetentionReport retention,
       TopicChangeService.MessageCounter counter) {
     this.counter = counter;
     this.storage = storage;
     this.storedQueues = storedQueues;
     this.selector = selector;
-    this.progress = progress;
+    this.readers = readers;
     this.retention = retention;
   }
 
@@ -175,7 +175,7 @@ final class TopicChangePlanner {
   }
 
   private List<Loss> visibleByQueue(TopicConfig topic) {
-    Collection<Map<QueueId, Long>> groups = progress.ofTopic(topic.name()).values();
+    Collection<Map<QueueId, Long>> groups = readers.apply(topic.name());
     return IntStream.range(0, queues(topic))
         .mapToObj(number -> visible(new QueueId(topic.name(), number), groups))
         .toList();

@@ -8,7 +8,6 @@ import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.writes.QueueFence;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -19,9 +18,11 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
@@ -73,10 +74,12 @@ public final class TopicChangeService implements TopicChanges {
    * Supplies the reports that themselves depend on the topics. Call this before the first change.
    */
   public void setReports(
-      GroupProgress progress, RetentionReport retention, MessageCounter counter) {
+      Function<String, Collection<Map<QueueId, Long>>> readers,
+      RetentionReport retention,
+      MessageCounter counter) {
     planner =
         new TopicChangePlanner(
-            storage, topics.storedQueues(), topics.queueSelector(), progress, retention, counter);
+            storage, topics.storedQueues(), topics.queueSelector(), readers, retention, counter);
   }
 
   private TopicChangePlanner planner() {
