@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Keeps a release from using a store that it would misread. A feature is a table whose rows earlier
@@ -91,14 +92,15 @@ public record StoreFeatures(Map<String, String> descriptions) {
 
   /** Stores the missing declarations. Must precede the first write of a broker. */
   void declare(Storage storage) {
-    descriptions.forEach((table, description) -> {
-      Bytes key = Bytes.utf8(table);
-      if (storage.tables().get(TABLE, key).isEmpty()) {
-        var _ =
-            BrokerExceptions.await(
-                storage.write(
-                    WriteBatch.of(new Mutation.Put(TABLE, key, Bytes.utf8(description)))));
-      }
-    });
+    new TreeMap<>(descriptions)
+        .forEach((table, description) -> {
+          Bytes key = Bytes.utf8(table);
+          if (storage.tables().get(TABLE, key).isEmpty()) {
+            var _ =
+                BrokerExceptions.await(
+                    storage.write(
+                        WriteBatch.of(new Mutation.Put(TABLE, key, Bytes.utf8(description)))));
+          }
+        });
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.simulation;
 
+import io.escrowmq.simulation.cluster.ClusterStep;
 import io.escrowmq.simulation.steps.StepKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,25 +27,63 @@ final class Campaign {
           "compared",
           "throttled");
 
+  private static final List<String> REQUIRED_CLUSTER_EVENTS =
+      List.of(
+          "stored",
+          "delivered",
+          "taken-over",
+          "asked-former-owner",
+          "fenced",
+          "overdue",
+          "checked-back",
+          "saga-effect",
+          "resized",
+          "deleted",
+          "not-deleted");
+
+  private final List<Target> targets;
   private final Consumer<Failure> onNewFailure;
   private final SortedMap<String, List<Long>> failedSeeds = new TreeMap<>();
   private final SortedMap<String, Integer> events = new TreeMap<>();
   private int seeds;
 
-  Campaign(Consumer<Failure> onNewFailure) {
+  /** The two kinds of scenario that a seed has. */
+  enum Target {
+    BROKERS,
+    CLUSTERS;
+
+    Scenario scenario(long seed) {
+      return this == BROKERS ? BrokerScenario.of(seed) : ClusterScenario.of(seed);
+    }
+
+    private Stream<String> requiredEvents() {
+      return this == BROKERS
+          ? Stream.concat(StepKind.all().stream().map(StepKind::name), REQUIRED_EVENTS.stream())
+          : Stream.concat(
+              Stream.of(ClusterStep.Kind.values()).map(Enum::name),
+              REQUIRED_CLUSTER_EVENTS.stream());
+    }
+  }
+
+  Campaign(List<Target> targets, Consumer<Failure> onNewFailure) {
+    this.targets = targets;
     this.onNewFailure = onNewFailure;
   }
 
   void run(long seed) {
-    ScenarioRunner.Result result = ScenarioRunner.run(Scenario.of(seed));
     seeds++;
+    targets.forEach(it -> run(it.scenario(seed)));
+  }
+
+  private void run(Scenario scenario) {
+    ScenarioRunner.Result result = ScenarioRunner.run(scenario);
     result.history().counts().forEach((kind, count) -> events.merge(kind, count, Integer::sum));
     result
         .failure()
         .ifPresent(failure -> {
           List<Long> sameCheck =
               failedSeeds.computeIfAbsent(failure.check(), _ -> new ArrayList<>());
-          sameCheck.add(seed);
+          sameCheck.add(scenario.seed());
           if (sameCheck.size() == 1) {
             onNewFailure.accept(Shrinker.shrink(failure));
           }
@@ -58,7 +97,9 @@ final class Campaign {
 
   /** Returns the kinds of steps that never took effect, and the events that never happened. */
   List<String> uncovered() {
-    return Stream.concat(StepKind.all().stream().map(StepKind::name), REQUIRED_EVENTS.stream())
+    return targets.stream()
+        .flatMap(Target::requiredEvents)
+        .distinct()
         .filter(it -> !events.containsKey(it))
         .toList();
   }

@@ -42,7 +42,7 @@ record Failure(Scenario scenario, int step, Throwable cause) {
                       ? scenario.steps().get(index)
                       : "all faults stop, and everything is delivered"));
     }
-    lines.add("repeat with: ./mq test --simulate --seed " + scenario.seed());
+    lines.add("repeat with: ./mq test --simulate " + scenario.options());
     return String.join(System.lineSeparator() + "  ", lines);
   }
 }

@@ -33,11 +33,7 @@ final class Shrinker {
   private void removeFeatures() {
     boolean simplified = true;
     while (simplified) {
-      Scenario scenario = smallest.scenario();
-      simplified =
-          scenario.configuration().simplifications().stream()
-              .map(scenario::with)
-              .anyMatch(this::accept);
+      simplified = smallest.scenario().simplifications().anyMatch(this::accept);
     }
   }
 

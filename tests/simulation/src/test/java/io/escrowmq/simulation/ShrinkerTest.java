@@ -41,16 +41,17 @@ class ShrinkerTest {
 
     // A held or linked message needs a further step to become visible.
     assertThat(shrunk.scenario().steps()).hasSizeBetween(2, 4);
-    assertThat(shrunk.scenario().configuration().engine()).isEqualTo(Engine.MEMORY);
+    assertThat(((BrokerScenario) shrunk.scenario()).configuration().engine())
+        .isEqualTo(Engine.MEMORY);
     assertThat(shrunk.report())
         .contains("has disappeared", "a: LoseMessages[]")
         .endsWith("./mq test --simulate --seed " + failure.scenario().seed());
   }
 
-  private static Scenario scenarioWithLoss(long seed) {
-    Scenario generated = Scenario.of(seed);
-    List<Scenario.BrokerStep> steps = new ArrayList<>(generated.steps().subList(0, 15));
-    steps.add(10, new Scenario.BrokerStep("a", new LoseMessages()));
-    return new Scenario(seed, generated.configuration(), steps);
+  private static BrokerScenario scenarioWithLoss(long seed) {
+    BrokerScenario generated = BrokerScenario.of(seed);
+    List<BrokerScenario.BrokerStep> steps = new ArrayList<>(generated.steps().subList(0, 15));
+    steps.add(10, new BrokerScenario.BrokerStep("a", new LoseMessages()));
+    return new BrokerScenario(seed, generated.configuration(), steps);
   }
 }

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** The program behind {@code ./mq test --simulate}. Exits with 1 after a failure. */
 public final class SimulationMain {
   private static final String USAGE =
-      "usage: ./mq test --simulate [--seed N] [--minutes M]; N and M are whole numbers";
+      "usage: ./mq test --simulate [--clusters] [--seed N] [--minutes M]; N and M are whole numbers";
   private static final String SEED = "--seed";
   private static final String MINUTES = "--minutes";
   private static final long DEFAULT_MINUTES = 1;
@@ -34,7 +35,13 @@ public final class SimulationMain {
   }
 
   /** Returns the exit code. */
-  int run(String... arguments) {
+  int run(String... given) {
+    String[] arguments =
+        Stream.of(given).filter(it -> !it.equals("--clusters")).toArray(String[]::new);
+    List<Campaign.Target> targets =
+        arguments.length < given.length
+            ? List.of(Campaign.Target.CLUSTERS)
+            : List.of(Campaign.Target.values());
     Map<String, Long> options = new HashMap<>();
     for (int i = 0; i < arguments.length; i += 2) {
       if (!List.of(SEED, MINUTES).contains(arguments[i])
@@ -49,14 +56,15 @@ public final class SimulationMain {
         options.getOrDefault(SEED, RandomGenerator.getDefault().nextLong(Integer.MAX_VALUE));
     boolean passed =
         options.keySet().equals(Set.of(SEED))
-            ? repeat(seed)
-            : search(seed, Duration.ofMinutes(options.getOrDefault(MINUTES, DEFAULT_MINUTES)));
+            ? targets.stream().allMatch(it -> repeat(it.scenario(seed)))
+            : search(
+                targets, seed, Duration.ofMinutes(options.getOrDefault(MINUTES, DEFAULT_MINUTES)));
     return passed ? 0 : 1;
   }
 
   /** Runs one seed, and prints its history. For a failed seed, that is the shrunk history. */
-  private boolean repeat(long seed) {
-    ScenarioRunner.Result result = ScenarioRunner.run(Scenario.of(seed));
+  private boolean repeat(Scenario scenario) {
+    ScenarioRunner.Result result = ScenarioRunner.run(scenario);
     Optional<Failure> shrunk = result.failure().map(Shrinker::shrink);
     shrunk
         .map(it -> ScenarioRunner.run(it.scenario()))
@@ -64,13 +72,13 @@ public final class SimulationMain {
         .history()
         .events()
         .forEach(out::println);
-    shrunk.ifPresentOrElse(this::print, () -> out.println("seed " + seed + " passed"));
+    shrunk.ifPresentOrElse(this::print, () -> out.println("seed " + scenario.seed() + " passed"));
     return shrunk.isEmpty();
   }
 
-  private boolean search(long firstSeed, Duration duration) {
+  private boolean search(List<Campaign.Target> targets, long firstSeed, Duration duration) {
     out.printf("simulating for %d min, from seed %d%n", duration.toMinutes(), firstSeed);
-    Campaign campaign = new Campaign(this::print);
+    Campaign campaign = new Campaign(targets, this::print);
     long startMs = time.steadyMs();
     Duration elapsed = Duration.ZERO;
     Duration nextProgress = PROGRESS_INTERVAL;

@@ -23,15 +23,17 @@ class SimulationTest {
   @Test
   void fixedSeedsKeepAllPromisesAndEveryKindOfStepTakesEffect() {
     Campaign campaign =
-        new Campaign(failure -> {
-          throw new AssertionError(failure.report(), failure.cause());
-        });
+        new Campaign(
+            List.of(Campaign.Target.BROKERS),
+            failure -> {
+              throw new AssertionError(failure.report(), failure.cause());
+            });
 
     SEEDS.forEach(campaign::run);
     // A new kind of step changes all scenarios, so the rarest steps may need further seeds.
     LongStream.rangeClosed(1, MAX_SEED)
         .takeWhile(_ -> !campaign.uncovered().isEmpty())
-        .filter(seed -> isLikelyToCover(Scenario.of(seed), campaign.uncovered()))
+        .filter(seed -> isLikelyToCover(BrokerScenario.of(seed), campaign.uncovered()))
         .forEach(campaign::run);
 
     assertThat(campaign.uncovered()).as("steps and events without any effect").isEmpty();
@@ -43,7 +45,7 @@ class SimulationTest {
     long seed =
         LongStream.iterate(1, it -> it + 1)
             .filter(it -> {
-              Configuration configuration = Scenario.of(it).configuration();
+              Configuration configuration = BrokerScenario.of(it).configuration();
               return configuration.engine() == engine
                   && configuration.archive()
                   && configuration.linked() == (engine == Engine.MEMORY);
@@ -52,15 +54,15 @@ class SimulationTest {
             .orElseThrow();
 
     int steps = engine == Engine.MEMORY ? Integer.MAX_VALUE : STEPS_ON_DISK;
-    ScenarioRunner.Result first = ScenarioRunner.run(Scenario.of(seed).limitedTo(steps));
-    ScenarioRunner.Result second = ScenarioRunner.run(Scenario.of(seed).limitedTo(steps));
+    ScenarioRunner.Result first = ScenarioRunner.run(BrokerScenario.of(seed).limitedTo(steps));
+    ScenarioRunner.Result second = ScenarioRunner.run(BrokerScenario.of(seed).limitedTo(steps));
 
     assertThat(first.failure().map(Failure::report)).isEmpty();
     assertThat(first.history().counts()).containsKey("stored");
     assertThat(second.history().events()).containsExactlyElementsOf(first.history().events());
   }
 
-  private static boolean isLikelyToCover(Scenario scenario, List<String> uncovered) {
+  private static boolean isLikelyToCover(BrokerScenario scenario, List<String> uncovered) {
     boolean onlyEventsLeft =
         StepKind.all().stream().map(StepKind::name).noneMatch(uncovered::contains);
     long attempts =

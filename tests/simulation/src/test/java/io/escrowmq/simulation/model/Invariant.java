@@ -30,6 +30,12 @@ public enum Invariant {
   HISTORY,
   /** A link copies every message once, and reports a problem only if there is one. */
   LINK,
+  /** A server moves no messages of a shard that another server has opened. */
+  OWNERSHIP,
+  /** All servers follow the catalog, and a change is in force where its result says so. */
+  CATALOG,
+  /** A saga ends once, and each of its steps has its effect once. */
+  SAGA,
   /** A request succeeds if and only if it is permitted and its data is reachable. */
   AVAILABILITY;
 

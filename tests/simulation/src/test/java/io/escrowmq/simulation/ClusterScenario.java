@@ -1,0 +1,62 @@
+package io.escrowmq.simulation;
+
+import io.escrowmq.simulation.cluster.ClusterRun;
+import io.escrowmq.simulation.cluster.ClusterStep;
+import io.escrowmq.simulation.driver.History;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+
+/** A scenario for servers that share a store. The seed also chooses the order of their threads. */
+record ClusterScenario(long seed, ClusterRun.Configuration configuration, List<ClusterStep> steps)
+    implements Scenario {
+  private static final int MIN_STEPS = 20;
+  private static final int MAX_STEPS = 70;
+
+  /** Generates the scenario of a seed, from a random subset of the kinds of steps. */
+  static ClusterScenario of(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    var configuration =
+        new ClusterRun.Configuration(random.nextInt(2, 5), random.nextInt(1, 4), true);
+    List<ClusterStep.Kind> weighted = new ArrayList<>(List.of(ClusterStep.Kind.SEND_ONCE));
+    for (ClusterStep.Kind kind : ClusterStep.Kind.values()) {
+      weighted.addAll(Collections.nCopies(random.nextBoolean() ? kind.weight() : 0, kind));
+    }
+    return new ClusterScenario(
+        seed,
+        configuration,
+        Stream.generate(() -> ClusterStep.of(weighted.get(random.nextInt(weighted.size())), random))
+            .limit(random.nextInt(MIN_STEPS, MAX_STEPS))
+            .toList());
+  }
+
+  @Override
+  public String options() {
+    return "--clusters --seed " + seed;
+  }
+
+  @Override
+  public void run(History history, IntConsumer onProgress) throws SQLException {
+    try (ClusterRun run = new ClusterRun(seed, configuration, history)) {
+      run.run(steps, onProgress);
+    }
+  }
+
+  @Override
+  public Scenario without(int from, int count) {
+    return new ClusterScenario(
+        seed,
+        configuration,
+        Stream.concat(steps.stream().limit(from), steps.stream().skip((long) from + count))
+            .toList());
+  }
+
+  @Override
+  public Stream<Scenario> simplifications() {
+    return Stream.empty();
+  }
+}

@@ -1,0 +1,189 @@
+package io.escrowmq.simulation.cluster;
+
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.ServerRegister;
+import io.escrowmq.spi.storage.ShardLeases;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.testkit.InMemoryStorage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+/** The contents, leases and server register of a cluster's store. Never blocks or fails. */
+final class SharedDatabase implements ShardLeases, ServerRegister {
+  static final StorageSettings SETTINGS = StorageSettings.defaults(Path.of("unused"));
+
+  private final StorageContext context;
+  private final List<Shard> shards = new ArrayList<>();
+  private final Map<String, Registered> servers = new TreeMap<>();
+  private final BiConsumer<Integer, Message> onStored;
+  private boolean fencing = true;
+
+  private record Registered(ServerState state, long untilMs) {}
+
+  private final class Shard {
+    private final InMemoryStorage contents = InMemoryStorage.openInline(SETTINGS, context);
+    private final Map<QueueId, Long> reportedUntil = new HashMap<>();
+    private ShardLease lease = new ShardLease(shards.size(), "", 0);
+    private String address = "";
+    private long untilMs;
+
+    /** As in a database, the former owner can write until the next owner opens the shard. */
+    private long writerEpoch;
+
+    ShardState state() {
+      return new ShardState(
+          lease.shard(), lease.server(), lease.epoch(), address, untilMs > nowMs());
+    }
+  }
+
+  SharedDatabase(TimeSource time, int shards, BiConsumer<Integer, Message> onStored) {
+    this.context = new StorageContext(time, Disk.real());
+    this.onStored = onStored;
+    grow(shards);
+  }
+
+  /** Makes this store faulty, for the test of the simulation's checks. */
+  void disableFencing() {
+    fencing = false;
+  }
+
+  Storage contents(int shard) {
+    return shards.get(shard).contents;
+  }
+
+  Tables snapshot(int shard) {
+    return shards.get(shard).contents.copyInline(SETTINGS, context).tables();
+  }
+
+  void fenceEarlierWriters(ShardLease lease) {
+    Shard shard = shards.get(lease.shard());
+    if (!shard.lease.equals(lease)) {
+      throw StorageException.retriable("the lease is not the latest", "Acquire the shard again.");
+    }
+    shard.writerEpoch = lease.epoch();
+  }
+
+  boolean isFenced(ShardLease lease) {
+    return shards.get(lease.shard()).writerEpoch != lease.epoch();
+  }
+
+  /** Returns a completed future, and adds the new ends of the queues that have grown. */
+  CompletableFuture<WriteReceipt> commit(
+      ShardLease lease, WriteBatch batch, Map<QueueId, Long> grown) {
+    if (fencing && isFenced(lease)) {
+      return CompletableFuture.failedFuture(
+          new StorageException.Fenced("another server has opened the shard"));
+    }
+    Shard shard = shards.get(lease.shard());
+    try (Registration _ = shard.contents.log().onAppend(grown::put)) {
+      CompletableFuture<WriteReceipt> receipt = shard.contents.write(batch).toCompletableFuture();
+      grown.forEach((queue, end) -> {
+        read(shard, queue, shard.reportedUntil.getOrDefault(queue, 0L))
+            .forEach(it -> onStored.accept(lease.shard(), it));
+        shard.reportedUntil.put(queue, end);
+      });
+      return receipt;
+    }
+  }
+
+  /** Returns the visible messages of all shards. */
+  List<Message> messages() {
+    List<Message> all = new ArrayList<>();
+    shards.forEach(
+        shard -> shard.reportedUntil.keySet().forEach(queue -> all.addAll(read(shard, queue, 0))));
+    return all;
+  }
+
+  private static List<Message> read(Shard shard, QueueId queue, long from) {
+    MessageLog log = shard.contents.log();
+    try (MessageBatch batch =
+        log.read(
+            queue, Math.max(from, log.bounds(queue).min()), new ReadLimits(10_000, 64 << 20))) {
+      return batch.messages().stream().map(Message::copy).toList();
+    }
+  }
+
+  @Override
+  public List<ShardState> shards() {
+    return shards.stream().map(Shard::state).toList();
+  }
+
+  @Override
+  public Optional<ShardLease> acquire(int number, String server, Duration timeToLive) {
+    Shard shard = shards.get(number);
+    if (shard.state().current()) {
+      return Optional.empty();
+    }
+    shard.lease = new ShardLease(number, server, shard.lease.epoch() + 1);
+    renew(shard.lease, "", timeToLive);
+    return Optional.of(shard.lease);
+  }
+
+  @Override
+  public boolean renew(ShardLease lease, String address, Duration timeToLive) {
+    Shard shard = shards.get(lease.shard());
+    if (!shard.lease.equals(lease)) {
+      return false;
+    }
+    shard.address = address;
+    shard.untilMs = nowMs() + timeToLive.toMillis();
+    return true;
+  }
+
+  @Override
+  public void release(ShardLease lease) {
+    if (renew(lease, "", Duration.ZERO)) {
+      shards.get(lease.shard()).lease = new ShardLease(lease.shard(), "", lease.epoch());
+    }
+  }
+
+  @Override
+  public void grow(int count) {
+    while (shards.size() < count) {
+      shards.add(new Shard());
+    }
+  }
+
+  @Override
+  public List<ServerState> servers() {
+    return servers.values().stream()
+        .filter(it -> it.untilMs() > nowMs())
+        .map(Registered::state)
+        .toList();
+  }
+
+  @Override
+  public void announce(ServerState self, Duration timeToLive) {
+    servers.put(self.name(), new Registered(self, nowMs() + timeToLive.toMillis()));
+  }
+
+  @Override
+  public void leave(String server) {
+    servers.remove(server);
+  }
+
+  private long nowMs() {
+    return context.time().steadyMs();
+  }
+}

@@ -1,0 +1,139 @@
+package io.escrowmq.simulation.cluster;
+
+import io.escrowmq.simulation.driver.History;
+import io.escrowmq.simulation.model.Invariant;
+import io.escrowmq.simulation.threads.SeededScheduler;
+import io.escrowmq.simulation.threads.SimulatedProcess;
+import io.escrowmq.spi.storage.Message;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** The store, the servers with a supervisor that restarts them, and the process of all clients. */
+final class SimulatedCluster {
+  static final int MAX_SHARDS = 4;
+  private static final int MAX_RESTART_DELAY_MS = 6_000;
+  private static final long RECOVERY_TIMEOUT_MS = 600_000;
+
+  private final ClusterRun.Configuration configuration;
+  private final History history;
+  private final SimulatedProcess clients;
+  private final SharedDatabase database;
+  private final Map<Integer, SimulatedServer> servers = new TreeMap<>();
+  private final Map<String, Executor> workers = new HashMap<>();
+  private final List<String> unfinishedWork = new ArrayList<>();
+
+  SimulatedCluster(
+      long seed,
+      ClusterRun.Configuration configuration,
+      History history,
+      BiConsumer<Integer, Message> onStored) {
+    this.configuration = configuration;
+    this.history = history;
+    this.clients = new SimulatedProcess(new SeededScheduler(seed), "clients", _ -> false);
+    this.database = new SharedDatabase(clients, configuration.shards(), onStored);
+    if (!configuration.fencing()) {
+      database.disableFencing();
+    }
+  }
+
+  void start() {
+    IntStream.range(0, configuration.servers())
+        .forEach(it -> clients.start("supervisor", () -> supervise(it)));
+    awaitNone(
+        Invariant.AVAILABILITY,
+        "shards were never served: %s",
+        () -> database.shards().stream().filter(it -> !it.isServed()).toList());
+  }
+
+  private void supervise(int machine) {
+    for (int run = 1; ; run++) {
+      SimulatedServer server =
+          new SimulatedServer("s" + machine + "." + run, clients.scheduler(), database, history);
+      servers.put(machine, server);
+      server.start(configuration.shards());
+      clients.await(() -> !server.process().isAlive(), Long.MAX_VALUE);
+      clients.sleepMs(clients.random().nextInt(MAX_RESTART_DELAY_MS));
+    }
+  }
+
+  SimulatedProcess clients() {
+    return clients;
+  }
+
+  SharedDatabase database() {
+    return database;
+  }
+
+  History history() {
+    return history;
+  }
+
+  void record(String kind, Object details) {
+    history.record(kind, details + " @" + clients.steadyMs());
+  }
+
+  List<SimulatedServer> servers() {
+    return List.copyOf(servers.values());
+  }
+
+  SimulatedServer server(int choice) {
+    return servers.get(choice % servers.size());
+  }
+
+  int shards() {
+    return database.shards().size();
+  }
+
+  int anyShard() {
+    return clients.random().nextInt(shards());
+  }
+
+  /** Queues work that must finish before the run ends. The tasks of one worker run in order. */
+  void submit(String worker, Runnable task) {
+    unfinishedWork.add(worker);
+    workers
+        .computeIfAbsent(worker, clients::serialExecutor)
+        .execute(() -> {
+          task.run();
+          unfinishedWork.remove(worker);
+        });
+  }
+
+  List<String> unfinishedWork() {
+    return unfinishedWork.stream().distinct().toList();
+  }
+
+  /** Repeats a round for each present and future shard, each with a client of its own. */
+  void repeatOnEachShard(String name, int maxPauseMs, BiConsumer<ClusterClient, Integer> round) {
+    IntStream.range(0, MAX_SHARDS)
+        .forEach(shard ->
+            clients.start(
+                name,
+                () -> {
+                  ClusterClient client = new ClusterClient(this, name);
+                  while (true) {
+                    clients.sleepMs(
+                        1L + clients.random().nextInt(shard < shards() ? maxPauseMs : 2_000));
+                    if (shard < shards()) {
+                      round.accept(client, shard);
+                    }
+                  }
+                }));
+  }
+
+  /** Waits until nothing remains, and fails if that takes far longer than any fault lasts. */
+  void awaitNone(Invariant invariant, String symptom, Supplier<List<?>> remaining) {
+    long deadlineMs = clients.steadyMs() + RECOVERY_TIMEOUT_MS;
+    for (List<?> left = remaining.get(); !left.isEmpty(); left = remaining.get()) {
+      invariant.require(clients.steadyMs() < deadlineMs, symptom, left);
+      clients.sleepMs(500);
+    }
+  }
+}

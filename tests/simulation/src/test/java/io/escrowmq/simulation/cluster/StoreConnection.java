@@ -1,0 +1,136 @@
+package io.escrowmq.simulation.cluster;
+
+import io.escrowmq.simulation.driver.History;
+import io.escrowmq.simulation.threads.SimulatedProcess;
+import io.escrowmq.spi.storage.ServerRegister;
+import io.escrowmq.spi.storage.ShardLeases;
+import io.escrowmq.spi.storage.SharedStore;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.Tables;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** One server's access to the shared database, with delays, outages and stale reads. */
+final class StoreConnection implements SharedStore {
+  /** The methods that engines answer from memory, also during an outage. */
+  private static final Set<String> LOCAL_METHODS = Set.of("bounds", "sizes", "isCutOff");
+
+  private final SharedDatabase database;
+  private final SimulatedProcess process;
+  private final History history;
+  private final Map<Integer, Snapshot> snapshots = new HashMap<>();
+  private long cutOffUntilMs;
+  private long readsFailUntilMs;
+  private long writesFailUntilMs;
+
+  private record Snapshot(Tables tables, long untilMs) {}
+
+  StoreConnection(SharedDatabase database, SimulatedProcess process, History history) {
+    this.database = database;
+    this.process = process;
+    this.history = history;
+  }
+
+  void cutOff(long durationMs) {
+    cutOffUntilMs = process.steadyMs() + durationMs;
+  }
+
+  /** Fails some of the reads of other shards. */
+  void failReads(long durationMs) {
+    readsFailUntilMs = process.steadyMs() + durationMs;
+  }
+
+  /** Refuses some writes, and lets others miss their deadline. */
+  void failWrites(long durationMs) {
+    writesFailUntilMs = process.steadyMs() + durationMs;
+  }
+
+  /** Stops this server's view of another server's shard, as on a replica that lags. */
+  boolean lag(int shard, long durationMs) {
+    boolean remote = !database.shards().get(shard).server().equals(process.toString());
+    if (remote) {
+      snapshots.put(shard, new Snapshot(database.snapshot(shard), process.steadyMs() + durationMs));
+    }
+    return remote;
+  }
+
+  boolean isCutOff() {
+    return process.steadyMs() < cutOffUntilMs;
+  }
+
+  boolean failsWrites() {
+    return process.steadyMs() < writesFailUntilMs;
+  }
+
+  @Override
+  public ShardLeases leases() {
+    return remote(ShardLeases.class, () -> database);
+  }
+
+  @Override
+  public ServerRegister register() {
+    return remote(ServerRegister.class, () -> database);
+  }
+
+  @Override
+  public Storage open(ShardLeases.ShardLease lease) {
+    transmit();
+    database.fenceEarlierWriters(lease);
+    snapshots.remove(lease.shard());
+    history.record(lease.epoch() > 1 ? "taken-over" : "opened", lease);
+    return new ShardStorage(database, lease, this, process, history);
+  }
+
+  @Override
+  public Tables tables(int shard) {
+    return remote(Tables.class, () -> visibleTables(shard));
+  }
+
+  private Tables visibleTables(int shard) {
+    if (process.steadyMs() < readsFailUntilMs && process.oneIn(2)) {
+      throw unreachable();
+    }
+    Snapshot snapshot = snapshots.get(shard);
+    return snapshot != null && process.steadyMs() < snapshot.untilMs()
+        ? snapshot.tables()
+        : database.contents(shard).tables();
+  }
+
+  /** Returns a service whose requests and responses are delayed, and are lost during an outage. */
+  <T> T remote(Class<T> type, Supplier<T> target) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> {
+              Runnable hop = LOCAL_METHODS.contains(method.getName()) ? () -> {} : this::transmit;
+              try {
+                hop.run();
+                Object response = method.invoke(target.get(), arguments);
+                hop.run();
+                return response;
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            }));
+  }
+
+  private void transmit() {
+    process.delay();
+    if (isCutOff()) {
+      throw unreachable();
+    }
+  }
+
+  private static StorageException unreachable() {
+    return StorageException.retriable("the database does not respond", "Wait.");
+  }
+
+  @Override
+  public void close() {}
+}
