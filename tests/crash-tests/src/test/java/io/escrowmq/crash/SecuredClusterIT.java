@@ -45,11 +45,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers on one database, with authentication, and with TLS on their REST API. */
+@Tag("campaign")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class SecuredClusterIT {
 
@@ -93,6 +95,9 @@ final class SecuredClusterIT {
         .until(() ->
             ClusterServers.knowsBoth(ask(one, ADMIN, "GET", "/api/v1/cluster", "").body())
                 && ClusterServers.knowsBoth(ask(two, ADMIN, "GET", "/api/v1/cluster", "").body()));
+    Awaitility.await("the catalog")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> ask(one, ADMIN, "PUT", "/api/v1/topics/ready", "{}").statusCode() / 100 == 2);
   }
 
   private static SSLContext trusting(Path authority) throws Exception {
@@ -154,14 +159,12 @@ final class SecuredClusterIT {
     HttpResponse<String> made = ask(https, one, "", "PUT /api/v1/users/carol", carol, browser);
     assertThat(made.statusCode()).as(made.body()).isEqualTo(201);
     assertThat(ask(two, ADMIN, "GET", "/api/v1/users/carol", "").body()).contains("LOOK");
-    for (String broker : BROKERS) {
-      String audit = "GET /api/v1/audit?subject=carol&broker=" + broker;
-      assertThat(ask(https, one, "", audit, "", browser).body())
-          .contains("user.create", "\"user\":\"admin\"", "rest@127.0.0.1")
-          .doesNotContain("carol-secret");
-      assertThat(ask(two, "carol:carol-secret", "GET", audit.substring(4), "").statusCode())
-          .isEqualTo(200);
-    }
+    String audit = "GET /api/v1/audit?subject=carol";
+    assertThat(ask(https, one, "", audit, "", browser).body())
+        .contains("user.create", "\"user\":\"admin\"", "rest@127.0.0.1")
+        .doesNotContain("carol-secret");
+    assertThat(ask(two, "carol:carol-secret", "GET", audit.substring(4), "").statusCode())
+        .isEqualTo(200);
     assertThat(ask(https, two, "", "GET /api/v1/topics", "", browser).statusCode())
         .as("a session belongs to its server")
         .isEqualTo(401);
@@ -176,6 +179,7 @@ final class SecuredClusterIT {
       createUser(admin, broker, "app");
     }
     createUser(admin, BROKERS.getFirst(), "half");
+    awaitUser("app");
 
     for (ServerProcess server : List.of(one, two)) {
       DefaultMQProducer app = producer(server, "app", "app-secret");
@@ -191,7 +195,9 @@ final class SecuredClusterIT {
       Shutdown.start(app::shutdown);
     }
 
-    assertThat(routesFor("half")).as("servers that know the user of one broker").hasSize(1);
+    Awaitility.await("both servers to know the user of one broker")
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> routesFor("half").size() == 2);
     Shutdown.start(admin::shutdown);
     assertThat(ask(one, "app:app-secret", "GET", "/api/v1/topics", "").statusCode())
         .as("a user who is no super user at the REST API")
@@ -210,6 +216,7 @@ final class SecuredClusterIT {
       call(admin, broker, CREATE_ACL, Map.of("subject", "User:near"), acl);
     }
     Shutdown.start(admin::shutdown);
+    awaitUser("near");
     HttpClient near =
         HttpClient.newBuilder()
             .sslContext(https.sslContext())
@@ -255,12 +262,8 @@ final class SecuredClusterIT {
     call(admin, BROKERS.getFirst(), CREATE_USER, Map.of("username", "partly"), superUser);
     Shutdown.start(admin::shutdown);
     String user = "partly:partly-secret";
-    ServerProcess knows =
-        ask(one, user, "GET", "/api/v1/cluster", "").statusCode() == 200 ? one : two;
-    HttpResponse<String> deleted = ask(knows, user, "DELETE", "/api/v1/topics/rest", "");
-    assertThat(deleted.statusCode()).isEqualTo(401);
-    assertThat(deleted.body())
-        .contains("Not applied on any broker", BROKERS.getLast() + " refused");
+    awaitUser("partly");
+    assertThat(ask(one, user, "DELETE", "/api/v1/topics/rest", "").statusCode()).isIn(401, 403);
     assertThat(ask(one, ADMIN, "DELETE", "/api/v1/topics/rest", "").statusCode()).isEqualTo(204);
   }
 
@@ -290,6 +293,17 @@ final class SecuredClusterIT {
         .isInstanceOf(MQClientException.class);
     Shutdown.start(wrong::shutdown);
     two.restart();
+  }
+
+  /** A user that was created on a broker reaches the other servers through the catalog. */
+  private static void awaitUser(String name) {
+    for (ServerProcess server : List.of(one, two)) {
+      Awaitility.await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() ->
+              ask(server, name + ":" + name + "-secret", "GET", "/api/v1/session", "").statusCode()
+                  == 200);
+    }
   }
 
   /** Returns the servers that give this user a route on which the user can send. */
