@@ -246,6 +246,7 @@ final class BrokerComponents {
             sending.redelivery,
             reading.pullService,
             streams.engine::requireNotStreamGroup);
+    core.catalog().beforeJoining(core.authority().jobTable()::copyFrom);
     core.catalog().register(directory.catalogTables());
     core.catalog()
         .register(

@@ -79,6 +79,28 @@ final class SqlShardsIT {
     }
   }
 
+  @Test
+  void aJobContinuesOnAnAddedShard(@TempDir Path folder) throws Exception {
+    String member = freeAddress();
+    try (SqlTestServer server = start(folder, member, 1)) {
+      SqlTestServer.eventually(() -> server.admin("topic create sales"));
+      server.admin("message send sales", "{\"shop\":\"a\",\"n\":21}");
+      server.admin("sql apply sums -e", SCRIPT);
+      awaitTotal(server, 21);
+      assertThat(server.mq(ADMIN, "cluster grow --shards 2"))
+          .contains("Stop all servers", "cluster.shards=2");
+    }
+    try (SqlTestServer server = start(folder, member, 2)) {
+      SqlTestServer.eventually(() -> server.admin("topic update sales --brokers all --yes"));
+    }
+    try (SqlTestServer formerSetting = start(folder, member, 1)) {
+      SqlTestServer.eventually(() -> formerSetting.admin("sql list"));
+      formerSetting.admin("message send sales --broker escrowmq-1", "{\"shop\":\"a\",\"n\":21}");
+      awaitTotal(formerSetting, 42);
+      formerSetting.awaitJob("sums", "RUNNING");
+    }
+  }
+
   /** The pause exceeds the usual timeouts of a forwarded request and of the command line. */
   @Test
   void aChangeWaitsForASlowPlanner(@TempDir Path folder) throws Exception {
@@ -116,16 +138,22 @@ final class SqlShardsIT {
             .contains("\n" + total + "\n"));
   }
 
+  private static String freeAddress() throws Exception {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return "127.0.0.1:" + socket.getLocalPort();
+    }
+  }
+
   private static SqlTestServer start(Path folder) throws Exception {
+    return start(folder, freeAddress(), 2);
+  }
+
+  private static SqlTestServer start(Path folder, String member, int shards) throws Exception {
     X509Bundle certificate =
         new CertificateBuilder()
             .subject("CN=broker.example")
             .setIsCertificateAuthority(true)
             .buildSelfSigned();
-    String member;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      member = "127.0.0.1:" + socket.getLocalPort();
-    }
     // No test sends a message to this destination.
     Files.writeString(folder.resolve("secret"), "whsec_" + "A".repeat(32));
     Path destinations =
@@ -137,7 +165,8 @@ final class SqlShardsIT {
         "--escrowmq.jobs.destinations-file=" + destinations,
         "--escrowmq.storage.type=raft",
         "--escrowmq.storage.raft.members=" + member,
-        "--escrowmq.cluster.shards=2",
+        "--escrowmq.cluster.shards=" + shards,
+        "--escrowmq.topics.auto-create=false",
         "--escrowmq.cluster.lease=30s",
         "--escrowmq.jobs.plan-timeout=2m",
         "--escrowmq.remoting.tls=enforced",

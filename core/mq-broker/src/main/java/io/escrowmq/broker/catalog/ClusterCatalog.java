@@ -15,6 +15,7 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.tx.RandomBytesSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -153,6 +154,20 @@ public final class ClusterCatalog implements BrokerFeature {
       worker.tryStep();
     }
     return image();
+  }
+
+  /** Adds a blocking step that precedes a new shard's first version, and gets shard 0's tables. */
+  public void beforeJoining(Consumer<Tables> listener) {
+    int self = shards.peers().self();
+    beforeApply(_ -> {
+      if (self > 0
+          && !isActive()
+          && ShardStatus.read(shards.tables(self))
+              .filter(it -> it.appliedVersion() > 0)
+              .isEmpty()) {
+        listener.accept(shards.tables(0));
+      }
+    });
   }
 
   /** Adds a blocking step that precedes each newer version. After an exception, it is repeated. */

@@ -80,6 +80,16 @@ public final class JobTable implements JobAdmin {
     return Optional.of(login.principal());
   }
 
+  /** Gives an added shard the cluster's jobs, which run only if every shard has them. Blocks. */
+  public synchronized void copyFrom(Tables firstShard) {
+    for (TableRow row : TableScan.all(firstShard, JobCodec.TABLE)) {
+      StoredJob job = JobCodec.decode(row.key().asUtf8(), row.value());
+      if (!jobs.containsKey(job.name())) {
+        write(job, "job.create", Map.of(), describe(job));
+      }
+    }
+  }
+
   @Override
   public List<StoredJob> list() {
     return List.copyOf(jobs.values());

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.broker.CatalogCluster;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.spi.protocol.jobs.JobAdmin;
 import io.escrowmq.spi.protocol.jobs.JobControl;
@@ -124,6 +125,23 @@ final class JobTableTest {
       table.put(job("j", 2));
       assertThat(table.principal("j", _ -> OWNER).orElseThrow().isSameLogin(first)).isFalse();
       assertThat(table.principal("j", _ -> null)).isEmpty();
+    }
+  }
+
+  @Test
+  void anAddedShardGetsTheJobsOnlyAtItsFirstStart() {
+    try (CatalogCluster cluster = new CatalogCluster(1)) {
+      cluster.broker(0).operations().jobs().put(job("j", 1));
+      cluster.addShard();
+      cluster.settle();
+      assertThat(cluster.broker(1).operations().jobs().list()).containsExactly(job("j", 1));
+
+      cluster.broker(1).operations().jobs().remove("j");
+      cluster.stop(1);
+      cluster.addShard();
+      cluster.settle();
+      cluster.start(1);
+      assertThat(cluster.broker(1).operations().jobs().list()).isEmpty();
     }
   }
 

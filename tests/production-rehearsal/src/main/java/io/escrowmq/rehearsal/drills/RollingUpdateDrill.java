@@ -10,14 +10,14 @@ import io.escrowmq.rehearsal.site.Site;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
 /**
  * Updates each server from the previous release, whose shards differ in a permission and a topic.
  */
 final class RollingUpdateDrill implements Drill {
-  private static final String DIFFERENCE = "BROKERS_DIFFER";
-
   private final Path tree;
 
   RollingUpdateDrill(Path tree) {
@@ -38,7 +38,7 @@ final class RollingUpdateDrill implements Drill {
           .run(
               """
               mq acl delete branch Topic:branch --broker escrowmq-1
-              mq topic update card-reminders --queues 3 --broker escrowmq-2 --yes
+              mq topic update card-reminders --queues 3 --retention 40d --broker escrowmq-2 --yes
               """);
       requireDifferences(servers, probe);
       for (Machine server : servers.machines()) {
@@ -47,10 +47,13 @@ final class RollingUpdateDrill implements Drill {
         site.awaitHealthy();
         load.awaitProgress();
       }
-      await("both differences are reported", () -> findings(servers, DIFFERENCE).size() == 2);
+      await("the status reports differences", () -> !findings(servers, "BROKERS_DIFFER").isEmpty());
       requireDifferences(servers, probe);
-      // RESOLVE
+      resolve(servers, servers.first().follow("list-differences"));
+      require("every shard accepts the user", probe.acceptingShards().size() == 3);
+      require("the topic has kept its queues", queues(servers).equals(List.of(2, 2, 3)));
     }
+    upgradeTables(site);
   }
 
   @Override
@@ -60,6 +63,42 @@ final class RollingUpdateDrill implements Drill {
 
   private static void requireDifferences(ServerCluster servers, ShardProbe probe) throws Exception {
     require("only shard 1 refuses the user", probe.acceptingShards().equals(List.of(0, 2)));
+    require("only shard 2 has a third queue", queues(servers).equals(List.of(2, 2, 3)));
+  }
+
+  /** Runs the printed commands that choose the variants of shard 0. */
+  private static void resolve(ServerCluster servers, String report) throws Exception {
+    List<String> commands =
+        Pattern.compile("mq cluster resolve .* --from escrowmq-0")
+            .matcher(report)
+            .results()
+            .map(MatchResult::group)
+            .toList();
+    require("exactly the two differences have a command: " + commands, commands.size() == 2);
+    for (String command : commands) {
+      servers.first().run(command + " --yes");
+    }
+    await("no difference remains", () -> findings(servers, "BROKERS_DIFFER").isEmpty());
+  }
+
+  private static void upgradeTables(Site site) throws Exception {
+    Machine primary = site.database().primary();
+    // A statement gives up if it would block sends; the finding then lists the remaining ones.
+    await(
+        "the status asks for no further statements",
+        () -> {
+          List<JsonNode> pending = findings(site.servers(), "STORE_INDEXES_OUTDATED");
+          for (JsonNode finding : pending) {
+            primary.write(
+                "upgrade.sql",
+                finding.required("text").asString().replaceFirst(".*?one by one: ", ""));
+            Machine.Result _ = primary.attempt("psql messages -v ON_ERROR_STOP=1 -f upgrade.sql");
+          }
+          return pending.isEmpty();
+        });
+  }
+
+  private static List<Integer> queues(ServerCluster servers) throws Exception {
     List<Integer> queues = new ArrayList<>();
     for (int shard = 0; shard < 3; shard++) {
       queues.add(
@@ -68,7 +107,7 @@ final class RollingUpdateDrill implements Drill {
               .findValue("writeQueues")
               .asInt());
     }
-    require("only shard 2 has a third queue", queues.equals(List.of(2, 2, 3)));
+    return queues;
   }
 
   private static List<JsonNode> findings(ServerCluster servers, String code) throws Exception {
