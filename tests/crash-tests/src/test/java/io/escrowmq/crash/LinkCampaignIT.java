@@ -8,6 +8,7 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.server.process.SimulatedLine;
 import java.io.IOException;
@@ -90,6 +91,31 @@ final class LinkCampaignIT {
             members.killServerOf(random.nextInt(ReplicatedServers.MEMBERS));
             members.awaitWell();
           });
+    }
+  }
+
+  @Test
+  void aRunningLinkFindsAnAddedShard() throws Exception {
+    try (DevPostgres database = DevPostgres.start();
+        ServerProcess centre = ClusterServers.start(directory.resolve("centre"), database, 1);
+        ServerProcess edge =
+            ServerProcess.start(
+                directory.resolve("shop"),
+                "--escrowmq.site=shop",
+                "--escrowmq.link.centre.servers=" + centre.nameServer(),
+                "--escrowmq.link.centre.down=prices");
+        EscrowClient atCentre = EscrowClient.at(centre.nameServer()).start();
+        EscrowClient atEdge = EscrowClient.at(edge.nameServer()).start()) {
+      await().atMost(TIMEOUT).until(() -> edge.get("/api/v1/links").contains("\"connected\":true"));
+      assertThat(centre.request("PUT", "/api/v1/cluster/shards", "{\"shards\":2}"))
+          .contains("escrowmq-1");
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> centre.get("/api/v1/cluster").contains("\"cluster-shards-served-here\":2"));
+      centre.request("POST", "/api/v1/topics", "{\"name\":\"prices\",\"queues\":1}");
+
+      assertThat(new Wire(atCentre).brokers("prices")).hasSize(2);
+      assertThat(compare(atCentre, atEdge, "prices")).isEqualTo(KEYS);
     }
   }
 

@@ -264,6 +264,10 @@ public final class TopicManager implements TopicServices {
     if (topic.equals(TopicNames.TRACE) || topic.equals(settings.name())) {
       return create(TopicConfig.of(topic, INTERNAL_QUEUES));
     }
+    // A stream's task writes to its own shard, which may have been added after the output topic.
+    if (placement.placedElsewhere().apply(topic).isPresent()) {
+      return ensure(topic);
+    }
     TopicConfig templateConfig = templateFor(topic, template);
     int maxQueues = Math.max(1, templateConfig.writeQueues());
     int queues = requestedQueues > 0 ? Math.min(requestedQueues, maxQueues) : maxQueues;

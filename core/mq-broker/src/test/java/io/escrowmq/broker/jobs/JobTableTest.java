@@ -131,6 +131,7 @@ final class JobTableTest {
   @Test
   void anAddedShardGetsTheJobsOnlyAtItsFirstStart() {
     try (CatalogCluster cluster = new CatalogCluster(1)) {
+      cluster.catalog().awaitActivation();
       cluster.broker(0).operations().jobs().put(job("j", 1));
       cluster.addShard();
       cluster.settle();

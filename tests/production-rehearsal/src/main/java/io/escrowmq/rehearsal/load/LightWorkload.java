@@ -16,6 +16,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A light client with default settings that sends ordered messages, and two ordered groups: one
@@ -23,6 +25,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class LightWorkload implements Workload, AutoCloseable {
   public static final String TOPIC = "card-statements";
+  private static final Logger LOG = LoggerFactory.getLogger(LightWorkload.class);
   private static final int KEYS = 32;
   private static final int BACKLOG_MESSAGES = 2 * KEYS;
   private static final long SEND_INTERVAL_MS = 50;
@@ -90,6 +93,7 @@ public final class LightWorkload implements Workload, AutoCloseable {
     try {
       client.send(Outgoing.to(TOPIC, String.valueOf(number)).orderedBy(key));
     } catch (ClientException e) {
+      LOG.info("The send of statement {} failed: {}", number, e.toString());
       failedSends.add(e.kind() + ": " + e.getMessage());
       outcome =
           e.kind() == ClientException.Kind.OUTCOME_UNKNOWN

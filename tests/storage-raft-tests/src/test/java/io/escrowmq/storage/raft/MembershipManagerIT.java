@@ -286,6 +286,18 @@ final class MembershipManagerIT {
   }
 
   @Test
+  void aServerWithTooManyShardsIsRefusedAndOneWithTooFewFollowsTheOthers() {
+    try (TestServers running = new TestServers(folder, SHARDS);
+        TestServers raised = new TestServers(folder, SHARDS + 1);
+        TestServers former = new TestServers(folder, SHARDS - 1)) {
+      running.start(a, List.of(a));
+      assertThatThrownBy(() -> raised.start(b, List.of(a, b)))
+          .hasMessageContaining("cluster.shards is 3");
+      assertThat(former.start(b, List.of(a, b)).leases().shards()).hasSize(SHARDS);
+    }
+  }
+
+  @Test
   void thereIsOneChangeAtATime() {
     try (TestServers servers = new TestServers(folder, SHARDS);
         MemberTransport _ = newcomer(b, b.toString(), SHARDS);
