@@ -10,6 +10,7 @@ import io.escrowmq.protocol.http.shard.SettleCall;
 import io.escrowmq.protocol.http.shard.ShardOperations;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.Delivery.Outcome;
+import io.escrowmq.spi.protocol.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -127,7 +128,7 @@ final class ReceiptRoutes {
           if (failure != null) {
             RuntimeException cause = ShardResults.unwrap(failure);
             // The other brokers may have settled their messages.
-            throw byBroker.size() > 1 && ShardResults.isUnavailable(cause)
+            throw byBroker.size() > 1 && ShardResults.has(cause, ErrorCode.NOT_SERVING)
                 ? ShardResults.outcomeUnknown(String.valueOf(cause.getMessage()))
                 : cause;
           }
