@@ -58,6 +58,12 @@ public final class LoginSessionStore {
 
   /** A session with the times of its creation and last use. */
   private record StoredSession(LoginSession session, long openedNanos, long usedNanos) {
+    boolean isAllowedBy(Authority authority) {
+      Principal proven = session.user();
+      return proven.isExternal()
+          || authority.principal(proven.name()).filter(proven::isSameLogin).isPresent();
+    }
+
     boolean isOf(String user) {
       return session.user().name().equals(user);
     }
@@ -124,11 +130,7 @@ public final class LoginSessionStore {
       return Optional.empty();
     }
     long now = time.nanos();
-    Principal proven = storedSession.session().user();
-    boolean known =
-        proven.isExternal()
-            || authority.principal(proven.name()).filter(proven::isSameLogin).isPresent();
-    if (!known || isExpired(storedSession, now)) {
+    if (!storedSession.isAllowedBy(authority) || isExpired(storedSession, now)) {
       sessions.remove(hash);
       return Optional.empty();
     }
@@ -146,6 +148,11 @@ public final class LoginSessionStore {
 
   public synchronized void endAllOf(String user) {
     sessions.values().removeIf(storedSession -> storedSession.isOf(user));
+  }
+
+  /** Ends the sessions of the users that may no longer log in. */
+  public synchronized void endRevoked(Authority authority) {
+    sessions.values().removeIf(it -> !it.isAllowedBy(authority));
   }
 
   private boolean isExpired(StoredSession storedSession, long nowNanos) {

@@ -168,4 +168,15 @@ final class LoginSessionStoreTest {
         .doesNotContain(opened.id())
         .doesNotContain(opened.session().csrf());
   }
+
+  @Test
+  void anIdleSessionStaysEndedWhenItsUserIsEnabledAgain() {
+    String ann = open("ann");
+    String bob = open("bob");
+    known.principals.remove("ann");
+    loginSessionStore.endRevoked(known);
+    known.user("ann", "ann");
+    assertThat(lasts(ann)).isFalse();
+    assertThat(lasts(bob)).isTrue();
+  }
 }

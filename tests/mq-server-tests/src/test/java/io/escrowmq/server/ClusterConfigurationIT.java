@@ -3,6 +3,7 @@ package io.escrowmq.server;
 import static io.escrowmq.server.DevicesIT.mq;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.node.ClusterServer;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import java.net.InetAddress;
@@ -16,10 +17,14 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Placements, differences between brokers, and guards that count the messages of four shards. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ClusterConfigurationIT {
   private static final String FIRST_THREE = "escrowmq-0,escrowmq-1,escrowmq-2";
 
@@ -129,6 +134,12 @@ final class ClusterConfigurationIT {
   @Test
   void aDeletionCountsTheMessagesOfAllShardsAndIsAuditedOnce() throws Exception {
     run("topic create spread --queues 1 --brokers escrowmq-1,escrowmq-2");
+    rest(409, "POST", "topics", "{'name':'spread'}");
+    rest(
+        400,
+        "PUT",
+        "topics/spread?preview=true",
+        "{'brokers':['all'],'retention':{'compact':true}}");
     run("message send spread a --broker escrowmq-1");
     run("message send spread b --broker escrowmq-2");
 
@@ -177,6 +188,12 @@ final class ClusterConfigurationIT {
     String one = "?broker=escrowmq-3";
     String rules = "transactions/rules/groups/billing";
     run("group create billing");
+    rest(409, "POST", "groups", "{'name':'billing'}");
+    rest(
+        400,
+        "PUT",
+        "permissions",
+        "{'subject':'sso/bob','entries':[{'resource':'Queue:a','actions':['Pub']}]}");
     rest(200, "PUT", "groups/billing" + one, "{'maxRetries':3}");
     rest(200, "PUT", "groups/billing/paused" + one, "{'paused':true}");
     rest(200, "PUT", "quotas/topics/bob" + one, "{'messagesIn':5}");
@@ -204,5 +221,16 @@ final class ClusterConfigurationIT {
     assertThat(run("cluster differences")).doesNotContain("billing", "bob");
     rest(204, "DELETE", "groups/billing", "");
     rest(404, "GET", "groups/billing", "");
+  }
+
+  /** Runs last, because the broker never follows the catalog again. */
+  @Test
+  @Order(Integer.MAX_VALUE)
+  void aChangeNamesTheBrokerThatWillFollow() {
+    ((MessageBroker) cluster().localBroker("escrowmq-3").orElseThrow()).catalog().close();
+
+    assertThat(run("topic create late --json"))
+        .containsPattern("will follow: .*escrowmq-3")
+        .contains("pendingBrokers");
   }
 }

@@ -223,12 +223,18 @@ public final class CatalogDraft {
         placement.isPresent()
             && model.isPresent()
             && !placedBefore.equals(editor.build(0).layout().map(TopicLayout::shards));
-    if (moves
-        && TopicAttributes.isCompacted(TopicCodec.decode(name, editor.firstRow().orElseThrow()))) {
+    if (moves) {
+      requireMovable(TopicCodec.decode(name, editor.firstRow().orElseThrow()));
+    }
+  }
+
+  /** Rejects a topic whose brokers must not change. */
+  public static void requireMovable(TopicConfig topic) {
+    if (TopicAttributes.isCompacted(topic)) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
           "the brokers of the compacted topic "
-              + name
+              + topic.name()
               + " cannot change, because each key must stay in its queue",
           "Copy the topic into a new compacted topic.");
     }

@@ -15,6 +15,7 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.tx.RandomBytesSource;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -184,7 +186,8 @@ public final class ClusterCatalog implements BrokerFeature {
    * Changes objects on all shards, atomically and with one audit record for each. Returns when the
    * serving shards have applied the change, or after a few seconds. Only shard 0 accepts changes.
    *
-   * @param edits runs once, on the caller's thread; an exception cancels the change
+   * @param edits runs once, on the caller's thread; an exception cancels the change, and reaches
+   *     the caller
    */
   public CatalogResult change(Consumer<CatalogDraft> edits) {
     if (shards.peers().self() != 0) {
@@ -194,10 +197,12 @@ public final class ClusterCatalog implements BrokerFeature {
           "Send the request to the first broker.");
     }
     try {
-      return BrokerExceptions.translate(() -> changes.run(edits));
+      return changes.run(edits);
     } catch (RuntimeException e) {
       StoreWrites.ifAppliedLate(e, worker::wake);
-      throw e;
+      throw e instanceof StorageException || e instanceof CompletionException
+          ? BrokerExceptions.of(e)
+          : e;
     }
   }
 

@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest.configuration;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.admin.CatalogAdmin;
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.admin.ShardDifference;
@@ -180,8 +181,8 @@ record DifferenceController(
   }
 
   private static CatalogAdmin catalog(ConfigurationScope scope) {
-    if (scope.admin() instanceof CatalogAdmin catalog) {
-      return catalog;
+    if (scope.admin() instanceof CatalogAdmin || scope.brokerNames().size() == 1) {
+      return BrokerAdmin.of(scope.broker()).catalog();
     }
     throw ApiException.conflict(
         "CATALOG_NEEDED",

@@ -84,7 +84,7 @@ public final class CatalogRouting {
     }
   }
 
-  private static boolean isRead(HttpServletRequest request) {
+  public static boolean isRead(HttpServletRequest request) {
     return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
   }
 }

@@ -22,12 +22,16 @@ import org.springframework.stereotype.Component;
 public record ScopeResolver(
     BrokerResolver brokers, BrokerHttpClient client, HttpServletResponse response) {
 
-  /** Returns the catalog, unless the client has named one of a cluster's brokers. */
+  /**
+   * Returns the catalog, unless the client has named one of a cluster's brokers. A single server
+   * reads its broker's memory, which also works while the store is down.
+   */
   public ConfigurationScope current() {
     return scope(
         brokers.current(),
-        !(brokers.lifecycle().require() instanceof ClusterServer)
-            || CatalogRouting.isForCatalog(brokers.request()));
+        brokers.lifecycle().require() instanceof ClusterServer
+            ? CatalogRouting.isForCatalog(brokers.request())
+            : !CatalogRouting.isRead(brokers.request()));
   }
 
   /**

@@ -302,7 +302,8 @@ final class TopicController {
    * @param delayed the number of these messages that wait for their delivery time or a retry
    * @param inTransactions the number of these messages that open transactions hold; the topic
    *     cannot be deleted while there are any
-   * @param readQueues the most queues that a broker keeps readable after a change
+   * @param readQueues the most queues that a broker keeps readable; absent unless more than
+   *     requested
    * @param groups the groups that read the topic
    * @param note any other effect of the change; absent if there is none
    * @param retention the part of the loss that a changed retention causes; absent if the retention
@@ -314,7 +315,7 @@ final class TopicController {
       long unread,
       long delayed,
       long inTransactions,
-      int readQueues,
+      @Nullable Integer readQueues,
       List<String> groups,
       @Nullable String note,
       @Nullable RetentionLoss retention)
@@ -343,7 +344,11 @@ final class TopicController {
           losses.stream().mapToLong(TopicLoss::unread).sum(),
           losses.stream().mapToLong(TopicLoss::delayed).sum(),
           losses.stream().mapToLong(TopicLoss::inTransactions).sum(),
-          losses.stream().mapToInt(TopicLoss::readQueues).max().orElse(0),
+          losses.stream()
+              .map(TopicLoss::readQueues)
+              .filter(Objects::nonNull)
+              .reduce(Math::max)
+              .orElse(null),
           losses.stream().flatMap(it -> it.groups().stream()).distinct().sorted().toList(),
           Stream.concat(
                   common.stream(), losses.stream().map(TopicLoss::note).filter(Objects::nonNull))

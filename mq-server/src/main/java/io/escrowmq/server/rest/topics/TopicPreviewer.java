@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.topics;
 
 import io.escrowmq.broker.admin.CatalogAdmin;
 import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogDraft;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
@@ -41,7 +42,7 @@ public final class TopicPreviewer {
   /**
    * The effect of a change on all shards.
    *
-   * @param readQueues the resulting read queues of the shards that were asked
+   * @param readQueues the resulting read queues of the shards that keep more than requested
    */
   public record ClusterEffect(
       TopicChanges.Loss loss, Optional<String> note, Map<Integer, Integer> readQueues) {}
@@ -52,7 +53,7 @@ public final class TopicPreviewer {
     Map<Integer, TopicLoss> parts = parts(edit, before, affected(edit, before));
     TopicLoss sum = TopicLoss.ofAll(parts.values(), placementNote(edit, before));
     Map<Integer, Integer> readQueues = new TreeMap<>();
-    parts.forEach((shard, part) -> readQueues.put(shard, part.readQueues()));
+    parts.forEach((shard, part) -> readQueues.compute(shard, (_, _) -> part.readQueues()));
     return new ClusterEffect(sum.counts(), Optional.ofNullable(sum.note()), readQueues);
   }
 
@@ -76,7 +77,8 @@ public final class TopicPreviewer {
     TopicChanges.Effect effect =
         scope.broker().topics().changes().previewUpdate(wanted.apply(own), edit.removed());
     Map<Integer, TopicLoss> parts =
-        new TreeMap<>(Map.of(own, loss(before.getOrDefault(own, effect.topic()), effect)));
+        new TreeMap<>(
+            Map.of(own, loss(before.getOrDefault(own, effect.topic()), wanted.apply(own), effect)));
     List<Integer> needed = affected(edit, before);
     scope
         .askOthers(
@@ -135,6 +137,9 @@ public final class TopicPreviewer {
     if (old.equals(next)) {
       return Optional.empty();
     }
+    if (!old.keySet().equals(next.keySet())) {
+      CatalogDraft.requireMovable(edit.change().apply(baseOn(0, before)));
+    }
     List<String> leaving =
         scope.namesOf(old.keySet().stream().filter(it -> !next.containsKey(it)).toList());
     return Optional.of(
@@ -160,7 +165,7 @@ public final class TopicPreviewer {
     TopicServices topics = scope.broker().topics();
     topics
         .configured(topic)
-        .ifPresent(it -> parts.add(loss(it, topics.changes().previewDeletion(topic))));
+        .ifPresent(it -> parts.add(loss(it, it, topics.changes().previewDeletion(topic))));
     scope
         .askOthers(
             scope.byShard(CatalogKind.TOPIC, topic).keySet(),
@@ -175,14 +180,16 @@ public final class TopicPreviewer {
     return TopicLoss.ofAll(parts, Optional.empty());
   }
 
-  private TopicLoss loss(TopicConfig before, TopicChanges.Effect effect) {
+  private TopicLoss loss(TopicConfig before, TopicConfig wanted, TopicChanges.Effect effect) {
     TopicChanges.Loss loss = effect.loss();
     return new TopicLoss(
         loss.messages(),
         loss.unread(),
         loss.delayed(),
         loss.inTransactions(),
-        effect.topic().readQueues(),
+        effect.topic().readQueues() > wanted.readQueues()
+            ? (Integer) effect.topic().readQueues()
+            : null,
         List.of(),
         effect.note().orElse(null),
         effect.retention().map(it -> retention.loss(it, before, effect.topic())).orElse(null));
