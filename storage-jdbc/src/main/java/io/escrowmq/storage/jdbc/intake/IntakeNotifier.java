@@ -99,6 +99,12 @@ public final class IntakeNotifier {
   }
 
   private void markAsleep(boolean sleeps) {
+    if (!sleeps && rows.scope().parts() == 1) {
+      // Also clears the marks of killed movers that shared the table, which would cause
+      // notifications forever.
+      int _ = rows.update("update " + rows.table("_mover") + " set asleep = false where asleep");
+      return;
+    }
     int _ =
         rows.update(
             "insert into "
