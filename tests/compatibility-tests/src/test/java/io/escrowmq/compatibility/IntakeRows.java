@@ -37,14 +37,14 @@ final class IntakeRows {
     }
   }
 
-  /** Leaves a message, through the function where there is one. */
+  /** Leaves a message, through the function where there is one. Its key belongs to shard 0. */
   void leave(String body) throws SQLException {
     String sql =
         engine == Engine.POSTGRESQL
             ? "select apps.escrowmq_send('enqueued', ?, message_keys => 'left', ordering_key =>"
-                + " 'one')"
+                + " 'x')"
             : "insert into \"apps\".escrow_intake (topic, body, message_keys, ordering_key)"
-                + " values ('enqueued', ?, 'left', 'one')";
+                + " values ('enqueued', ?, 'left', 'x')";
     try (Connection connection = DriverManager.getConnection(url);
         PreparedStatement statement = connection.prepareStatement(sql)) {
       statement.setBytes(1, body.getBytes(StandardCharsets.UTF_8));

@@ -106,6 +106,7 @@ interface StoredFeature {
               new StoredJobs(server, clients)));
     } else {
       features.add(new StoredMovedTransactions(clients));
+      features.add(new StoredForwards(clients));
     }
     features.addAll(
         List.of(

@@ -168,7 +168,10 @@ public final class IntakeRouter {
       if (key.isPresent()) {
         // Before the catalog, the key had another queue, which ordered groups must finish first.
         if (image.hasMigratedLayout(topic.name())) {
-          catalog.renewMigratedLayout(topic.name());
+          // A new version stops all keyed sends until every shard of the topic has applied it.
+          if (layout.shards().stream().allMatch(it -> peers.isServed(it) && isReady(it))) {
+            catalog.renewMigratedLayout(topic.name());
+          }
           return Optional.empty();
         }
         return key.map(layout::queueOf)
