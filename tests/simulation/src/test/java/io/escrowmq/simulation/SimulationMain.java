@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.logging.LogManager;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -31,6 +32,8 @@ public final class SimulationMain {
   }
 
   public static void main(String[] arguments) {
+    // The simulated faults cause warnings, also in the SPI, which logs through the JDK.
+    LogManager.getLogManager().reset();
     System.exit(new SimulationMain(System.out, TimeSource.system()).run(arguments));
   }
 

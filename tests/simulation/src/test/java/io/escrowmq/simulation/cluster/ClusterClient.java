@@ -3,7 +3,6 @@ package io.escrowmq.simulation.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.broker.MessageBroker;
-import io.escrowmq.broker.catalog.PlacedTopic;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.node.ClusterServer;
 import io.escrowmq.simulation.cluster.SimulatedServer.Endpoint;
@@ -138,7 +137,7 @@ final class ClusterClient {
 
   TopicLayout layout(String topic) {
     while (!layouts.containsKey(topic)) {
-      retry(() -> askAnyServer(it -> it.catalog().image().topic(topic).map(PlacedTopic::layout)))
+      retry(() -> askAnyServer(it -> it.routes().layout(topic)))
           .ifPresentOrElse(it -> layouts.put(topic, it), this::backOff);
     }
     return layouts.get(topic);

@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.TopicLayout;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.ArrayList;
@@ -256,6 +257,20 @@ final class ClusterOperator {
 
   private List<String> differencesOf(MessageBroker broker, int shard) {
     List<String> found = new ArrayList<>(wrongUsers(broker, "shard " + shard));
+    int applied =
+        broker
+            .topics()
+            .layout(MessageLedger.TOPIC)
+            .map(TopicLayout::version)
+            .orElse(TopicLayout.FIRST_VERSION);
+    if (broker
+        .catalog()
+        .image()
+        .topic(MessageLedger.TOPIC)
+        .filter(it -> it.layout().version() == applied)
+        .isEmpty()) {
+      found.add("layout " + applied + " on shard " + shard);
+    }
     ownChanges.forEach((group, change) -> {
       Optional<Integer> actual =
           broker.operations().groups().find(group).map(GroupConfig::maxRetries);

@@ -70,6 +70,7 @@ public final class ClusterRun implements AutoCloseable {
       case SEND_IN_TRANSACTION -> producers.submit(step, producers::sendInTransaction);
       case SEND_IN_ORDERED_TRANSACTIONS ->
           producers.submit(step, producers::sendInOrderedTransactions);
+      case SEND_IN_MOVED_TRANSACTION -> producers.submit(step, producers::sendInMovedTransaction);
       case REPEAT_OLD_SEND -> effective = producers.repeatOldSend(step.subject());
       case WRITE_OUTBOX_ROWS -> outbox.write(step.subject(), step.amount());
       case START_SAGAS -> sagas.start(step.subject(), step.amount());

@@ -21,6 +21,7 @@ public record ClusterStep(Kind kind, int subject, int amount, int thenWaitMs) {
     REPEAT_OLD_SEND(2),
     SEND_IN_TRANSACTION(4),
     SEND_IN_ORDERED_TRANSACTIONS(3),
+    SEND_IN_MOVED_TRANSACTION(2),
     WRITE_OUTBOX_ROWS(4),
     START_SAGAS(3),
     STALL_CONSUMERS(2),

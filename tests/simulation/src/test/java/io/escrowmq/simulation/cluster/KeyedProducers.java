@@ -21,6 +21,7 @@ import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.messages.TopicLayout.Target;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.HashMap;
@@ -170,6 +171,48 @@ final class KeyedProducers {
                     client(key).layout(TOPIC).queueOf(key)));
     decide(prepared);
     requireStored(prepared.entry());
+  }
+
+  /** Opens a transaction on any shard, and moves it to its first message's shard, as HTTP does. */
+  void sendInMovedTransaction(String key) {
+    Entry entry = ledger.create(TOPIC, key, State.UNCOMMITTED);
+    Target target = client(key).layout(TOPIC).queueOf(key);
+    int home = cluster.anyShard();
+    var open =
+        new JointServices.OpenRequest(
+            PRODUCER_GROUP, "tx-" + entry.body().substring(1), CLIENT_ID, Optional.empty());
+    Optional<String> opened =
+        client(key)
+            .call(home, it -> it.sending().multiMessageTransactions().open(open))
+            .value()
+            .map(JointServices.Opened::transactionId);
+    opened.ifPresent(id -> {
+      TxHandle handle = TxHandle.parse(id);
+      journal.put(handle.wire(), Decision.UNKNOWN);
+      if (home != target.shard()) {
+        move(client(key), id, home, target.shard());
+      }
+      var add = new JointServices.AddRequest(id, 0, entry.request(target, Map.of()));
+      prepare(entry, target, it -> it.multiMessageTransactions().add(add).thenApply(_ -> handle))
+          .value()
+          .ifPresentOrElse(this::decide, () -> journal.remove(handle.wire()));
+      requireStored(entry);
+    });
+  }
+
+  private static void move(ClusterClient client, String id, int from, int to) {
+    var moved = callMoves(client, from, it -> it.move(id, PRODUCER_GROUP, to));
+    var found = callMoves(client, from, it -> it.locate(id, PRODUCER_GROUP));
+    Invariant.IDEMPOTENCE.require(found.equals(moved), "%s was later found as %s", moved, found);
+    callMoves(client, to, it -> it.adopt(moved.move().orElseThrow()));
+  }
+
+  private static TransactionMoves.Location callMoves(
+      ClusterClient client,
+      int shard,
+      Function<TransactionMoves, CompletionStage<TransactionMoves.Location>> request) {
+    return client.retry(() ->
+        client.call(shard, it -> request.apply(it.sending().multiMessageTransactions().moves())));
   }
 
   /** Decides two transactions in reverse order. Their messages must keep the order of the sends. */

@@ -25,6 +25,8 @@ public final class SeededScheduler {
   /** Limits the slices between two ticks of the clock, which only a busy loop can exceed. */
   private static final int MAX_SLICES_PER_TICK = 200_000;
 
+  private static final long RELEASE_TIMEOUT_MS = 10_000;
+
   private final Random random;
   private final ManualTimeSource clock = new ManualTimeSource();
   private final Queue<Slice> submitted = new ConcurrentLinkedQueue<>();
@@ -34,6 +36,7 @@ public final class SeededScheduler {
 
   private final Thread carrier = Thread.currentThread();
   private final List<Slice> runnable = new ArrayList<>();
+  private final List<Slice> killed = new ArrayList<>();
   private final Set<Thread> blockedOnMonitors = new HashSet<>();
   private final Queue<Timer> timers =
       new PriorityQueue<>(Comparator.comparingLong(Timer::atMs).thenComparingLong(Timer::id));
@@ -89,8 +92,21 @@ public final class SeededScheduler {
           main.run();
           result.complete(null);
         });
+    runWhile(() -> !result.isDone());
+    if (result.isCompletedExceptionally() && result.exceptionNow() instanceof Error failure) {
+      throw failure;
+    }
+    result.join();
+    // The JVM never frees a thread that is blocked on a monitor, so killed threads must release
+    // theirs.
+    submitted.addAll(killed);
+    long endMs = clock.steadyMs() + RELEASE_TIMEOUT_MS;
+    runWhile(() -> !blockedOnMonitors.isEmpty() && clock.steadyMs() < endMs);
+  }
+
+  private void runWhile(BooleanSupplier condition) {
     int slices = 0;
-    while (!result.isDone()) {
+    while (condition.getAsBoolean()) {
       collectSubmitted();
       if (!runnable.isEmpty()) {
         Slice next = runnable.remove(random.nextInt(runnable.size()));
@@ -106,14 +122,9 @@ public final class SeededScheduler {
         slices = 0;
       }
     }
-    if (result.isCompletedExceptionally() && result.exceptionNow() instanceof Error error) {
-      throw error;
-    }
-    result.join();
   }
 
-  /** Ends the run, also from code whose caller would swallow an exception. */
-  public void fail(Throwable failure) {
+  private void fail(Throwable failure) {
     result.completeExceptionally(failure);
   }
 
@@ -158,7 +169,9 @@ public final class SeededScheduler {
     Task task = slice.task();
     if (task.process.isPaused()) {
       after(task.process.remainingPauseMs(), () -> submitted.add(slice));
-    } else if (task.process.isAlive()) {
+    } else if (!task.process.isAlive() && !result.isDone()) {
+      killed.add(slice);
+    } else {
       slice.continuation().run();
       if (task.thread.getState() == Thread.State.BLOCKED) {
         blockedOnMonitors.add(task.thread);
