@@ -20,8 +20,7 @@ record ClusterScenario(long seed, ClusterRun.Configuration configuration, List<C
   /** Generates the scenario of a seed, from a random subset of the kinds of steps. */
   static ClusterScenario of(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    var configuration =
-        new ClusterRun.Configuration(random.nextInt(2, 5), random.nextInt(1, 4), true);
+    var configuration = new ClusterRun.Configuration(random.nextInt(2, 5), random.nextInt(1, 4));
     List<ClusterStep.Kind> weighted = new ArrayList<>(List.of(ClusterStep.Kind.SEND_ONCE));
     for (ClusterStep.Kind kind : ClusterStep.Kind.values()) {
       weighted.addAll(Collections.nCopies(random.nextBoolean() ? kind.weight() : 0, kind));

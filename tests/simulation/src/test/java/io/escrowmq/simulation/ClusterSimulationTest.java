@@ -34,7 +34,7 @@ class ClusterSimulationTest {
     Scenario everyKind =
         new ClusterScenario(
             1,
-            new ClusterRun.Configuration(3, 2, true),
+            new ClusterRun.Configuration(3, 2),
             Stream.of(ClusterStep.Kind.values())
                 .map(it -> new ClusterStep(it, it.ordinal(), 4, 200))
                 .toList());

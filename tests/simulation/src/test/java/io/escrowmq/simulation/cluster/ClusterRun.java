@@ -20,12 +20,8 @@ public final class ClusterRun implements AutoCloseable {
   private final SagaWorkload sagas;
   private final ClusterOperator operator;
 
-  /**
-   * The cluster at its start.
-   *
-   * @param fencing false for a faulty store, which the checks must expose
-   */
-  public record Configuration(int servers, int shards, boolean fencing) {}
+  /** The cluster at its start. */
+  public record Configuration(int servers, int shards) {}
 
   public ClusterRun(long seed, Configuration configuration, History history) {
     ledger = new MessageLedger(history);

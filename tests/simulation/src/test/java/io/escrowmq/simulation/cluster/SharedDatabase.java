@@ -37,7 +37,6 @@ final class SharedDatabase implements ShardLeases, ServerRegister {
   private final List<Shard> shards = new ArrayList<>();
   private final Map<String, Registered> servers = new TreeMap<>();
   private final BiConsumer<Integer, Message> onStored;
-  private boolean fencing = true;
 
   private record Registered(ServerState state, long untilMs) {}
 
@@ -63,11 +62,6 @@ final class SharedDatabase implements ShardLeases, ServerRegister {
     grow(shards);
   }
 
-  /** Makes this store faulty, for the test of the simulation's checks. */
-  void disableFencing() {
-    fencing = false;
-  }
-
   Storage contents(int shard) {
     return shards.get(shard).contents;
   }
@@ -91,7 +85,7 @@ final class SharedDatabase implements ShardLeases, ServerRegister {
   /** Returns a completed future, and adds the new ends of the queues that have grown. */
   CompletableFuture<WriteReceipt> commit(
       ShardLease lease, WriteBatch batch, Map<QueueId, Long> grown) {
-    if (fencing && isFenced(lease)) {
+    if (isFenced(lease)) {
       return CompletableFuture.failedFuture(
           new StorageException.Fenced("another server has opened the shard"));
     }

@@ -38,9 +38,6 @@ final class SimulatedCluster {
     this.history = history;
     this.clients = new SimulatedProcess(new SeededScheduler(seed), "clients", _ -> false);
     this.database = new SharedDatabase(clients, configuration.shards(), onStored);
-    if (!configuration.fencing()) {
-      database.disableFencing();
-    }
   }
 
   void start() {
