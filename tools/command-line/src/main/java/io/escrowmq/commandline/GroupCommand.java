@@ -63,7 +63,7 @@ final class GroupCommand extends ParentCommand {
         names = "--ordered",
         arity = "1",
         paramLabel = "true|false",
-        description = "Whether gRPC consumers receive each queue in order")
+        description = "Whether gRPC and HTTP consumers receive each queue in order")
     @Nullable Boolean ordered;
 
     @Option(

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * @param maxRetries the number of retries before a message becomes a dead letter
  * @param retryDelaysMs the delays before the first, second and further retries; the last one
  *     repeats. Empty for the broker's defaults
- * @param ordered whether gRPC consumers receive each queue in order
+ * @param ordered whether gRPC and HTTP consumers receive each queue in order
  * @param attributes for example {@code priority.factor} and {@code consume.max.tps}
  */
 record GroupSettingsView(

@@ -297,6 +297,33 @@ final class ClusterPortTest {
   }
 
   @Test
+  void anOpenTransactionKeepsItsKeyAfterAResize() throws Exception {
+    cluster.topic("resized", 1);
+    String path =
+        "transactions/"
+            + first
+                .done("transactions", Map.of("group", "resized", "key", "k"))
+                .path("id")
+                .asString();
+    second.done(path + "/messages", message("resized", "c", 0));
+    TopicLayout layout = cluster.topic("resized", 2, 2);
+    assertThat(List.of("c", "g")).allMatch(key -> layout.queueOf(key).shard() == 1);
+    // Shard 0 accepts this key once it has switched to the new layout.
+    await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() ->
+            second.raw("messages?topic=resized&orderingKey=d&delayMs=600000", new byte[1]).status()
+                == 201);
+
+    second.done(path + "/messages", message("resized", "c", 1));
+
+    assertThatThrownBy(() -> second.done(path + "/messages", message("resized", "g", 2)))
+        .hasMessageContaining("OTHER_BROKER");
+    second.done(path + "/commit", Map.of("group", "resized", "messages", List.of(0, 1)));
+    assertThat(all(receive(first, "resized", 32), "body")).containsExactly("ü0", "ü1");
+  }
+
+  @Test
   void aDecisionCompletesAnInterruptedMove() throws Exception {
     HttpFixture home = cluster.shards.get(1);
     String id =

@@ -93,9 +93,10 @@ final class HttpClusterFixture implements ShardDirectory, AutoCloseable {
     return server.endpoints().get(HttpServer.ROLE);
   }
 
-  /** Creates a topic with these numbers of queues on the shards. */
+  /** Creates or resizes a topic, with these numbers of queues on the shards. */
   TopicLayout topic(String name, Integer... queues) {
-    TopicLayout layout = TopicLayout.first(List.of(queues));
+    TopicLayout layout =
+        layouts.getOrDefault(name, TopicLayout.first(List.of(queues))).resized(List.of(queues));
     layout
         .shards()
         .forEach(shard ->

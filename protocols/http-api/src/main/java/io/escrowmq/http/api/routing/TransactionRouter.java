@@ -9,6 +9,7 @@ import io.escrowmq.http.api.TransactionPage;
 import io.escrowmq.http.api.TransactionView;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.cluster.ShardDirectory;
 import io.escrowmq.spi.protocol.cluster.TopicPlacement;
@@ -144,8 +145,8 @@ public final class TransactionRouter {
       // Any shard refuses a topic without queues, and any shard forwards a saga's message.
       return await(transport.call(holder, call));
     }
-    Optional<TopicLayout.Target> target =
-        placement.partitionKey().apply(message.propertiesText()).map(layout::queueOf);
+    Optional<String> key = placement.partitionKey().apply(message.propertiesText());
+    Optional<TopicLayout.Target> target = key.map(layout::queueOf);
     IntPredicate accepts =
         shard -> target.map(it -> it.shard() == shard).orElse(layout.queuesOf(shard) > 0);
     int wanted = target.orElseGet(() -> layout.shardOf(id)).shard();
@@ -155,25 +156,52 @@ public final class TransactionRouter {
               .requireOpen(id);
     }
     if (accepts.test(holder)) {
-      return await(
-          transport.call(
-              holder,
-              new TransactionCall.Add(id, call.request(), call.trace(), call.nowMs(), target)));
+      return addAt(holder, call, target);
     }
+    List<JointServices.Held> held =
+        await(transport.call(holder, new TransactionCall.Messages(id, group))).messages();
     // A message that was added before a resize may still be repeated.
-    if (await(transport.call(holder, new TransactionCall.Messages(id, group))).messages().stream()
-        .anyMatch(held -> Objects.equals(held.sequence(), call.request().sequence()))) {
+    if (held.stream().anyMatch(it -> Objects.equals(it.sequence(), call.request().sequence()))) {
       return await(transport.call(holder, call));
     }
-    throw new HttpProblemException(
+    int shard = holder;
+    return key.filter(_ -> held.stream().anyMatch(it -> it.topic().equals(message.topic())))
+        .flatMap(it -> addByEarlierLayout(shard, call, layout, it))
+        .orElseThrow(() -> otherBroker(id, message.topic(), wanted, shard));
+  }
+
+  private TransactionHandlers.AddResponse addAt(
+      int shard, TransactionCall.Add call, Optional<TopicLayout.Target> target) {
+    return await(
+        transport.call(
+            shard,
+            new TransactionCall.Add(
+                call.id(), call.request(), call.trace(), call.nowMs(), target)));
+  }
+
+  /** The holder accepts an earlier layout for a key that the transaction used before a resize. */
+  private Optional<TransactionHandlers.AddResponse> addByEarlierLayout(
+      int holder, TransactionCall.Add call, TopicLayout layout, String key) {
+    try {
+      return layout.earlier().reversed().stream()
+          .map(it -> it.queueOf(key))
+          .filter(it -> it.shard() == holder)
+          .findFirst()
+          .map(it -> addAt(holder, call, Optional.of(it)));
+    } catch (BrokerException | HttpProblemException e) {
+      if (ShardResults.has(e, ErrorCode.STALE_LAYOUT)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private HttpProblemException otherBroker(String id, String topic, int wanted, int holder) {
+    return new HttpProblemException(
         CONFLICT,
         "OTHER_BROKER",
         "The message for topic %s belongs to broker %s, but broker %s holds transaction %s; the message was not added"
-            .formatted(
-                message.topic(),
-                directory.brokers().get(wanted),
-                directory.brokers().get(holder),
-                id),
+            .formatted(topic, directory.brokers().get(wanted), directory.brokers().get(holder), id),
         "One broker holds all messages of a transaction. Add the message with an ordering key first, use one ordering key for each transaction, or place the topics on one broker.");
   }
 
