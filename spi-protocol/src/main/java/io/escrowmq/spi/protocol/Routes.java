@@ -1,7 +1,7 @@
 package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.cluster.ShardDirectory;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.security.Caller;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.escrowmq.spi.protocol;
 
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import java.util.List;
 import java.util.Optional;
 

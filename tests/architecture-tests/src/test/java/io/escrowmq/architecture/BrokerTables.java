@@ -30,7 +30,13 @@ final class BrokerTables {
    * The classes whose tables come from a {@link DeviceTable}, a checked caller, or a copied store.
    */
   private static final Set<String> FORWARDERS =
-      Set.of("LinkTables", "SessionHandle", "SessionWriter", "SharedGroupStarter", "StoreCopy");
+      Set.of(
+          "CatalogKind",
+          "LinkTables",
+          "SessionHandle",
+          "SessionWriter",
+          "SharedGroupStarter",
+          "StoreCopy");
 
   private BrokerTables() {}
 

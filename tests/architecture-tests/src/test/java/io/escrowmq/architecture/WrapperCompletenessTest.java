@@ -51,6 +51,7 @@ final class WrapperCompletenessTest {
           Map.entry("Routes.as/1 in NamedRoutes", "CheckedRoutes is the outer wrapper"),
           Map.entry("Routes.isCutOff/0 in NamedRoutes", "only for a standalone server"),
           Map.entry("Routes.shardCount/0 in NamedRoutes", "only for a standalone server"),
+          Map.entry("Routes.shardDirectory/0 in NamedRoutes", "only for a standalone server"),
           Map.entry(
               "TopicServices.requireToSend/1 in NamedTopics",
               "CheckedTopics is the outer wrapper"));

@@ -11,9 +11,18 @@ import io.escrowmq.spi.protocol.access.PermissionChecker;
  *
  * @param broker the unchecked services
  */
-record CheckedBrokerAdmin(
-    BrokerServices broker, BrokerAdmin admin, PermissionChecker permissionChecker)
-    implements BrokerAdmin {
+final class CheckedBrokerAdmin implements BrokerAdmin {
+
+  private final BrokerServices broker;
+  private final BrokerAdmin admin;
+  private final PermissionChecker permissionChecker;
+
+  CheckedBrokerAdmin(
+      BrokerServices broker, BrokerAdmin admin, PermissionChecker permissionChecker) {
+    this.broker = broker;
+    this.admin = admin;
+    this.permissionChecker = permissionChecker;
+  }
 
   @Override
   public GroupAdmin groups() {

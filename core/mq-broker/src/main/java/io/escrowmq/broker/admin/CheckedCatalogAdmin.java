@@ -20,9 +20,18 @@ import java.util.function.UnaryOperator;
  *
  * @param broker the unchecked services
  */
-record CheckedCatalogAdmin(
-    BrokerServices broker, CatalogAdmin admin, PermissionChecker permissionChecker)
-    implements CatalogAdmin {
+final class CheckedCatalogAdmin implements CatalogAdmin {
+
+  private final BrokerServices broker;
+  private final CatalogAdmin admin;
+  private final PermissionChecker permissionChecker;
+
+  CheckedCatalogAdmin(
+      BrokerServices broker, CatalogAdmin admin, PermissionChecker permissionChecker) {
+    this.broker = broker;
+    this.admin = admin;
+    this.permissionChecker = permissionChecker;
+  }
 
   @Override
   public List<Integer> shards() {

@@ -17,9 +17,18 @@ import java.util.Set;
  * Checks one caller's permissions on changes of dead letters. A caller that may update a group may
  * change the group's dead letters, unless an ACL entry denies their original topics.
  */
-record CheckedDeadLetterChanges(
-    OffsetServices offsets, DeadLetterChanges admin, PermissionChecker permissionChecker)
-    implements DeadLetterChanges {
+final class CheckedDeadLetterChanges implements DeadLetterChanges {
+
+  private final OffsetServices offsets;
+  private final DeadLetterChanges admin;
+  private final PermissionChecker permissionChecker;
+
+  CheckedDeadLetterChanges(
+      OffsetServices offsets, DeadLetterChanges admin, PermissionChecker permissionChecker) {
+    this.offsets = offsets;
+    this.admin = admin;
+    this.permissionChecker = permissionChecker;
+  }
 
   @Override
   public DeadLetterChange.Effect change(DeadLetterChange change) {

@@ -10,9 +10,17 @@ import java.util.List;
 import java.util.Map;
 
 /** Checks one caller's permissions on the status and the pauses of groups. */
-record CheckedGroupAdmin(
-    BrokerServices broker, GroupAdmin admin, PermissionChecker permissionChecker)
-    implements GroupAdmin {
+final class CheckedGroupAdmin implements GroupAdmin {
+
+  private final BrokerServices broker;
+  private final GroupAdmin admin;
+  private final PermissionChecker permissionChecker;
+
+  CheckedGroupAdmin(BrokerServices broker, GroupAdmin admin, PermissionChecker permissionChecker) {
+    this.broker = broker;
+    this.admin = admin;
+    this.permissionChecker = permissionChecker;
+  }
 
   @Override
   public GroupStatus status(String group) {

@@ -17,8 +17,15 @@ import java.util.Optional;
  * Checks one caller's permissions on the history. Only operators may read the history, and not that
  * of a topic or group that an ACL entry denies to them.
  */
-record CheckedMetricHistory(MetricHistory history, PermissionChecker permissionChecker)
-    implements MetricHistory {
+final class CheckedMetricHistory implements MetricHistory {
+
+  private final MetricHistory history;
+  private final PermissionChecker permissionChecker;
+
+  CheckedMetricHistory(MetricHistory history, PermissionChecker permissionChecker) {
+    this.history = history;
+    this.permissionChecker = permissionChecker;
+  }
 
   @Override
   public List<SeriesInterval> series(SeriesName name, long fromMs, long toMs) {

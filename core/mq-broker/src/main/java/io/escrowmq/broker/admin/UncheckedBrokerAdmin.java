@@ -5,6 +5,41 @@ import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.operating.GroupAdmin;
 
 /** The broker's own admin services, which check no permissions. */
-public record UncheckedBrokerAdmin(
-    GroupAdmin groups, MetricHistory history, DeadLetterChanges deadLetters, CatalogAdmin catalog)
-    implements BrokerAdmin {}
+public final class UncheckedBrokerAdmin implements BrokerAdmin {
+
+  private final GroupAdmin groups;
+  private final MetricHistory history;
+  private final DeadLetterChanges deadLetters;
+  private final CatalogAdmin catalog;
+
+  public UncheckedBrokerAdmin(
+      GroupAdmin groups,
+      MetricHistory history,
+      DeadLetterChanges deadLetters,
+      CatalogAdmin catalog) {
+    this.groups = groups;
+    this.history = history;
+    this.deadLetters = deadLetters;
+    this.catalog = catalog;
+  }
+
+  @Override
+  public GroupAdmin groups() {
+    return groups;
+  }
+
+  @Override
+  public MetricHistory history() {
+    return history;
+  }
+
+  @Override
+  public DeadLetterChanges deadLetters() {
+    return deadLetters;
+  }
+
+  @Override
+  public CatalogAdmin catalog() {
+    return catalog;
+  }
+}

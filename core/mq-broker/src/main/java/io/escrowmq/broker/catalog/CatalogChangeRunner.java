@@ -35,7 +35,24 @@ final class CatalogChangeRunner {
   private final StoredAuditLog audit;
   private final TimeSource time;
 
-  private record StartedChange(CatalogDraft draft, CatalogImage written) {}
+  private static final class StartedChange {
+
+    private final CatalogDraft draft;
+    private final CatalogImage written;
+
+    StartedChange(CatalogDraft draft, CatalogImage written) {
+      this.draft = draft;
+      this.written = written;
+    }
+
+    CatalogDraft draft() {
+      return draft;
+    }
+
+    CatalogImage written() {
+      return written;
+    }
+  }
 
   CatalogChangeRunner(
       CatalogWorker worker,

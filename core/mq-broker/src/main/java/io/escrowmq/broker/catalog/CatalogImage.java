@@ -4,7 +4,7 @@ import io.escrowmq.broker.topics.GroupCodec;
 import io.escrowmq.broker.topics.TopicCodec;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
 import java.util.Collection;

@@ -10,7 +10,20 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** A broker's {@link CatalogTable} of each kind. */
-record CatalogTables(TopicCatalogTable topics, List<CatalogTable<?>> others) {
+final class CatalogTables {
+
+  private final TopicCatalogTable topics;
+  private final List<CatalogTable<?>> others;
+
+  CatalogTables(TopicCatalogTable topics, List<CatalogTable<?>> others) {
+    this.topics = topics;
+    this.others = others;
+  }
+
+  TopicCatalogTable topics() {
+    return topics;
+  }
+
   CatalogTable<?> of(CatalogKey key) {
     return key.is(CatalogKind.TOPIC)
         ? topics

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.catalog;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.storage.Mutation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

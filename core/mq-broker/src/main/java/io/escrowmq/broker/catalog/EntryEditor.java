@@ -2,7 +2,7 @@ package io.escrowmq.broker.catalog;
 
 import io.escrowmq.broker.topics.TopicCodec;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.storage.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;

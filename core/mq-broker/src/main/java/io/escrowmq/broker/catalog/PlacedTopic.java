@@ -1,7 +1,7 @@
 package io.escrowmq.broker.catalog;
 
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

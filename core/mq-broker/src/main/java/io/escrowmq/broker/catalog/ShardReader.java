@@ -10,8 +10,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the tables of all shards for the catalog's owner. Blocking and thread-safe. */
-record ShardReader(Storage storage, PeerShards peers) {
+final class ShardReader {
+
   private static final Logger LOG = LoggerFactory.getLogger(ShardReader.class);
+
+  private final Storage storage;
+  private final PeerShards peers;
+
+  ShardReader(Storage storage, PeerShards peers) {
+    this.storage = storage;
+    this.peers = peers;
+  }
+
+  Storage storage() {
+    return storage;
+  }
+
+  PeerShards peers() {
+    return peers;
+  }
 
   Tables tables(int shard) {
     return shard == peers.self() ? storage.tables() : peers.tables(shard);

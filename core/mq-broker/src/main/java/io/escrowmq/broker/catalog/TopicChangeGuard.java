@@ -7,7 +7,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.storage.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,12 +20,47 @@ import java.util.TreeMap;
 
 /** Derives the checks that a draft's topic changes need, and sums the answers. Not thread-safe. */
 final class TopicChangeGuard {
-  private record GuardedChange(
-      EntryEditor editor,
-      List<Optional<Bytes>> before,
-      Optional<TopicLayout> layout,
-      boolean hides,
-      long maxUnread) {}
+  private static final class GuardedChange {
+
+    private final EntryEditor editor;
+    private final List<Optional<Bytes>> before;
+    private final Optional<TopicLayout> layout;
+    private final boolean hides;
+    private final long maxUnread;
+
+    GuardedChange(
+        EntryEditor editor,
+        List<Optional<Bytes>> before,
+        Optional<TopicLayout> layout,
+        boolean hides,
+        long maxUnread) {
+      this.editor = editor;
+      this.before = before;
+      this.layout = layout;
+      this.hides = hides;
+      this.maxUnread = maxUnread;
+    }
+
+    EntryEditor editor() {
+      return editor;
+    }
+
+    List<Optional<Bytes>> before() {
+      return before;
+    }
+
+    Optional<TopicLayout> layout() {
+      return layout;
+    }
+
+    boolean hides() {
+      return hides;
+    }
+
+    long maxUnread() {
+      return maxUnread;
+    }
+  }
 
   private final Map<String, GuardedChange> changes = new TreeMap<>();
   private final Map<String, TopicChanges.Loss> losses = new HashMap<>();

@@ -2,7 +2,7 @@ package io.escrowmq.broker.layouts;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 
 /** Encodes a layout as a part of a row ({@code docs/formats/layouts.md}). Stateless. */
 public final class LayoutCodec {

@@ -2,8 +2,8 @@ package io.escrowmq.broker.layouts;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
-import io.escrowmq.spi.protocol.messages.TopicLayout.Target;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout.Target;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableRow;

@@ -4,7 +4,7 @@ import io.escrowmq.broker.layouts.LayoutRow.Epoch;
 import io.escrowmq.broker.layouts.ResizeWait.Reason;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;

@@ -13,7 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The access control lists in the catalog. */
-public record AclCatalogTable(StoredAuthority authority) implements CatalogTable<Acl> {
+public final class AclCatalogTable implements CatalogTable<Acl> {
+
+  private final StoredAuthority authority;
+
+  public AclCatalogTable(StoredAuthority authority) {
+    this.authority = authority;
+  }
+
   @Override
   public CatalogKind<Acl> kind() {
     return CatalogKind.ACL;

@@ -17,8 +17,16 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** The check-back rules of producer groups and topics in the catalog. */
-public record CheckRulesCatalogTable(CheckRuleRegistry registry, TimeSource time)
-    implements CatalogTable<Rules> {
+public final class CheckRulesCatalogTable implements CatalogTable<Rules> {
+
+  private final CheckRuleRegistry registry;
+  private final TimeSource time;
+
+  public CheckRulesCatalogTable(CheckRuleRegistry registry, TimeSource time) {
+    this.registry = registry;
+    this.time = time;
+  }
+
   @Override
   public CatalogKind<Rules> kind() {
     return CatalogKind.CHECK_RULES;

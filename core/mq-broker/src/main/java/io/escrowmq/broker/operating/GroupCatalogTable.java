@@ -14,9 +14,21 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.Optional;
 
 /** The consumer groups in the catalog. */
-record GroupCatalogTable(
-    BrokerGroupDirectory directory, GroupTable groups, TopicManager topics, TimeSource time)
-    implements CatalogTable<GroupConfig> {
+final class GroupCatalogTable implements CatalogTable<GroupConfig> {
+
+  private final BrokerGroupDirectory directory;
+  private final GroupTable groups;
+  private final TopicManager topics;
+  private final TimeSource time;
+
+  GroupCatalogTable(
+      BrokerGroupDirectory directory, GroupTable groups, TopicManager topics, TimeSource time) {
+    this.directory = directory;
+    this.groups = groups;
+    this.topics = topics;
+    this.time = time;
+  }
+
   @Override
   public CatalogKind<GroupConfig> kind() {
     return CatalogKind.GROUP;

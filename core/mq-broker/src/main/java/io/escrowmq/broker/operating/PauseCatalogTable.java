@@ -11,9 +11,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The pauses of consumer groups in the catalog. */
-record PauseCatalogTable(
-    BrokerGroupDirectory directory, GroupPauses pauses, Consumer<String> onResumed)
-    implements CatalogTable<Instant> {
+final class PauseCatalogTable implements CatalogTable<Instant> {
+
+  private final BrokerGroupDirectory directory;
+  private final GroupPauses pauses;
+  private final Consumer<String> onResumed;
+
+  PauseCatalogTable(
+      BrokerGroupDirectory directory, GroupPauses pauses, Consumer<String> onResumed) {
+    this.directory = directory;
+    this.pauses = pauses;
+    this.onResumed = onResumed;
+  }
+
   @Override
   public CatalogKind<Instant> kind() {
     return CatalogKind.PAUSE;

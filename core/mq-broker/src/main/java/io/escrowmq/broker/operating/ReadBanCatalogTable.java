@@ -9,7 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The read bans of consumer groups in the catalog. */
-record ReadBanCatalogTable(ReadBans bans) implements CatalogTable<Boolean> {
+final class ReadBanCatalogTable implements CatalogTable<Boolean> {
+
+  private final ReadBans bans;
+
+  ReadBanCatalogTable(ReadBans bans) {
+    this.bans = bans;
+  }
+
   @Override
   public CatalogKind<Boolean> kind() {
     return CatalogKind.READ_BAN;

@@ -12,7 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The request modes of consumer groups in the catalog. */
-record RequestModeCatalogTable(Storage storage) implements CatalogTable<RequestModes.Mode> {
+final class RequestModeCatalogTable implements CatalogTable<RequestModes.Mode> {
+
+  private final Storage storage;
+
+  RequestModeCatalogTable(Storage storage) {
+    this.storage = storage;
+  }
+
   @Override
   public CatalogKind<RequestModes.Mode> kind() {
     return CatalogKind.REQUEST_MODE;

@@ -2,7 +2,6 @@ package io.escrowmq.broker.operating;
 
 import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.jobs.JobTable;
 import io.escrowmq.broker.masking.BodyAccessPolicy;
 import io.escrowmq.broker.runtime.StoreWrites;
@@ -334,10 +333,14 @@ public final class StoredAuthority implements Authority {
   }
 
   synchronized void store(Acl acl, List<Mutation> record) {
-    Optional<Bytes> row = Optional.of(acl).filter(it -> !it.isEmpty()).map(AclCodec::value);
+    Bytes key = AclCodec.key(acl.user());
+    Mutation change =
+        acl.isEmpty()
+            ? new Mutation.Delete(AclCodec.TABLE, key)
+            : new Mutation.Put(AclCodec.TABLE, key, AclCodec.value(acl));
     StoreWrites.atomic(
         storage,
-        WriteBatch.builder().add(CatalogKind.ACL.mutation(acl.user(), row)).addAll(record).build(),
+        WriteBatch.builder().add(change).addAll(record).build(),
         () -> {
           acls.compute(acl.user(), (_, _) -> acl.isEmpty() ? null : acl);
           refreshPrincipal(acl.user());

@@ -12,7 +12,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The users in the catalog, whose rows keep their secrets encrypted. */
-public record UserCatalogTable(StoredAuthority authority) implements CatalogTable<User> {
+public final class UserCatalogTable implements CatalogTable<User> {
+
+  private final StoredAuthority authority;
+
+  public UserCatalogTable(StoredAuthority authority) {
+    this.authority = authority;
+  }
+
   @Override
   public CatalogKind<User> kind() {
     return CatalogKind.USER;

@@ -10,7 +10,14 @@ import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Optional;
 
 /** The quotas in the catalog. */
-public record QuotaCatalogTable(StoredQuotas quotas) implements CatalogTable<QuotaLimits> {
+public final class QuotaCatalogTable implements CatalogTable<QuotaLimits> {
+
+  private final StoredQuotas quotas;
+
+  public QuotaCatalogTable(StoredQuotas quotas) {
+    this.quotas = quotas;
+  }
+
   @Override
   public CatalogKind<QuotaLimits> kind() {
     return CatalogKind.QUOTA;

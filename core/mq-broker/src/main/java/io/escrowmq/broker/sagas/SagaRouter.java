@@ -5,7 +5,7 @@ import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.saga.coordinator.SagaDigests;
 import io.escrowmq.saga.coordinator.SagaInputMessage;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;

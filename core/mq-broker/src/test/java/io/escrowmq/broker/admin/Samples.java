@@ -9,7 +9,7 @@ import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Approval;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Secret;

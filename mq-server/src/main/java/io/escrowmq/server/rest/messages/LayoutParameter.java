@@ -4,7 +4,7 @@ import io.escrowmq.broker.topics.QueueSelector;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.cluster.ShardDirectory;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import java.util.List;

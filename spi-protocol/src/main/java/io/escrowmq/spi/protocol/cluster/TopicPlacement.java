@@ -1,6 +1,5 @@
 package io.escrowmq.spi.protocol.cluster;
 
-import io.escrowmq.spi.protocol.messages.TopicLayout;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;

@@ -20,7 +20,7 @@ import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
-import io.escrowmq.spi.protocol.messages.TopicLayout.Target;
+import io.escrowmq.spi.protocol.cluster.TopicLayout.Target;
 import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.tx.requests.TxHandle;

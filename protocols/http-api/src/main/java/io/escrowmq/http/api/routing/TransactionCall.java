@@ -9,7 +9,7 @@ import io.escrowmq.http.api.TransactionHandlers;
 import io.escrowmq.http.api.TransactionOutcome;
 import io.escrowmq.http.api.TransactionPage;
 import io.escrowmq.spi.protocol.JointServices;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

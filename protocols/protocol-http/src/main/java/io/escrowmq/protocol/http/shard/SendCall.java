@@ -8,7 +8,7 @@ import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.SendServices;
 import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.escrowmq.spi.protocol.SendServices.SentOnce;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

@@ -3,7 +3,7 @@ package io.escrowmq.protocol.remoting.routes;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.Routes.Route;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

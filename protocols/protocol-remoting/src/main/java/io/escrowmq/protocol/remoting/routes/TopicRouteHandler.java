@@ -12,7 +12,7 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.Routes.Route;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.messages.TopicLayout;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;

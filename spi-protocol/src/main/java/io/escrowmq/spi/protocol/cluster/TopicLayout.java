@@ -1,4 +1,4 @@
-package io.escrowmq.spi.protocol.messages;
+package io.escrowmq.spi.protocol.cluster;
 
 import java.util.ArrayList;
 import java.util.Comparator;
