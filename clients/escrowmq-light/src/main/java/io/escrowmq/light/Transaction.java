@@ -167,7 +167,11 @@ public final class Transaction {
   }
 
   private void add(List<Outgoing> messages) {
-    routes.values().removeIf(route -> !route.exists());
+    long deadline = transactions.deadline();
+    routes.replaceAll((topic, route) ->
+        route.exists() || messages.stream().noneMatch(it -> it.topic().equals(topic))
+            ? route
+            : afterCreation(route, routeOf(topic, deadline)));
     ClientContext context = transactions.clientContext();
     List<Addition> additions = new ArrayList<>();
     for (Outgoing message : messages) {
@@ -178,8 +182,14 @@ public final class Transaction {
               message.id(context.idGenerator()),
               context.clock().nowMs()));
     }
-    submit(additions, transactions.deadline());
+    submit(additions, deadline);
     unconfirmed.addAll(additions);
+  }
+
+  /** A cluster spreads a new topic at once, which must not move this transaction's keys. */
+  private PublishedRoute afterCreation(PublishedRoute assumed, PublishedRoute actual) {
+    boolean spread = actual.layout().version() > KeyLayout.FIRST_VERSION;
+    return spread && assumed.writableBrokers().get(0).equals(broker) ? assumed : actual;
   }
 
   private void submit(List<Addition> additions, long deadline) {
@@ -246,7 +256,7 @@ public final class Transaction {
   /**
    * Chooses a message's queue and, for the first message, the transaction's broker. The message's
    * ordering key, or else the transaction key, determines the broker, so a transaction that is
-   * repeated after a crash reaches the same broker.
+   * repeated after a crash reaches the same broker, unless the topic was resized.
    */
   private KeyLayout.TargetQueue selectQueue(Outgoing message, PublishedRoute route) {
     Optional<KeyLayout.TargetQueue> ordered = message.selectQueue(route.layout());

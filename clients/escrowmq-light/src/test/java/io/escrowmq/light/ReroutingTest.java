@@ -109,6 +109,20 @@ final class ReroutingTest {
   }
 
   @Test
+  void aTransactionKeepsItsBrokerWhenTheTopicThatItCreatedIsSpread() throws Exception {
+    former.lacksTopic("accounts");
+    Transaction open = client.transactions("bank", key -> Outcome.UNKNOWN).begin("open");
+    open.sendAllAsync(List.of(keyed("1")));
+    expect(former, "1", 1).answer(ProtocolCodes.SUCCESS, "transactionId", "A");
+    former.lacksTopic("");
+    former.addLayout("b", next);
+
+    open.sendAllAsync(List.of(keyed("2")));
+    expect(former, "2", 1).answer(ProtocolCodes.SUCCESS, "transactionId", "A");
+    open.awaitHeld();
+  }
+
+  @Test
   void anIdleProducerFetchesTheRouteBeforeItSends() throws Exception {
     cacheRoute();
     former.addLayout("b", next);

@@ -45,6 +45,7 @@ final class ScriptedServer implements AutoCloseable {
   private volatile int queueCount = 2;
   private final List<String> layouts = new CopyOnWriteArrayList<>();
   private volatile boolean refusesRoutes;
+  private volatile String missingTopic = "";
   private volatile boolean silent;
   private volatile String mixedModeTopics = "";
   private volatile boolean recordBatches;
@@ -113,6 +114,10 @@ final class ScriptedServer implements AutoCloseable {
     layouts.add(
         "{'version':%s,'brokers':[{'name':'%s','address':'%s','queues':2}]}"
             .formatted(layouts.size() + 1, name, broker.address()));
+  }
+
+  void lacksTopic(String topic) {
+    missingTopic = topic;
   }
 
   void refuseRoutes(boolean refuses) {
@@ -205,6 +210,8 @@ final class ScriptedServer implements AutoCloseable {
       asked.add(request);
     } else if (silent) {
       ignored.release();
+    } else if (missingTopic.equals(request.frame().fields().get("topic"))) {
+      request.answer(ProtocolCodes.NO_TOPIC);
     } else if (refusesRoutes) {
       request.answer(ProtocolCodes.NO_PERMISSION);
     } else if (failsHeartbeats && code == ProtocolCodes.HEARTBEAT) {

@@ -11,6 +11,7 @@ import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopRequest;
@@ -86,14 +87,8 @@ final class ResizeTest {
     acknowledge(1, get(waiting));
     assertThat(waits(1)).isEmpty();
 
-    for (int shard = 0; shard < 2; shard++) {
-      cluster
-          .broker(shard)
-          .operations()
-          .groups()
-          .progress()
-          .move(GROUP, Map.of(new QueueId(TOPIC, 0), 0L));
-    }
+    reset(0);
+    reset(1);
     drain();
     assertThat(received).containsExactly("a1", "a2", "a1", "a2");
   }
@@ -225,6 +220,86 @@ final class ResizeTest {
   }
 
   @Test
+  void aTopicThatIsCreatedAutomaticallyDoesNotWaitForAStoppedShard() {
+    deleteTopic();
+    cluster.stop(2);
+    get(cluster.broker(1).sending().send(Requests.to(TOPIC).body("a1").build()));
+    cluster.settle();
+
+    send("a2");
+    receive(0, 1);
+    receive(1, 0);
+    cluster.settle();
+    receive(0, 1);
+    assertThat(received).containsExactly("a1", "a2");
+
+    cluster.start(2);
+    cluster.settle();
+    send("h1");
+    receive(2, 0);
+    assertThat(received).containsExactly("a1", "a2", "h1");
+  }
+
+  @Test
+  void aRunningGroupKeepsOrderWhileItsShardsAreResetInTurn() {
+    send("a1");
+    resize(1, 1);
+    send("a2");
+    drain();
+
+    reset(1);
+    receive(1, 0);
+    cluster.pass(Duration.ofMillis(500));
+    reset(0);
+    CompletionStage<PopAnswer> waiting = pops(0).pop(pop(0, 20_000, "*"));
+    cluster.settle();
+    assertThat(waiting).isDone();
+    acknowledge(0, get(waiting));
+    drain();
+
+    assertThat(received).containsExactly("a1", "a2", "a1", "a2");
+  }
+
+  @Test
+  void aGroupsProgressEndsWithItsTopic() {
+    for (int round = 0; round < 2; round++) {
+      deleteTopic();
+      resize(1, 0);
+      send("a1");
+      resize(1, 1);
+      send("a2");
+      drain();
+    }
+    assertThat(received).containsExactly("a1", "a2", "a1", "a2");
+  }
+
+  /** An official orderly consumer can lock its queues although it broadcasts, and never commits. */
+  @Test
+  void aBroadcastingMemberWithALockDoesNotWait() {
+    send("a1");
+    resize(2, 0);
+    send("a2");
+    QueueId added = new QueueId(TOPIC, 1);
+    Heartbeat.Consumer member =
+        new Heartbeat.Consumer(
+            GROUP,
+            Heartbeat.ConsumeType.PASSIVELY,
+            Heartbeat.MessageModel.BROADCASTING,
+            Heartbeat.ConsumeFrom.FIRST_OFFSET,
+            Set.of(new Subscription(TOPIC, Subscription.TAG, "*", 1)));
+    cluster
+        .broker(0)
+        .groups()
+        .heartbeat(connection, new Heartbeat("member", Set.of(), List.of(member)));
+    ConsumeServices consuming = cluster.broker(0).consuming();
+    consuming.lock(GROUP, "member", List.of(added));
+
+    assertThat(
+            BrokerFixture.bodies(get(consuming.pull(BrokerFixture.pull(connection, added, 0, 0)))))
+        .containsExactly("a2");
+  }
+
+  @Test
   void randomResizesWithOpenTransactionsKeepEachKeysOrder() {
     long seed = Long.getLong("escrowmq.seed", 1);
     System.out.println("escrowmq.seed=" + seed);
@@ -284,6 +359,20 @@ final class ResizeTest {
                 Optional.of(Set.copyOf(List.of(shards))),
                 TopicChanges.RemovedQueues.DRAIN,
                 TopicChanges.NO_LIMIT));
+    cluster.settle();
+  }
+
+  private void reset(int shard) {
+    cluster
+        .broker(shard)
+        .operations()
+        .groups()
+        .progress()
+        .move(GROUP, Map.of(new QueueId(TOPIC, 0), 0L));
+  }
+
+  private void deleteTopic() {
+    cluster.catalog().change(draft -> draft.removeTopic(TOPIC, TopicChanges.NO_LIMIT));
     cluster.settle();
   }
 

@@ -185,6 +185,25 @@ final class ShardForwardingTest {
   }
 
   @Test
+  void theFirstKeyedRowStopsNoOtherSenderWhileAShardIsStopped() {
+    open(NO_AUTO_CREATION, false);
+    shards().forEach(it -> cluster.broker(it).topics().createOrUpdate(TopicConfig.of("orders", 2)));
+    cluster.upgraded = true;
+    settle();
+    cluster.stop(2);
+    enqueue("1");
+    settle();
+
+    Requests keyed = Requests.to("orders").queue(-1).property(PropertyNames.ORDERING_KEY, "a");
+    BrokerFixture.get(cluster.broker(0).sending().send(keyed.build()));
+    assertThat(total("forward-waiting-messages")).isEqualTo(KEYS.size());
+
+    restart(2);
+    settle();
+    assertThat(everywhere("orders")).hasSize(KEYS.size() + 1);
+  }
+
+  @Test
   void aLargeDelayedRowGoesToTheShardOfItsIdempotencyKey() {
     open(BrokerSettings.DEFAULT, true);
     place("orders", 1, 0, 1, 2);

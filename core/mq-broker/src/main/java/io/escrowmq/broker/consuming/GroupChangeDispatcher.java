@@ -70,7 +70,10 @@ public final class GroupChangeDispatcher implements OffsetTable.OffsetListener {
   @Override
   public void onReset(String group, Map<QueueId, Long> offsets) {
     fences.add(group, offsets);
-    resizeGate.forget(group);
+    offsets.keySet().stream()
+        .map(QueueId::topic)
+        .distinct()
+        .forEach(topic -> resizeGate.onReset(group, topic));
     staleCommits.remove(group);
     offsets.keySet().forEach(queue -> deliveries.remove(group, queue));
   }

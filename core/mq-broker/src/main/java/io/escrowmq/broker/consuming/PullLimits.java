@@ -2,6 +2,7 @@ package io.escrowmq.broker.consuming;
 
 import io.escrowmq.broker.layouts.LockingGroups;
 import io.escrowmq.broker.layouts.ResizeGate;
+import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.PullRequest;
@@ -24,12 +25,15 @@ final class PullLimits {
   private final ReadChecks checks;
   private final ResizeGate gate;
   private final QueueLocks locks;
+  private final ConsumerGroups consumers;
 
-  PullLimits(ReadChecks checks, QueueLocks locks, BrokerSettings.Limits limits) {
+  PullLimits(
+      ReadChecks checks, QueueLocks locks, ConsumerGroups consumers, BrokerSettings.Limits limits) {
     this.limits = limits;
     this.checks = checks;
     this.gate = checks.resizeGate();
     this.locks = locks;
+    this.consumers = consumers;
   }
 
   ReadLimits readLimits(PendingPull pull) {
@@ -91,10 +95,15 @@ final class PullLimits {
       return false;
     }
     LockingGroups stored = checks.topics().layouts().lockingGroups();
-    if (locks.holder(request.consumerGroup(), request.queue()).isPresent()) {
-      stored.add(topic, request.consumerGroup());
-      return true;
+    String group = request.consumerGroup();
+    boolean locked =
+        locks.holder(group, request.queue()).isPresent()
+            || (locks.mayLackLocks() && stored.contains(topic, group));
+    // A broadcasting member may lock its queues, but commits no offset that could end a wait.
+    if (!locked || consumers.broadcasts(request.connection(), group)) {
+      return false;
     }
-    return locks.mayLackLocks() && stored.contains(topic, request.consumerGroup());
+    stored.add(topic, group);
+    return true;
   }
 }

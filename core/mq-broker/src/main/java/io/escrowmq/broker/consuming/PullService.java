@@ -105,7 +105,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     this.locks = new QueueLocks(runtime.time(), settings.timings().lockLease());
     this.popService = popService;
     this.settings = settings;
-    this.pullLimits = new PullLimits(checks, locks, settings.limits());
+    this.pullLimits = new PullLimits(checks, locks, registry.consumers(), settings.limits());
     this.waiters =
         new PullWaiters(
             storage, runtime, pullLimits, settings.limits().maxWaitingPulls(), this::resume);

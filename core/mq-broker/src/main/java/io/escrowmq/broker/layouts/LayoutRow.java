@@ -59,7 +59,12 @@ record LayoutRow(
 
   /** Returns the state of a topic without a row. */
   static LayoutRow initial() {
-    return new LayoutRow(TopicLayout.first(List.of()), List.of(), List.of(), true, List.of());
+    return settled(TopicLayout.first(List.of()));
+  }
+
+  /** Returns a row for which neither sends nor groups wait. */
+  static LayoutRow settled(TopicLayout layout) {
+    return new LayoutRow(layout, List.of(), List.of(), true, List.of());
   }
 
   int version() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -31,12 +32,18 @@ public final class ResizeGate implements BrokerFeature {
   /** A group is polled for this long after its last request, which exceeds any long poll. */
   private static final long IDLE_TIMEOUT_MS = 120_000;
 
+  /**
+   * The time that a reset gets to reach the other shards, whose offsets are outdated until then.
+   */
+  private static final long RESET_HOLD_MS = 2_000;
+
   private final TopicLayouts layouts;
   private final Tables tables;
   private final BrokerRuntime runtime;
   private final OffsetReader offsets;
   private final Map<GroupTopic, Progress> known = new ConcurrentHashMap<>();
   private final Map<GroupTopic, Long> heldAtMs = new ConcurrentHashMap<>();
+  private final List<GroupTopic> recentResets = new CopyOnWriteArrayList<>();
   private final AtomicBoolean pollScheduled = new AtomicBoolean();
   private volatile Consumer<String> listener = _ -> {};
   private volatile boolean closed;
@@ -77,7 +84,13 @@ public final class ResizeGate implements BrokerFeature {
   /** Sets the receiver of the topics whose waiting requests must read again; must not block. */
   public void setListener(Consumer<String> receiver) {
     listener = receiver;
-    layouts.setListener(receiver);
+    layouts.setListener(topic -> {
+      if (layouts.state(topic).equals(LayoutState.INITIAL)) { // the topic was deleted
+        known.keySet().removeIf(key -> key.topic().equals(topic));
+      } else {
+        receiver.accept(topic);
+      }
+    });
   }
 
   /** Whether any group can have a limit in the topic. Does not block. */
@@ -101,6 +114,9 @@ public final class ResizeGate implements BrokerFeature {
       return NO_LIMIT;
     }
     GroupTopic key = new GroupTopic(group, queue.topic());
+    if (recentResets.contains(key)) {
+      return 0;
+    }
     Progress progress = known.get(key);
     if (progress == null || isOutdated(key, progress, queue, position)) {
       progress = refresh(key);
@@ -124,7 +140,25 @@ public final class ResizeGate implements BrokerFeature {
         && (runtime.peers().count() == 1 || !heldAtMs.containsKey(key));
   }
 
-  /** Discards a group's known progress, after its offsets were reset or deleted. Does not block. */
+  /**
+   * Discards a group's known progress. In a cluster, also holds the group briefly. Does not block.
+   */
+  public void onReset(String group, String topic) {
+    GroupTopic key = new GroupTopic(group, topic);
+    known.remove(key);
+    if (isResized(topic) && runtime.peers().count() > 1) {
+      recentResets.add(key);
+      runtime.blockingAfter(
+          RESET_HOLD_MS,
+          () -> {
+            known.remove(key);
+            recentResets.remove(key);
+            listener.accept(topic);
+          });
+    }
+  }
+
+  /** Discards a group's known progress, after its offsets were deleted. Does not block. */
   public void forget(String group) {
     known.keySet().removeIf(key -> key.group().equals(group));
   }
@@ -175,7 +209,7 @@ public final class ResizeGate implements BrokerFeature {
         return oldestUnfinished(key, shard, own, tables);
       }
       Tables peer = runtime.peers().tables(shard);
-      return oldestUnfinished(key, shard, LayoutRow.read(peer, key.topic()), peer);
+      return oldestUnfinished(key, shard, layouts.peerRow(shard, key.topic(), own), peer);
     } catch (StorageException _) {
       // The group's view reports the shard, and the next poll reads it again.
       Progress last = known.get(key);

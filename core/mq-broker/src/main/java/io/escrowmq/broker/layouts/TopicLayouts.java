@@ -20,6 +20,7 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -71,11 +73,13 @@ public final class TopicLayouts implements BrokerFeature {
    *
    * @param readQueues returns a topic's number of read queues; 0 for a missing topic
    * @param transactionHolds returns a topic's held messages of transactions
+   * @param isStoredIn whether the tables of any shard have a topic
    * @param severalNames whether clients see several brokers, and so number the queues differently
    */
   public record ShardTopics(
       ToIntFunction<String> readQueues,
       Function<String, Stream<HoldEntry>> transactionHolds,
+      BiPredicate<Tables, String> isStoredIn,
       boolean severalNames) {}
 
   /** Loads the rows. Blocks. */
@@ -184,8 +188,7 @@ public final class TopicLayouts implements BrokerFeature {
           topic,
           old.version(),
           layout.version());
-      return new LayoutState(
-          new LayoutRow(layout, List.of(), List.of(), true, List.of()), LateMessages.NONE, false);
+      return new LayoutState(LayoutRow.settled(layout), LateMessages.NONE, false);
     }
     LateMessages late = lateMessages(topic, it -> old.isOpen(it.queue()) || moves(it, layout));
     List<Long> atSwitch = new ArrayList<>();
@@ -232,7 +235,10 @@ public final class TopicLayouts implements BrokerFeature {
       StoreWrites.atomic(
           storage,
           WriteBatch.of(new Mutation.Delete(LayoutRow.TABLE, Bytes.utf8(topic))),
-          () -> states.remove(topic));
+          () -> {
+            states.remove(topic);
+            listener.accept(topic);
+          });
     }
   }
 
@@ -272,11 +278,25 @@ public final class TopicLayouts implements BrokerFeature {
     PeerShards peers = runtime.peers();
     List<LayoutRow> all =
         own.shards().stream()
-            .map(shard -> shard == peers.self() ? own : LayoutRow.read(peers.tables(shard), topic))
+            .map(shard -> shard == peers.self() ? own : peerRow(shard, topic, own))
             .toList();
     return all.stream().allMatch(it -> it.version() >= own.version())
         ? own.switched(peers.self(), all)
         : own;
+  }
+
+  /**
+   * Reads another shard's row. An unserved shard that lacks the topic counts as switched, because
+   * it has no messages, and applies the layout before it serves again.
+   */
+  LayoutRow peerRow(int shard, String topic, LayoutRow own) {
+    Tables tables = runtime.peers().tables(shard);
+    LayoutRow row = LayoutRow.read(tables, topic);
+    boolean absent =
+        row.version() < own.version()
+            && !runtime.peers().isServed(shard)
+            && !topics.isStoredIn().test(tables, topic);
+    return absent ? LayoutRow.settled(own.layout()) : row;
   }
 
   private QueueBounds bounds(String topic, int queue) {

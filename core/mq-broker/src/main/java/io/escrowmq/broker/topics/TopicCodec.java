@@ -5,6 +5,7 @@ import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.Tables;
 
 /**
  * Encodes topics as rows of the table {@code topics}. The key is the name in UTF-8. The value is
@@ -19,6 +20,10 @@ public final class TopicCodec {
   private static final int VERSION = 1;
 
   private TopicCodec() {}
+
+  static boolean isStoredIn(Tables tables, String topic) {
+    return tables.get(TABLE, Bytes.utf8(topic)).isPresent();
+  }
 
   static Bytes key(String topic) {
     return Bytes.utf8(topic);

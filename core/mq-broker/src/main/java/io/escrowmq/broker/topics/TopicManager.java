@@ -118,6 +118,7 @@ public final class TopicManager implements TopicServices {
             new TopicLayouts.ShardTopics(
                 topic -> configured(topic).map(TopicConfig::readQueues).orElse(0),
                 topic -> TopicHolds.ofTransactions(storage.escrow(), topic),
+                TopicCodec::isStoredIn,
                 settings.names().size() > 1));
   }
 
