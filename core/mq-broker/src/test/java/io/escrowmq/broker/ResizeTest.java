@@ -118,6 +118,25 @@ final class ResizeTest {
   }
 
   @Test
+  void deletingTheQueuesOfAFormerShardStopsNothing() {
+    send("a1");
+    resize(1, 1);
+    drain();
+    cluster.broker(0).topics().delete(TOPIC);
+    cluster.settle();
+    cluster.stop(1);
+    cluster.start(1);
+    send("a2");
+    drain();
+    assertThat(received).containsExactly("a1", "a2");
+    resize(1, 0);
+    send("a3");
+    drain();
+
+    assertThat(received).containsExactly("a1", "a2", "a3");
+  }
+
+  @Test
   void keyedSendsWaitUntilEveryShardHasSwitched() {
     resize(1, 2);
     // The shard disappears after it has answered the check.

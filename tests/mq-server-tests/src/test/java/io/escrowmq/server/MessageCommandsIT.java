@@ -163,6 +163,20 @@ final class MessageCommandsIT {
   }
 
   @Test
+  void anOrderedGroupGetsNothingBehindAnUnsettledMessage() throws Exception {
+    topic("fifo", 1);
+    succeed("a\nb\n", "message send fifo");
+    succeed("", "group create in-order");
+    succeed("", "group update in-order --ordered true");
+    String receive = "{\"topic\":\"fifo\",\"max\":1,\"leaseMs\":600000,\"join\":true}";
+
+    assertThat(server.request("POST", "/api/v1/groups/in-order/receive", receive).body())
+        .contains("popTimeMs");
+    assertThat(server.request("POST", "/api/v1/groups/in-order/receive", receive).body())
+        .contains("\"receipts\":[]");
+  }
+
+  @Test
   void aMalformedFileSendsNothingAndAMalformedStreamIsResumed() throws IOException {
     topic("strict", 1);
     String broken = "key,body\nk,a\nk,b\nk,1,50\nk,d\n";

@@ -3,6 +3,7 @@ package io.escrowmq.server.rest.messages;
 import static io.escrowmq.broker.runtime.BrokerExceptions.await;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.http.api.ReceiveOrder;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.ForApplications;
@@ -125,7 +126,8 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
             input.checkedWaitMs(),
             false,
             Optional.empty(),
-            Objects.requireNonNullElse(input.ordered(), false),
+            Objects.requireNonNullElse(input.ordered(), false)
+                || ReceiveOrder.isRequired(brokers.current(), group),
             "");
     BrokerServices broker = brokers.current();
     BodyAccess bodies = broker.authority().bodies();

@@ -1,13 +1,9 @@
 package io.escrowmq.protocol.http.shard;
 
-import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.http.api.ReceiveOrder;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.protocol.security.Action;
-import io.escrowmq.spi.protocol.security.Need;
-import io.escrowmq.spi.protocol.security.Resource;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -57,17 +53,7 @@ public record ReceiveCall(
   }
 
   PopRequest toPop(HttpCaller caller) {
-    BrokerServices services = caller.services();
-    // Without the permission, the pop itself gives the better error.
-    boolean inOrder =
-        ordered
-            || (services.authority().allows(new Need(Resource.group(group), Action.SUB))
-                && services
-                    .operations()
-                    .groups()
-                    .find(group)
-                    .filter(GroupConfig::ordered)
-                    .isPresent());
+    boolean inOrder = ordered || ReceiveOrder.isRequired(caller.services(), group);
     return new PopRequest(
         caller,
         group,
