@@ -3,14 +3,18 @@ package io.escrowmq.rehearsal.drills;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.rehearsal.site.Machine;
 import io.escrowmq.rehearsal.site.Site;
+import java.io.Closeable;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** A user with a topic of the same name, which has one queue on each shard. */
-final class ShardProbe implements AutoCloseable {
+final class ShardProbe implements Closeable {
   private final String name;
   private final String secret;
+  private final Machine operator;
   private final int shards;
   private final EscrowClient client;
 
@@ -20,15 +24,14 @@ final class ShardProbe implements AutoCloseable {
     this.name = name;
     this.secret = site.secrets().value("PROBE_SECRET");
     this.shards = site.servers().brokerAddresses().size();
-    site.servers()
-        .first()
-        .run(
-            """
-            mq user set %1$s --roles LOOK --secret-file <(echo "$PROBE_SECRET")
-            mq topic create %1$s --queues 1
-            mq acl allow %1$s Topic:%1$s Pub
-            """
-                .formatted(name));
+    this.operator = site.servers().first();
+    operator.run(
+        """
+        mq user set %1$s --roles LOOK --secret-file <(echo "$PROBE_SECRET")
+        mq topic create %1$s --queues 1 --retention 1d
+        mq acl allow %1$s Topic:%1$s Pub
+        """
+            .formatted(name));
     this.client = site.connect(site.servers().machines(), name, secret);
   }
 
@@ -54,8 +57,14 @@ final class ShardProbe implements AutoCloseable {
     }
   }
 
+  /** Deletes the topic, whose unread messages would outlast the rehearsal's retention. */
   @Override
-  public void close() {
+  public void close() throws IOException {
     client.close();
+    try {
+      operator.run("mq topic delete " + name + " --yes");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }
