@@ -123,10 +123,16 @@ public final class LinkEngine implements LinkFeature, BrokerFeature.QueueWatcher
       List<String> inboundTopics) {
     ownSite = site;
     version = serverVersion;
-    Stream.concat(outboundTopics.values().stream().flatMap(List::stream), inboundTopics.stream())
+    List<String> outbound = outboundTopics.values().stream().flatMap(List::stream).toList();
+    Stream.concat(outbound.stream(), inboundTopics.stream())
         .forEach(topic -> {
           topicChecks.requireApplicationTopic(topic);
-          TopicConfig _ = BrokerExceptions.await(topicManager.ensure(topic));
+          // Devices cannot subscribe to an inbound topic that other shards have too.
+          TopicConfig _ =
+              BrokerExceptions.await(
+                  outbound.contains(topic)
+                      ? topicManager.ensure(topic)
+                      : topicManager.ensureForDevices(topic));
         });
     source.outbound().guard(outboundTopics);
     if (outboundTopics.values().stream().anyMatch(topics -> !topics.isEmpty())) {

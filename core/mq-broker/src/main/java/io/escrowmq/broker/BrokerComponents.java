@@ -1,5 +1,6 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.admin.AddedQueueInitializer;
 import io.escrowmq.broker.admin.BrokerOperations;
 import io.escrowmq.broker.admin.ClusterConfiguration;
 import io.escrowmq.broker.admin.UncheckedBrokerAdmin;
@@ -338,6 +339,10 @@ final class BrokerComponents {
 
   void start() {
     features.forEach(BrokerFeature::loadState);
+    var addedQueues =
+        new AddedQueueInitializer(core.runtime().peers(), core.storage().log(), core.offsets());
+    core.catalog()
+        .beforeApply(next -> addedQueues.beforeCatalogChange(core.catalog().image(), next));
     // Retention starts afterwards, because the catalog may have lengthened it.
     core.catalog().open();
     core.admissionControl().serveOnceCaughtUp(core.catalog()::isCaughtUp);

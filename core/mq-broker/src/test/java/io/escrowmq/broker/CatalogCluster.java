@@ -36,6 +36,7 @@ public final class CatalogCluster implements AutoCloseable {
   private final List<Storage> stores = new ArrayList<>();
   private final Map<Integer, MessageBroker> brokers = new TreeMap<>();
   private final BrokerSettings settings;
+  private final LinkFeature.Factory links;
 
   /** The shards whose tables the other shards cannot read. */
   public final Set<Integer> unreadable = new HashSet<>();
@@ -66,6 +67,12 @@ public final class CatalogCluster implements AutoCloseable {
   }
 
   public CatalogCluster(int shards, BrokerSettings settings, boolean upgraded) {
+    this(shards, settings, upgraded, LinkFeature.Factory.NONE);
+  }
+
+  public CatalogCluster(
+      int shards, BrokerSettings settings, boolean upgraded, LinkFeature.Factory links) {
+    this.links = links;
     this.settings = settings;
     this.upgraded = upgraded;
     IntStream.range(0, shards).forEach(_ -> stores.add(newStore()));
@@ -99,11 +106,7 @@ public final class CatalogCluster implements AutoCloseable {
     brokers.put(
         shard,
         MessageBroker.startStepped(
-            settings,
-            storage(shard),
-            runtime,
-            RandomBytesSource.system(),
-            LinkFeature.Factory.NONE));
+            settings, storage(shard), runtime, RandomBytesSource.system(), links));
     broker(shard).advertise(BrokerFixture.ADDRESS);
   }
 

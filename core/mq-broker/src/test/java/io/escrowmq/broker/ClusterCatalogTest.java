@@ -347,6 +347,48 @@ final class ClusterCatalogTest {
     assertThat(cluster.addShard().authority().users().list()).containsExactly(ANN);
   }
 
+  @Test
+  void aResolvedUserKeepsItsDenials() {
+    var denial =
+        new PolicyEntry(
+            ResourcePattern.parse("Topic:salaries").orElseThrow(),
+            Set.of(Action.ALL),
+            List.of(),
+            PolicyEntry.Decision.DENY);
+    cluster.broker(2).authority().users().create(ANN);
+    cluster.broker(2).authority().acls().put(allows("a").plus(Acl.Policy.CUSTOM, denial));
+    cluster.settle();
+
+    change(it -> it.copyFrom(USER, "ann", 2));
+
+    assertThat(cluster.broker(0).authority().acls().list())
+        .containsExactly(new Acl("ann", List.of(denial), List.of()));
+  }
+
+  @Test
+  void aUserThatEachBrokerDeletesLeavesNoPermissions() {
+    cluster.broker(2).authority().users().create(ANN);
+    change(it -> it.put(ACL, "ann", allows("a")));
+
+    IntStream.range(0, 3).forEach(it -> cluster.broker(it).authority().users().delete("ann"));
+    cluster.settle();
+
+    assertThat(cluster.catalog().list(ACL)).isEmpty();
+  }
+
+  @Test
+  void aStoppedGroupIsNotNewOnAShardThatJoinsItsTopic() {
+    QueueId queue = new QueueId("payments", 0);
+    change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0)));
+    change(it -> it.put(GROUP, "ledger", GroupConfig.of("ledger", 3)));
+    cluster.broker(0).offsets().commit("ledger", queue, 0);
+
+    change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0, 1)));
+
+    assertThat(cluster.broker(1).operations().groups().progress().of("ledger"))
+        .containsEntry(queue, 0L);
+  }
+
   private CatalogResult change(Consumer<CatalogDraft> edits) {
     return cluster.catalog().change(edits);
   }

@@ -105,7 +105,7 @@ final class ClusterConfigurationIT {
     run("topic create orders --queues 2 --brokers " + FIRST_THREE);
     assertThat(run("topic update orders --retention 90d")).doesNotContain("Ordering keys");
     assertThat(apply("topics: {orders: {queues: 2, retention: 91d}}")).contains("Applied 1");
-    rest(409, "POST", "topics", "{'name':'orders'}");
+    rest(409, "POST", "topics", "{'name':'orders','brokers':['all']}");
     rest(400, "PUT", "topics/orders", "{'brokers':['escrowmq-9']}");
     rest(400, "PUT", "topics/orders?broker=escrowmq-1", "{'brokers':['all']}");
     assertThat(run("topic update orders --queues 4 --brokers all --preview"))
@@ -132,9 +132,21 @@ final class ClusterConfigurationIT {
   }
 
   @Test
+  void aCreationReachesTheBrokersThatLackTheObject() throws Exception {
+    run("topic create partial --queues 1 --brokers escrowmq-1");
+    assertThat(run("topic create partial --queues 2")).contains("Ordering keys move");
+    assertThat(queues("partial")).containsExactly(2, 1, 2, 2);
+    rest(409, "POST", "topics", "{'name':'partial'}");
+
+    apply("groups: {partial: {brokers: [escrowmq-1]}}");
+    run("group create partial");
+    rest(409, "POST", "groups", "{'name':'partial'}");
+  }
+
+  @Test
   void aDeletionCountsTheMessagesOfAllShardsAndIsAuditedOnce() throws Exception {
     run("topic create spread --queues 1 --brokers escrowmq-1,escrowmq-2");
-    rest(409, "POST", "topics", "{'name':'spread'}");
+    rest(409, "POST", "topics", "{'name':'spread','brokers':['all']}");
     rest(
         400,
         "PUT",

@@ -55,7 +55,7 @@ final class TopicCommand extends ParentCommand {
         RetentionText.summary(topic.path("retention")));
   }
 
-  @Command(name = "create", description = "Creates a topic; exit code 4 if it exists.")
+  @Command(name = "create", description = "Creates a topic; exit code 4 if all brokers have it.")
   int create(
       @Mixin AdminApiClient api,
       @Parameters(paramLabel = "TOPIC") String topic,
@@ -92,9 +92,11 @@ final class TopicCommand extends ParentCommand {
     String line = "created " + topic + " with " + answer.path("writeQueues").asInt() + " queues";
     return api.print(
         answer,
-        retention.fields() == null
-            ? line
-            : line + "; retention: " + RetentionText.summary(answer.path("retention")));
+        line
+            + (retention.fields() == null
+                ? ""
+                : "; retention: " + RetentionText.summary(answer.path("retention")))
+            + answer.path("note").stringValueOpt().map(it -> ". " + it).orElse(""));
   }
 
   @Command(

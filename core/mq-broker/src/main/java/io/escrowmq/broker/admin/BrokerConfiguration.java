@@ -114,6 +114,7 @@ public final class BrokerConfiguration implements ConfigurationAdmin {
       switch (edit) {
         case ConfigurationEdit.Update<?> it -> update(it);
         case ConfigurationEdit.GroupOverride it -> store(it.name(), it.group());
+        case ConfigurationEdit.TopicExtension it -> throw unsupported(it.kind());
         case ConfigurationEdit.TopicUpdate it ->
             effects.put(
                 it.name(),

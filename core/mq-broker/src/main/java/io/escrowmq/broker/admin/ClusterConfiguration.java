@@ -120,6 +120,7 @@ public final class ClusterConfiguration implements CatalogAdmin {
       case ConfigurationEdit.Update<?> it -> update(it, draft);
       case ConfigurationEdit.GroupOverride it ->
           draft.put(CatalogKind.GROUP, it.name(), it.group(), it.shards());
+      case ConfigurationEdit.TopicExtension it -> draft.extendTopic(it.topic());
       case ConfigurationEdit.TopicUpdate it ->
           draft.updateTopic(it.name(), it.change(), it.placement(), it.removed(), it.maxUnread());
       case ConfigurationEdit.Removal it when it.kind().equals(CatalogKind.TOPIC) ->

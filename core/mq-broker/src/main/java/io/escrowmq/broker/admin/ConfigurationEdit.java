@@ -53,6 +53,19 @@ public sealed interface ConfigurationEdit {
     }
   }
 
+  /** Creates a topic on the shards that lack it. Only for a cluster. */
+  record TopicExtension(TopicConfig topic) implements ConfigurationEdit {
+    @Override
+    public CatalogKind<?> kind() {
+      return CatalogKind.TOPIC;
+    }
+
+    @Override
+    public String name() {
+      return topic.name();
+    }
+  }
+
   /**
    * Deletes an object.
    *

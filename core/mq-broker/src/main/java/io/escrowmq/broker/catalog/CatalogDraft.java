@@ -181,7 +181,39 @@ public final class CatalogDraft {
           TopicChanges.RemovedQueues.DRAIN,
           0);
     } else {
+      if (kind.equals(CatalogKind.USER)) {
+        copyRestrictions(name, shard);
+      }
       edit(kind, name).replaceAll(_ -> row);
+    }
+  }
+
+  /** A user's roles would otherwise reach further shards without the entries that limit them. */
+  private void copyRestrictions(String user, int source) {
+    EntryEditor acl = editor(CatalogKind.ACL, user);
+    for (int shard = 0; shard < shards; shard++) {
+      if (editor(CatalogKind.USER, user).row(shard).isEmpty()
+          && !acl.row(shard).equals(acl.row(source))) {
+        edit(CatalogKind.ACL, user)
+            .set(
+                shard,
+                tables
+                    .of(CatalogKind.ACL)
+                    .commonOf(user, List.of(acl.row(source), acl.row(shard))));
+      }
+    }
+  }
+
+  /** Creates a topic on the shards that lack it, as a resize. The other shards keep their rows. */
+  public void extendTopic(TopicConfig topic) {
+    String name = topic.name();
+    EntryEditor editor = edit(CatalogKind.TOPIC, name);
+    guard.add(editor, TopicChanges.RemovedQueues.DRAIN, TopicChanges.NO_LIMIT);
+    Optional<Bytes> added =
+        changed(CatalogKind.TOPIC, name, Optional.empty(), _ -> Optional.of(topic));
+    for (int shard = 0; shard < shards; shard++) {
+      editor.set(shard, editor.row(shard).or(() -> added));
+      requireMovable(TopicCodec.decode(name, editor.row(shard).orElseThrow()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.catalog;
 
 import io.escrowmq.broker.topics.TopicCodec;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.storage.Bytes;
 import java.util.Optional;
@@ -70,6 +71,9 @@ record CatalogEntry(
   }
 
   boolean differs() {
+    if (key.is(CatalogKind.GROUP) && key.name().startsWith(LinkServices.GROUP_PREFIX)) {
+      return false; // a link has its group only on the shards that it reads
+    }
     return key.is(CatalogKind.TOPIC)
         ? rows()
                 .distinct()

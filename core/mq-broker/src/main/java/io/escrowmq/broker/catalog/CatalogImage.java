@@ -137,6 +137,15 @@ public final class CatalogImage {
     return head.checks().stream().anyMatch(it -> it.topic().equals(topic));
   }
 
+  /** Returns the topics that a shard lacks, and gets if the pending checks succeed. */
+  public List<String> topicsComingTo(int shard) {
+    return head.checks().stream()
+        .filter(it -> it.shard() == shard)
+        .map(TopicCheck::topic)
+        .filter(it -> rowOn(shard, CatalogKind.TOPIC, it).isEmpty())
+        .toList();
+  }
+
   /** Whether this version checks, resizes or deletes a topic of an earlier version. */
   public boolean affectsQueuesOf(CatalogImage earlier) {
     return !earlier.isActive()

@@ -1,5 +1,9 @@
 package io.escrowmq.broker.catalog;
 
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.CreationMarker;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Tables;
@@ -38,8 +42,22 @@ record ShardStatus(
   static boolean isUnused(Tables tables) {
     // A new shard writes its status before its addresses, so they are read in the opposite order.
     boolean neverOpened = isEmpty(tables, ADDRESSES_TABLE);
-    return read(tables).map(ShardStatus::unused).orElse(neverOpened)
-        && CatalogKind.ALL.stream().allMatch(kind -> isEmpty(tables, kind.table()));
+    Optional<ShardStatus> status = read(tables);
+    boolean added = status.filter(it -> it.shard() > 0).isPresent();
+    return status.map(ShardStatus::unused).orElse(neverOpened)
+        && CatalogKind.ALL.stream()
+            .allMatch(kind ->
+                added ? hasOnlyAutomaticRows(tables, kind.table()) : isEmpty(tables, kind.table()));
+  }
+
+  /** A shard creates the topics and groups of its links even while it waits for the catalog. */
+  private static boolean hasOnlyAutomaticRows(Tables tables, String table) {
+    return TableScan.all(tables, table).stream()
+        .map(row -> row.key().asUtf8())
+        .allMatch(name ->
+            name.startsWith(LinkServices.GROUP_PREFIX)
+                || name.startsWith(TopicNames.retryOf(LinkServices.GROUP_PREFIX))
+                || CreationMarker.read(tables, table, name).isPresent());
   }
 
   private static boolean isEmpty(Tables tables, String table) {

@@ -213,7 +213,7 @@ public final class OffsetTable implements AutoCloseable {
   }
 
   /** Stores a group's first offsets in a topic, unless the group has started meanwhile. Blocks. */
-  void initialize(String group, String topic, Map<QueueId, Long> offsets) {
+  public void initialize(String group, String topic, Map<QueueId, Long> offsets) {
     synchronized (writeLock) {
       if (offsets.isEmpty() || hasStarted(group, topic)) {
         return;
@@ -326,7 +326,7 @@ public final class OffsetTable implements AutoCloseable {
   }
 
   /** Returns the groups with a stored offset in the topic, from one scan of any shard's table. */
-  static Set<String> groupsIn(Tables tables, String topic) {
+  public static Set<String> groupsIn(Tables tables, String topic) {
     return TableScan.rows(tables, TABLE, Bytes.EMPTY, Optional.empty(), PAGE_SIZE)
         .map(Key::of)
         .filter(it -> it.queue().topic().equals(topic))

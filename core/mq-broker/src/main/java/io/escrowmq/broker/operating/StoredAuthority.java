@@ -241,7 +241,8 @@ public final class StoredAuthority implements Authority {
     public void delete(String name) {
       synchronized (StoredAuthority.this) {
         requireStored(name);
-        if (users.containsKey(name)) {
+        // A shard can have the permissions of a user that only other shards have.
+        if (users.containsKey(name) || (User.isValidName(name) && acls.containsKey(name))) {
           userTable.delete(
               name,
               WriteBatch.builder()

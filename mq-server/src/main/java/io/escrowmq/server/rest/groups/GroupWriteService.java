@@ -29,7 +29,13 @@ public final class GroupWriteService {
     return GroupConfig.of(name, BrokerSettings.Topics.DEFAULT.maxReconsumeTimes());
   }
 
+  /** Creates a group on the brokers that lack it. */
   void create(String name) {
+    Map<Integer, GroupConfig> stored = scope.byShard(CatalogKind.GROUP, name);
+    if (!stored.isEmpty() && !stored.keySet().containsAll(scope.admin().shards())) {
+      scope.change(ConfigurationEdit.createIfAbsent(stored.values().iterator().next()));
+      return;
+    }
     scope.update(
         CatalogKind.GROUP,
         name,

@@ -286,12 +286,13 @@ final class TopicController {
   @PostMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   ResponseEntity<TopicView> create(@RequestBody TopicChangeRequest request) {
-    TopicConfig created = writes().create(request);
+    TopicWriteService.Update result = writes().create(request);
+    TopicConfig created = result.topic();
     return ResponseEntity.created(
             URI.create(
                 "/api/v1/topics/"
                     + UriUtils.encodePathSegment(created.name(), StandardCharsets.UTF_8)))
-        .body(view(created));
+        .body(view(created, result.note().orElse(null), null, null));
   }
 
   /**

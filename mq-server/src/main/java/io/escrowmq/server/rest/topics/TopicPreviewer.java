@@ -26,7 +26,7 @@ public final class TopicPreviewer {
   private static final String PATH = "/api/v1/topics/";
   private static final Map<String, String> PREVIEW = Map.of("preview", "true");
 
-  private static final String ORDER_NOTE =
+  static final String ORDER_NOTE =
       " Ordering keys move to other queues, and ordered groups first finish the earlier messages."
           + " Order is not kept for official RocketMQ producers, which choose queues from routes up to 30 s old,"
           + " for waiting delayed messages, which stay in their queues, or for streams, which read each input queue independently.";

@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.topics;
 
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.MessageLossGuard;
 import io.escrowmq.server.rest.NotFoundErrors;
@@ -38,13 +39,23 @@ final class TopicWriteService {
   /** The result of a change. */
   record Update(boolean existed, TopicConfig topic, Optional<String> note) {}
 
-  /** Creates a topic that must not exist yet. */
-  TopicConfig create(TopicChangeRequest request) {
+  /** Creates a topic on the brokers that lack it. */
+  Update create(TopicChangeRequest request) {
     String name = request.name();
     if (name == null || name.isBlank()) {
       throw ApiException.invalid(
           "'name' is required",
           "Send a JSON object with 'name', for example {\"name\":\"orders\",\"queues\":4}.");
+    }
+    if (request.brokers() == null && scope.admin().shards().size() > 1) {
+      SortedMap<Integer, TopicConfig> stored = scope.byShard(CatalogKind.TOPIC, name);
+      List<Integer> lacking =
+          scope.admin().shards().stream().filter(it -> !stored.containsKey(it)).toList();
+      if (!stored.isEmpty()
+          && !lacking.isEmpty()
+          && stored.values().stream().noneMatch(TopicAttributes::isCompacted)) {
+        return extend(request.applyTo(stored.values().iterator().next()), lacking);
+      }
     }
     requireAbsent(scope.broker().topics().configured(name), name);
     TopicConfig created = request.applyTo(TopicConfig.of(name, defaultQueues));
@@ -56,7 +67,15 @@ final class TopicWriteService {
               return created;
             },
             placement(request)));
-    return created;
+    return new Update(false, created, Optional.empty());
+  }
+
+  private Update extend(TopicConfig topic, List<Integer> shards) {
+    scope.change(new ConfigurationEdit.TopicExtension(topic));
+    String note =
+        "The topic is added to %s, and stays unchanged on the other brokers."
+            .formatted(String.join(", ", scope.namesOf(shards)));
+    return new Update(true, topic, Optional.of(note + TopicPreviewer.ORDER_NOTE));
   }
 
   private static void requireAbsent(Optional<TopicConfig> topic, String name) {
