@@ -4,11 +4,13 @@ import {attention} from './attention.js';
 import {useCallback, useEffect, useRef, useState} from './preact.js';
 import {useStore} from './store.js';
 
+const MAX_RESPONSE_MS = 60_000;
+
 /**
  * Refreshes immediately, when the subject changes, when the server is reachable again, and every `every` milliseconds
  * while the user is active.
  *
- * @param {() => void} look
+ * @param {() => Promise<void>} look
  * @param {string} subject
  * @param {number} [every]
  */
@@ -19,8 +21,16 @@ function useLooking(look, subject, every) {
     if (isLost || !isWatched) {
       return undefined;
     }
-    look();
-    const timer = every ? setInterval(look, every) : 0;
+    // A response that waits for a silent broker can take longer than the interval, and must not be aborted every time.
+    let busyUntilMs = 0;
+    const refresh = () => {
+      if (Date.now() >= busyUntilMs) {
+        const mine = (busyUntilMs = Date.now() + MAX_RESPONSE_MS);
+        look().finally(() => (busyUntilMs = busyUntilMs === mine ? 0 : busyUntilMs));
+      }
+    };
+    refresh();
+    const timer = every ? setInterval(refresh, every) : 0;
     return () => clearInterval(timer);
   }, [subject, every, isLost, isWatched]);
 }

@@ -30,10 +30,9 @@ export function BrokerDifferences() {
     setChosen(null);
     reload();
   };
-  return html`<h2>${t('differences')}</h2>
-    <${Problem} error=${error} retry=${reload} />
+  return html`<${Problem} error=${error} retry=${reload} />
     ${data && rows.length === 0 && html`<p class="muted">${t('differences.none')}</p>`}
-    ${rows.length > 0 && html`<div class="stacked">${table({
+    ${rows.length > 0 && html`<h2>${t('differences')}</h2><div class="stacked differences">${table({
       label: t('differences'),
       rows,
       keyOf: (it) => `${it.kind} ${it.name} ${it.brokers}`,

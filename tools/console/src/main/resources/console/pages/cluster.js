@@ -32,6 +32,7 @@ export function ClusterPage({cluster}) {
       <strong>${t(data.health.canSend ? 'cluster.accepts' : 'cluster.refuses')}</strong>${' '}
       ${storage.reason || data.health.reason}${storage.reason || data.health.reason ? '. ' : ''}${storage.remedy || data.health.remedy}
     </p>
+    ${data.brokers.length > 1 && html`<${BrokerDifferences} />`}
     <dl class="properties">
       <dt>${t('cluster.storage')}</dt><dd>${data.storage}, ${t(`durability.${data.durability}`)}</dd>
       <dt>${t('cluster.survives')}</dt><dd>${data.survives.map((it) => t(`survives.${it}`)).join(', ') || t('survives.NOTHING')}</dd>
@@ -39,7 +40,6 @@ export function ClusterPage({cluster}) {
       ${Object.entries(data.endpoints).map(([name, address]) => html`<dt>${endpoint(name)}</dt><dd><${Id} value=${address} /></dd>`)}
     </dl>
     ${data.brokers.length > 0 && html`<${Members} cluster=${data} />`}
-    ${data.brokers.length > 1 && html`<${BrokerDifferences} />`}
     ${data.storage === 'raft' && html`<${Replicas} />`}
     <${Clients} />
     <${Statistics} statistics=${data.statistics} />`;

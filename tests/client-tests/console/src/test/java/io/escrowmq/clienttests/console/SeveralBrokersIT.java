@@ -1,5 +1,6 @@
 package io.escrowmq.clienttests.console;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.light.EscrowClient;
@@ -49,7 +50,7 @@ final class SeveralBrokersIT {
     rest(
         "PUT",
         "transactions/rules/groups/shop",
-        "{'first':'1s','interval':'1s','limit':1,'maxAge':'3s'}");
+        "{'first':'1s','interval':'1s','limit':1,'maxAge':'3s','operator':'ann'}");
     String id =
         RestUser.field(rest("POST", "transactions" + on, "{'group':'shop','key':'PAY-1'}"), "id");
     rest(
@@ -111,7 +112,7 @@ final class SeveralBrokersIT {
       browser.open("topics/postings");
       browser.click("Change…");
       browser.write("queues", "3");
-      browser.sees("fficial");
+      browser.sees("Ordering keys move");
       browser.screenshot("cluster-resize");
       browser.click(By.cssSelector("dialog button.primary"));
       browser.sees(SECOND + "/2");
@@ -123,7 +124,9 @@ final class SeveralBrokersIT {
   }
 
   private static String rest(String method, String path, String json) {
-    return server.request(method, "/api/v1/" + path, json.replace('\'', '"'));
+    String response = server.request(method, "/api/v1/" + path, json.replace('\'', '"'));
+    assertThat(response).startsWith("{").doesNotContain("\"detail\"");
+    return response;
   }
 
   private static ServerProcess start(Path directory) {
