@@ -6,14 +6,12 @@ import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.access.PermissionChecker;
 
-/**
- * Checks one caller's permissions on a broker's administration.
- *
- * @param broker the unchecked services
- */
+/** Checks one caller's permissions on a broker's administration. */
 final class CheckedBrokerAdmin implements BrokerAdmin {
 
+  /** The unchecked services. */
   private final BrokerServices broker;
+
   private final BrokerAdmin admin;
   private final PermissionChecker permissionChecker;
 

@@ -15,14 +15,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/**
- * Checks one caller's permissions on the catalog, which equal those on one broker's objects.
- *
- * @param broker the unchecked services
- */
+/** Checks one caller's permissions on the catalog, which equal those on one broker's objects. */
 final class CheckedCatalogAdmin implements CatalogAdmin {
 
+  /** The unchecked services. */
   private final BrokerServices broker;
+
   private final CatalogAdmin admin;
   private final PermissionChecker permissionChecker;
 
