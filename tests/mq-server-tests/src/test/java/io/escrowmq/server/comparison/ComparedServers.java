@@ -57,13 +57,13 @@ final class ComparedServers implements AutoCloseable {
    * Starts the servers with the settings of each member's store, and waits until the shards have
    * settled.
    */
-  void start(IntFunction<List<String>> store, boolean together) {
+  void start(IntFunction<List<String>> store, boolean replicated) {
     start("single", List.of("archive.url=file:" + directory.resolve("single-bucket")));
     IntStream.range(0, 3)
         .boxed()
         .gather(
             Gatherers.mapConcurrent(
-                together ? 3 : 1,
+                replicated ? 3 : 1,
                 it ->
                     start(
                         "member-" + it,
@@ -80,7 +80,15 @@ final class ComparedServers implements AutoCloseable {
         .forEach(RunningServer::url);
     Awaitility.await("two servers to serve one shard each")
         .atMost(Duration.ofMinutes(3))
-        .until(() -> members().stream().allMatch(this::knowsBothOwners));
+        .until(() ->
+            members().stream()
+                .allMatch(it -> knowsBothOwners(it) && (!replicated || knowsFinalLeaders(it))));
+  }
+
+  /** Any member can win the first election, and then hands shard n to member n. */
+  private boolean knowsFinalLeaders(RunningServer server) {
+    return node(server).shards().stream()
+        .allMatch(it -> it.server().equals(node(members().get(it.shard())).serverName()));
   }
 
   private boolean knowsBothOwners(RunningServer server) {
