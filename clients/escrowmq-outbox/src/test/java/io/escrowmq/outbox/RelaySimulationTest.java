@@ -84,7 +84,8 @@ class RelaySimulationTest {
           List<String> moved = new ArrayList<>(ALL_BROKERS);
           Collections.shuffle(moved, random);
           brokers.names = moved;
-          brokers.layout++;
+          int nextLayout = brokers.layout + 1;
+          brokers.layout = nextLayout;
         }
         events(100);
       }

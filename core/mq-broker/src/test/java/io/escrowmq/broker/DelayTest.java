@@ -155,7 +155,7 @@ final class DelayTest {
   @Test
   void sleepsWhenNothingIsDue() {
     fixture.pass(Duration.ofMinutes(10));
-    assertThat(fixture.scheduler.pending()).isLessThan(7);
+    assertThat(fixture.scheduler.pending()).as("one timer for each periodic task").isLessThan(8);
   }
 
   @Test

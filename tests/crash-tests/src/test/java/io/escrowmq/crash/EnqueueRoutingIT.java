@@ -88,7 +88,7 @@ final class EnqueueRoutingIT {
         .atMost(TIMEOUT)
         .until(
             () -> numbers.values().stream().filter(it -> it.contains(sentPerKey)).count(),
-            it -> it == KEYS * INTAKES.size());
+            it -> it == (long) KEYS * INTAKES.size());
     assertThat(numbers.values())
         .containsOnly(IntStream.rangeClosed(1, sentPerKey).boxed().toList());
     Map.copyOf(lastOffsets)

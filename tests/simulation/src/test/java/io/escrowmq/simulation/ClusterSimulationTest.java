@@ -36,7 +36,8 @@ class ClusterSimulationTest {
             1,
             new ClusterRun.Configuration(3, 2),
             Stream.of(ClusterStep.Kind.values())
-                .map(it -> new ClusterStep(it, it.ordinal(), 4, 200))
+                .map(it ->
+                    new ClusterStep(it, List.of(ClusterStep.Kind.values()).indexOf(it), 4, 200))
                 .toList());
 
     ScenarioRunner.Result first = ScenarioRunner.run(everyKind);

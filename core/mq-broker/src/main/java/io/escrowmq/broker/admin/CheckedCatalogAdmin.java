@@ -129,7 +129,10 @@ final class CheckedCatalogAdmin implements CatalogAdmin {
 
   @Override
   public CatalogResult resolve(CatalogKind<?> kind, String name, int shard) {
-    requireToChange(kind, name, admin.find(kind, name).map(it -> it.byShard().get(shard)));
+    requireToChange(
+        kind,
+        name,
+        admin.find(kind, name).flatMap(it -> Optional.ofNullable(it.byShard().get(shard))));
     return permissionChecker.asAuthor(() -> admin.resolve(kind, name, shard));
   }
 

@@ -22,7 +22,7 @@ public record CatalogObject<V>(
    */
   public V value() {
     return common
-        .filter(byShard::containsValue)
+        .filter(it -> byShard.containsValue(it))
         .orElseGet(() -> byShard.values().iterator().next());
   }
 }

@@ -46,7 +46,7 @@ record ConfigurationFile(String yaml, List<String> notes) {
           Object description =
               section.describe(Objects.requireNonNull(stored.byShard().get(first)));
           if (shards.stream()
-              .map(stored.byShard()::get)
+              .map(shard -> stored.byShard().get(shard))
               .anyMatch(it -> it == null || !section.describe(it).equals(description))) {
             notes.add(
                 "%s/%s differs between brokers; the file has the settings of %s"

@@ -16,10 +16,6 @@ import java.util.regex.Pattern;
 final class SagaWorkload {
   static final List<String> STEPS = List.of("debit", "credit");
   private static final int KEYS = 16;
-  private static final String START =
-      """
-      {"saga":"transfer","key":"%s","steps":[{"name":"debit","command":1},{"name":"credit","command":1,"pivot":true}]}\
-      """;
 
   private final SimulatedCluster cluster;
   private final GroupReaders readers;
@@ -45,7 +41,7 @@ final class SagaWorkload {
     for (int i = 0; i < count; i++) {
       String key = "t" + (firstKey + i) % KEYS;
       effects.putIfAbsent(key, new ArrayList<>());
-      cluster.submit("saga " + key, () -> send(START.formatted(key)));
+      cluster.submit("saga " + key, () -> send(startOf(key)));
     }
   }
 
@@ -64,6 +60,13 @@ final class SagaWorkload {
       effects.get(key).add(effect);
     }
     send("{\"token\":\"%s\",%s}".formatted(field(command, "token"), result));
+  }
+
+  private static String startOf(String key) {
+    return """
+    {"saga":"transfer","key":"%s","steps":[{"name":"debit","command":1},{"name":"credit","command":1,"pivot":true}]}\
+    """
+        .formatted(key);
   }
 
   private void send(String body) {

@@ -96,6 +96,7 @@ public final class SimulatedProcess implements TimeSource {
   }
 
   /** Lets other threads run, as during a request to another machine. */
+  @SuppressWarnings("ThreadPriorityCheck") // the seed decides which thread runs after a yield
   public void delay() {
     long latencyMs = latencyMs();
     if (latencyMs > 0) {

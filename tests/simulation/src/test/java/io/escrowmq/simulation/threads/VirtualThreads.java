@@ -39,6 +39,7 @@ final class VirtualThreads {
           });
       Object monitor = new Object();
       // The first thread yields with the monitor, so that the second blocks and must be unblocked.
+      @SuppressWarnings("ThreadPriorityCheck") // this method is the scheduler
       Runnable contender =
           () -> {
             synchronized (monitor) {
