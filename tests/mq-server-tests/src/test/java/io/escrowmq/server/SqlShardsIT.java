@@ -82,7 +82,7 @@ final class SqlShardsIT {
   @Test
   void aJobContinuesOnAnAddedShard(@TempDir Path folder) throws Exception {
     String member = freeAddress();
-    try (SqlTestServer server = start(folder, member, 1)) {
+    try (SqlTestServer server = start(folder, member, 1, false)) {
       SqlTestServer.eventually(() -> server.admin("topic create sales"));
       server.admin("message send sales", "{\"shop\":\"a\",\"n\":21}");
       server.admin("sql apply sums -e", SCRIPT);
@@ -90,10 +90,10 @@ final class SqlShardsIT {
       assertThat(server.mq(ADMIN, "cluster grow --shards 2"))
           .contains("Stop all servers", "cluster.shards=2");
     }
-    try (SqlTestServer server = start(folder, member, 2)) {
+    try (SqlTestServer server = start(folder, member, 2, false)) {
       SqlTestServer.eventually(() -> server.admin("topic update sales --brokers all --yes"));
     }
-    try (SqlTestServer formerSetting = start(folder, member, 1)) {
+    try (SqlTestServer formerSetting = start(folder, member, 1, false)) {
       SqlTestServer.eventually(() -> formerSetting.admin("sql list"));
       formerSetting.admin("message send sales --broker escrowmq-1", "{\"shop\":\"a\",\"n\":21}");
       awaitTotal(formerSetting, 42);
@@ -145,10 +145,11 @@ final class SqlShardsIT {
   }
 
   private static SqlTestServer start(Path folder) throws Exception {
-    return start(folder, freeAddress(), 2);
+    return start(folder, freeAddress(), 2, true);
   }
 
-  private static SqlTestServer start(Path folder, String member, int shards) throws Exception {
+  private static SqlTestServer start(Path folder, String member, int shards, boolean autoCreate)
+      throws Exception {
     X509Bundle certificate =
         new CertificateBuilder()
             .subject("CN=broker.example")
@@ -166,7 +167,7 @@ final class SqlShardsIT {
         "--escrowmq.storage.type=raft",
         "--escrowmq.storage.raft.members=" + member,
         "--escrowmq.cluster.shards=" + shards,
-        "--escrowmq.topics.auto-create=false",
+        "--escrowmq.topics.auto-create=" + autoCreate,
         "--escrowmq.cluster.lease=30s",
         "--escrowmq.jobs.plan-timeout=2m",
         "--escrowmq.remoting.tls=enforced",

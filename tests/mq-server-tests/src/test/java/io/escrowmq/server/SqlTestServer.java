@@ -47,7 +47,10 @@ record SqlTestServer(RunningServer server) implements AutoCloseable {
                 "--escrowmq.topics.auto-create=true",
                 "--escrowmq.topics.default-queues=1",
                 "--escrowmq.jobs.java-options=-XX:TieredStopAtLevel=1"));
-    all.addAll(List.of(settings));
+    for (String setting : settings) {
+      all.removeIf(it -> it.startsWith(setting.split("=", 2)[0] + "="));
+      all.add(setting);
+    }
     return new SqlTestServer(
         RunningServer.start(folder.resolve("data"), all.toArray(String[]::new)));
   }

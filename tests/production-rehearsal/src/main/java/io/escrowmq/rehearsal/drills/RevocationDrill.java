@@ -2,6 +2,9 @@ package io.escrowmq.rehearsal.drills;
 
 import static io.escrowmq.rehearsal.site.Checks.require;
 
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Wire;
 import io.escrowmq.rehearsal.load.Load;
 import io.escrowmq.rehearsal.site.Machine;
 import io.escrowmq.rehearsal.site.Progress;
@@ -24,7 +27,7 @@ final class RevocationDrill implements Drill {
     try (ShardProbe probe = new ShardProbe(site, USER)) {
       List<String> brokers = servers.brokerAddresses();
       require("every shard accepts the user", probe.acceptingShards().size() == brokers.size());
-      requireLogin(servers, servers.machines(), probe, 200);
+      requireLogin(site, servers.machines(), probe, true);
       Machine victim =
           servers.without(servers.first()).stream()
               .filter(server -> !brokers.getFirst().startsWith(server.address() + ":"))
@@ -33,26 +36,39 @@ final class RevocationDrill implements Drill {
 
       victim.kill();
       Progress.print(servers.first().follow("revoke-user"));
-      requireRevoked(servers, servers.without(victim), probe);
+      require("an open connection refuses the user", !probe.accepts(0));
+      requireLogin(site, servers.without(victim), probe, false);
       load.awaitProgress();
       victim.follow("restart-server");
-      requireRevoked(servers, servers.machines(), probe);
+      requireLogin(site, servers.machines(), probe, false);
     }
   }
 
-  private static void requireRevoked(ServerCluster servers, List<Machine> running, ShardProbe probe)
-      throws Exception {
-    servers.awaitServedBy(running);
-    require("no shard accepts the user", probe.acceptingShards().isEmpty());
-    requireLogin(servers, running, probe, 401);
+  private static void requireLogin(
+      Site site, List<Machine> running, ShardProbe probe, boolean accepted) throws Exception {
+    site.servers().awaitServedBy(running);
+    String claim = accepted ? " accepts the user" : " refuses the user";
+    for (Machine server : running) {
+      int status =
+          site.servers().getAs(USER, probe.secret(), server, "cluster/status").statusCode();
+      require(server.name() + claim, status == (accepted ? 200 : 401));
+    }
+    // Name servers do not tell a deleted user where a shard has moved, so each broker is asked.
+    for (String broker : site.servers().brokerAddresses()) {
+      try (EscrowClient client = site.connect(broker, USER, probe.secret())) {
+        require("the broker at " + broker + claim, logsIn(client) == accepted);
+      }
+    }
   }
 
-  private static void requireLogin(
-      ServerCluster servers, List<Machine> running, ShardProbe probe, int status) throws Exception {
-    for (Machine server : running) {
-      require(
-          server.name() + " responds to the user with " + status,
-          servers.getAs(USER, probe.secret(), server, "cluster/status").statusCode() == status);
+  private static boolean logsIn(EscrowClient client) {
+    try {
+      return !new Wire(client).brokers(USER).isEmpty();
+    } catch (ClientException e) {
+      if (e.kind() != ClientException.Kind.REFUSED) {
+        throw e;
+      }
+      return false;
     }
   }
 }

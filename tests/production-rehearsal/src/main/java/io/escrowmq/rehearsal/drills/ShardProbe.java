@@ -44,7 +44,7 @@ final class ShardProbe implements Closeable {
     return IntStream.range(0, shards).filter(this::accepts).boxed().toList();
   }
 
-  private boolean accepts(int shard) {
+  boolean accepts(int shard) {
     try {
       // The hash code of "0" is 48, a multiple of three and four.
       client.send(Outgoing.to(name, "probe").orderedBy(String.valueOf(shard)));

@@ -72,6 +72,12 @@ public record Site(
         nameServers.stream()
             .map(it -> it.address() + ":" + substitutions.port(9876))
             .collect(Collectors.joining(";"));
+    return connect(addresses, user, secret);
+  }
+
+  /** Starts a light client that looks routes up at the given addresses. */
+  public EscrowClient connect(String addresses, String user, String secret)
+      throws IOException, GeneralSecurityException {
     return EscrowClient.at(addresses).user(user, secret).tls(authority.clientContext()).start();
   }
 
