@@ -84,6 +84,7 @@ final class SqlShardsIT {
     String member = freeAddress();
     try (SqlTestServer server = start(folder, member, 1, false)) {
       SqlTestServer.eventually(() -> server.admin("topic create sales"));
+      server.admin("topic create totals");
       server.admin("message send sales", "{\"shop\":\"a\",\"n\":21}");
       server.admin("sql apply sums -e", SCRIPT);
       awaitTotal(server, 21);
