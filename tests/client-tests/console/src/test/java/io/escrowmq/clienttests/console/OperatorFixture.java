@@ -50,10 +50,15 @@ final class OperatorFixture implements AutoCloseable {
 
   private OperatorFixture(Browser browser) {
     this.browser = browser;
-    for (int other = 1; other < BROKERS; other++) {
-      others.add(start("other-" + other));
+    try {
+      for (int other = 1; other < BROKERS; other++) {
+        others.add(start("other-" + other));
+      }
+      server = start(ASKED);
+    } catch (RuntimeException e) {
+      others.forEach(ServerProcess::close);
+      throw e;
     }
-    server = start(ASKED);
     browser.at(server.http() + "/console/");
   }
 
