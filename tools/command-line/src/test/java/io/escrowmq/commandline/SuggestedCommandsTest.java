@@ -93,7 +93,7 @@ final class SuggestedCommandsTest {
           command
               .strip()
               .replace("--from %s", "--from 2027-03-01")
-              .replaceAll("--(offset|queue) %s", "--$1 0")
+              .replaceAll("--(offset|queue|add-shard) %s", "--$1 0")
               .replaceFirst(" > .*", "")
               .split("\\s+", -1);
       if (!OF_THE_SCRIPT.contains(words[0]) && !command.equals("X")) {
