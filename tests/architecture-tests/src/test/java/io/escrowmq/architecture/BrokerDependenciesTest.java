@@ -28,6 +28,8 @@ final class BrokerDependenciesTest {
           "TransactionStateMachine",
           // The description of a link, which includes its endpoints.
           "LinkRoute",
+          // Functions only; one of them takes tables as its argument.
+          "ShardTopics",
           // Stateless wrappers, which callers know only by their SPI interfaces.
           "BlockLog",
           "BlockMessageIndex",

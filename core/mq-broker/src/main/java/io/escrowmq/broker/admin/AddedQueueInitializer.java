@@ -22,8 +22,18 @@ import org.slf4j.LoggerFactory;
  * Starts a topic's groups at the first message when a resize brings the topic to this shard. A
  * stopped group would otherwise show no lag here, and could start at the end like a new group.
  */
-public record AddedQueueInitializer(PeerShards peers, MessageLog log, OffsetTable offsets) {
+public final class AddedQueueInitializer {
   private static final Logger LOG = LoggerFactory.getLogger(AddedQueueInitializer.class);
+
+  private final PeerShards peers;
+  private final MessageLog log;
+  private final OffsetTable offsets;
+
+  public AddedQueueInitializer(PeerShards peers, MessageLog log, OffsetTable offsets) {
+    this.peers = peers;
+    this.log = log;
+    this.offsets = offsets;
+  }
 
   /** Stores the offsets. Idempotent; blocks. */
   public void beforeCatalogChange(CatalogImage applied, CatalogImage next) {
