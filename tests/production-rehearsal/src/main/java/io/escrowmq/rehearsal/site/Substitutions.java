@@ -112,6 +112,12 @@ public final class Substitutions {
     if (text.contains("/postgresql.conf\n")) {
       return text + "autovacuum_naptime = 5s\n";
     }
+    if (text.contains("mq tx export")) {
+      // The export of a whole day would be incomplete.
+      return text.replace(
+          "--day \"$(date -u +%F)\" --zone UTC",
+          "--from \"$(date -u -d '-5 sec' +%FT%TZ)\" --to \"$(date -u +%FT%TZ)\"");
+    }
     if (!text.contains("retention.max-age: ")) {
       return text;
     }
