@@ -50,7 +50,7 @@ final class SeveralBrokersIT {
     rest(
         "PUT",
         "transactions/rules/groups/shop",
-        "{'first':'1s','interval':'1s','limit':1,'maxAge':'3s','operator':'ann'}");
+        "{'first':'1s','interval':'1s','limit':1,'maxAge':'3s','operator':'ann@desk'}");
     String id =
         RestUser.field(rest("POST", "transactions" + on, "{'group':'shop','key':'PAY-1'}"), "id");
     rest(
