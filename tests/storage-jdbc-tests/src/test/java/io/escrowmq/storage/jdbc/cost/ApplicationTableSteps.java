@@ -79,6 +79,7 @@ final class ApplicationTableSteps {
           }
           table.reject(table.read(1, 1).getFirst(), "a reason");
           table.await(Duration.ZERO, true);
+          table.await(Duration.ZERO, false);
         });
     run.measure(
         "count intake rows", () -> assertThat(table.figures()).isNotEqualTo(IntakeFigures.NONE));
