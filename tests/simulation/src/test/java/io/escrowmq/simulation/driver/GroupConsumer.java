@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.storage.Message;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The only member of a consumer group. */
 public abstract sealed class GroupConsumer permits PopConsumer, PullConsumer {
@@ -47,14 +48,18 @@ public abstract sealed class GroupConsumer permits PopConsumer, PullConsumer {
             .attempt(
                 broker.model().mayConsume(spec),
                 () -> {
-                  poll();
+                  pollAllLayouts();
                   return remaining > 0;
                 })
             .orElse(false);
     broker.inspector().inspect();
     if (drained && !isPaused() && broker.nowMs() == startMs) {
       for (PendingDelivery missed : group().due(startMs)) {
-        Invariant.DELIVERY.require(mayWaitForBucket(missed), "%s did not receive %s", spec, missed);
+        Invariant.DELIVERY.require(
+            mayWaitForBucket(missed) || mayWaitForResize(missed),
+            "%s did not receive %s",
+            spec,
+            missed);
       }
     }
     return limit - remaining;
@@ -65,6 +70,28 @@ public abstract sealed class GroupConsumer permits PopConsumer, PullConsumer {
 
   /** Closes the consumer's connection. */
   abstract void disconnect();
+
+  /** After a resize, finishing one queue can open the queues that were polled before it. */
+  private void pollAllLayouts() {
+    int rounds = isOrdered() ? 2 * group().topic().layout() : 0;
+    do {
+      poll();
+    } while (remaining > 0 && rounds-- > 0 && !group().due(broker.nowMs()).isEmpty());
+  }
+
+  private boolean isOrdered() {
+    return spec.mode() == GroupSpec.Mode.ORDERED_POP || spec.mode() == GroupSpec.Mode.PULL;
+  }
+
+  /** An ordered group first finishes the messages and transactions from before a resize. */
+  private boolean mayWaitForResize(PendingDelivery delivery) {
+    return isOrdered()
+        && !delivery.retry()
+        && Stream.concat(
+                group().unfinished(broker.nowMs()).stream(),
+                broker.model().held().of(spec.topic()).stream())
+            .anyMatch(it -> group().topic().isResizedBetween(it, delivery.message()));
+  }
 
   private boolean mayWaitForBucket(PendingDelivery delivery) {
     return delivery.retry()

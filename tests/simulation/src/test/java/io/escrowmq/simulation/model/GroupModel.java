@@ -95,6 +95,15 @@ public final class GroupModel {
         .toList();
   }
 
+  /** Returns the unfinished messages for which the group's messages wait after a resize. */
+  public List<SentMessage> unfinished(long nowMs) {
+    return Stream.concat(
+            pending.stream().filter(it -> !it.retry()),
+            deletedInFlight.stream().filter(it -> it.availableAtMs() > nowMs))
+        .map(it -> it.message().sent())
+        .toList();
+  }
+
   public int maxRetries() {
     return maxRetries;
   }

@@ -27,6 +27,7 @@ public final class TopicModel {
   private final Map<String, StoredMessage> newestByKey = new HashMap<>();
   private final Set<String> splitKeys = new HashSet<>();
   private final Set<StoredMessage> formerlyCompacted = new HashSet<>();
+  private final Map<Integer, Integer> layoutAtArrival = new HashMap<>();
   private List<StoredMessage> lastReading = List.of();
   private TopicSettings settings;
   private Duration defaultRetention;
@@ -58,6 +59,7 @@ public final class TopicModel {
     copy.lastReading = lastReading;
     copy.formerlyCompacted.addAll(formerlyCompacted);
     copy.layout = layout;
+    copy.layoutAtArrival.putAll(layoutAtArrival);
     copy.hasGaps = hasGaps;
     copy.hasDeletedMessages = hasDeletedMessages;
     return copy;
@@ -248,6 +250,16 @@ public final class TopicModel {
       splitKeys.add(message.key());
     }
     stored.add(message);
+    layoutAtArrival.put(message.id(), layout);
+  }
+
+  /** Whether the layout has changed between the send of one message and the arrival of another. */
+  public boolean isResizedBetween(SentMessage earlier, StoredMessage later) {
+    int sentIn =
+        earlier.site().equals(site)
+            ? earlier.layout()
+            : layoutAtArrival.getOrDefault(earlier.id(), layout);
+    return earlier.id() != later.id() && sentIn < layoutAtArrival.getOrDefault(later.id(), 0);
   }
 
   private boolean isLocal(StoredMessage message) {

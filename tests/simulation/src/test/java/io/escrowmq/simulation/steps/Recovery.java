@@ -4,6 +4,7 @@ import io.escrowmq.simulation.driver.Deployment;
 import io.escrowmq.simulation.driver.SimulatedBroker;
 import io.escrowmq.simulation.model.GroupSpec;
 import io.escrowmq.simulation.model.HeldMessages;
+import io.escrowmq.simulation.model.Invariant;
 import java.time.Duration;
 
 /** The end of every scenario: all faults stop, and then everything must be delivered. */
@@ -26,6 +27,12 @@ public final class Recovery {
         .max()
         .ifPresent(
             lastMs -> deliverAfter(deployment, Duration.ofMillis(lastMs - deployment.nowMs())));
+    for (SimulatedBroker broker : deployment.brokers()) {
+      for (GroupSpec group : deployment.configuration().groups()) {
+        var missed = broker.model().group(group.name()).due(deployment.nowMs());
+        Invariant.DELIVERY.require(missed.isEmpty(), "%s still waits for %s", group, missed);
+      }
+    }
   }
 
   private static void deliverAfter(Deployment deployment, Duration wait) {
