@@ -275,6 +275,7 @@ final class BrokerComponents {
             directory.admin(),
             core.history(),
             messages.deadLetters(),
+            core.recovery().events(),
             new ClusterConfiguration(
                 core.catalog(),
                 core.runtime().peers(),

@@ -17,6 +17,8 @@ import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.operating.StoredAuthority;
 import io.escrowmq.broker.quotas.StoredQuotas;
+import io.escrowmq.broker.recovery.RecoveryEventService;
+import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.retention.TopicCleaner;
 import io.escrowmq.broker.retention.TopicRetention;
 import io.escrowmq.broker.retention.TopicSizes;
@@ -70,6 +72,7 @@ public record BrokerCore(
     RetentionClock retentionClock,
     DeviceAdmin deviceAdmin,
     UnreadMessageTracker unread,
+    RecoveryLog recovery,
     StoreRewinds rewinds,
     StoredHistory history,
     StoredQuotas quotas,
@@ -135,6 +138,7 @@ public record BrokerCore(
             counters,
             time,
             new TopicSizes(storage)),
+        new RecoveryLog(storage, runtime.peers(), audit, time),
         new StoreRewinds(storage, audit, new RewindGuard(offsets, time)),
         new StoredHistory(storage, retentionClock),
         new StoredQuotas(storage, audit, topicManager, authority.enforced(), runtime, contention),
@@ -268,6 +272,9 @@ public record BrokerCore(
     rewinds.deleteBefore(retentionClock.storedBefore(StoreRewinds.RETENTION));
     sagas.deleteEndedBefore(retentionClock.storedBefore(SagaEngine.RETENTION));
     new ResendRetention(storage, topicManager).run();
+    recovery
+        .events()
+        .deleteSettledBefore(retentionClock.storedBefore(RecoveryEventService.RETENTION));
   }
 
   private static TopicManager loadTopics(

@@ -3,6 +3,7 @@ package io.escrowmq.broker.admin;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -39,4 +40,7 @@ public interface BrokerAdmin {
 
   /** The configuration of the whole cluster. */
   CatalogAdmin catalog();
+
+  /** The rewinds and refused copies of the whole cluster. */
+  RecoveryEvents recovery();
 }

@@ -3,6 +3,7 @@ package io.escrowmq.broker.admin;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.access.PermissionChecker;
 
@@ -40,5 +41,10 @@ final class CheckedBrokerAdmin implements BrokerAdmin {
   @Override
   public CatalogAdmin catalog() {
     return new CheckedCatalogAdmin(broker, admin.catalog(), permissionChecker);
+  }
+
+  @Override
+  public RecoveryEvents recovery() {
+    return new CheckedRecoveryEvents(admin.recovery(), permissionChecker);
   }
 }

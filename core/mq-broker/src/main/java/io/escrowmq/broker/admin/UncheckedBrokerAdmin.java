@@ -3,6 +3,7 @@ package io.escrowmq.broker.admin;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.recovery.RecoveryEvents;
 
 /** The broker's own admin services, which check no permissions. */
 public final class UncheckedBrokerAdmin implements BrokerAdmin {
@@ -10,16 +11,19 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   private final GroupAdmin groups;
   private final MetricHistory history;
   private final DeadLetterChanges deadLetters;
+  private final RecoveryEvents recovery;
   private final CatalogAdmin catalog;
 
   public UncheckedBrokerAdmin(
       GroupAdmin groups,
       MetricHistory history,
       DeadLetterChanges deadLetters,
+      RecoveryEvents recovery,
       CatalogAdmin catalog) {
     this.groups = groups;
     this.history = history;
     this.deadLetters = deadLetters;
+    this.recovery = recovery;
     this.catalog = catalog;
   }
 
@@ -41,5 +45,10 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   @Override
   public CatalogAdmin catalog() {
     return catalog;
+  }
+
+  @Override
+  public RecoveryEvents recovery() {
+    return recovery;
   }
 }

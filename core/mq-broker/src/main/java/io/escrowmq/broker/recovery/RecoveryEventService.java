@@ -1,0 +1,176 @@
+package io.escrowmq.broker.recovery;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.recovery.RecoveryEvent.Closure;
+import io.escrowmq.broker.recovery.ReportIndex.ReportGroup;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Builds the cluster's recovery events from the tables of all shards, and closes and deletes
+ * events.
+ */
+public final class RecoveryEventService implements RecoveryEvents {
+
+  /** How long an event is kept once it needs no person. */
+  public static final Duration RETENTION = Duration.ofDays(30);
+
+  private final RecoveryLog log;
+  private final StoredAuditLog audit;
+  private final TimeSource time;
+
+  /** Counting reads all rows of an event, so an event is counted again only after a change. */
+  private final Map<ReportGroup, RecoveryEvent> counted = new HashMap<>();
+
+  RecoveryEventService(RecoveryLog log, StoredAuditLog audit, TimeSource time) {
+    this.log = log;
+    this.audit = audit;
+    this.time = time;
+  }
+
+  @Override
+  public List<RecoveryEvent> list() {
+    return eventsWith(_ -> true);
+  }
+
+  @Override
+  public List<RecoveryEvent> reportedHere() {
+    Set<RecoveryId> own = ownIds();
+    return own.isEmpty() ? List.of() : eventsWith(own::contains);
+  }
+
+  @Override
+  public Optional<RecoveryEvent> find(String id) {
+    return eventsWith(new RecoveryId(id)::equals).stream().findFirst();
+  }
+
+  @Override
+  public MessagePage messages(String id, String afterMessageId, int limit) {
+    return BrokerExceptions.translate(() -> {
+      ReportIndex index = log.index();
+      List<ListedMessage> found =
+          MessageListMerge.read(
+                  index, index.find(id).map(ReportGroup::details).orElse(List.of()), afterMessageId)
+              .limit(limit + 1L)
+              .toList();
+      return found.size() <= limit
+          ? new MessagePage(found, Optional.empty())
+          : new MessagePage(
+              found.subList(0, limit), Optional.of(found.get(limit - 1).message().messageId()));
+    });
+  }
+
+  @Override
+  public void recordExport(String id) {
+    find(id).ifPresent(event -> audit.note("recovery.export", event.id(), describe(event)));
+  }
+
+  @Override
+  public synchronized Optional<RecoveryEvent> close(String id) {
+    find(id).filter(it -> it.closure().isEmpty()).ifPresent(this::writeClosure);
+    return find(id);
+  }
+
+  private void writeClosure(RecoveryEvent event) {
+    Author author = Author.current();
+    Closure closure =
+        new Closure(
+            event.id(),
+            time.nowMs(),
+            author.user(),
+            author.reason(),
+            event.unrepairedPeriods(),
+            event.unresolvedMessages());
+    List<Mutation> changes = new ArrayList<>();
+    changes.add(audit.record("recovery.close", event.id(), describe(event), Map.of()));
+    idsOf(event).forEach(it -> changes.add(RecoveryRows.put(it, closure)));
+    log.write(changes);
+  }
+
+  /** Deletes this shard's part of the events that were settled before the given time. Blocks. */
+  public void deleteSettledBefore(long beforeMs) {
+    if (log.reports().stream().anyMatch(it -> it.noticedAtMs() < beforeMs)) {
+      reportedHere().stream()
+          .filter(it -> it.isSettledBefore(beforeMs))
+          .flatMap(RecoveryEventService::idsOf)
+          .filter(ownIds()::contains)
+          .forEach(log::delete);
+    }
+    log.deleteOrphans();
+  }
+
+  private Set<RecoveryId> ownIds() {
+    return log.reports().stream().map(RecoveryReport::id).collect(Collectors.toSet());
+  }
+
+  private synchronized List<RecoveryEvent> eventsWith(Predicate<RecoveryId> report) {
+    return BrokerExceptions.translate(() -> {
+      ReportIndex index = log.index();
+      List<ReportGroup> groups = index.groups();
+      counted.keySet().retainAll(Set.copyOf(groups));
+      return groups.reversed().stream()
+          .filter(it -> it.reports().stream().map(RecoveryReport::id).anyMatch(report))
+          .map(it -> counted.computeIfAbsent(it, group -> count(index, group)))
+          .toList();
+    });
+  }
+
+  private static RecoveryEvent count(ReportIndex index, ReportGroup group) {
+    Map<Repair, Long> repaired = new EnumMap<>(Repair.class);
+    rows(index, group, RecoveryRows.REPAIR)
+        .map(RecoveryRows::repair)
+        .filter(it -> it.getValue() > 0)
+        .forEach(it -> repaired.merge(it.getKey(), it.getValue(), Long::sum));
+    return new RecoveryEvent(
+        group.reports(),
+        Collections.unmodifiableMap(repaired),
+        rows(index, group, RecoveryRows.PERIOD)
+            .limit(RecoveryEvent.MAX_PERIODS)
+            .map(RecoveryRows::period)
+            .sorted(
+                Comparator.comparing(UnrepairedPeriod::subject)
+                    .thenComparingLong(UnrepairedPeriod::fromMs))
+            .toList(),
+        rows(index, group, RecoveryRows.PERIOD).count(),
+        MessageListMerge.read(index, group.details(), "").count(),
+        group.closure());
+  }
+
+  private static Stream<TableRow> rows(ReportIndex index, ReportGroup group, char type) {
+    return group.details().stream().flatMap(it -> index.rows(it, type, Optional.empty()));
+  }
+
+  private static Stream<RecoveryId> idsOf(RecoveryEvent event) {
+    return event.reports().stream().map(RecoveryReport::id).distinct();
+  }
+
+  private static Map<String, Object> describe(RecoveryEvent event) {
+    return new TreeMap<>(
+        Map.of(
+            "kind",
+            event.kind().name(),
+            "subject",
+            event.subject(),
+            "unrepairedPeriods",
+            event.unrepairedPeriods(),
+            "unresolvedMessages",
+            event.unresolvedMessages()));
+  }
+}

@@ -1,0 +1,43 @@
+package io.escrowmq.broker.recovery;
+
+import java.util.List;
+import java.util.Optional;
+
+/** The recovery events of the whole cluster. Blocking and thread-safe. */
+public interface RecoveryEvents {
+
+  /** A message, with the shard to which its queue and offset refer. */
+  record ListedMessage(int shard, UnresolvedMessage message) {}
+
+  /**
+   * A page of messages, sorted by id.
+   *
+   * @param next the id after which the next page begins; empty on the last page
+   */
+  record MessagePage(List<ListedMessage> messages, Optional<String> next) {}
+
+  /** Returns all events, newest first. */
+  List<RecoveryEvent> list();
+
+  /** Returns the events that this shard has reported. Reads nothing if there are none. */
+  List<RecoveryEvent> reportedHere();
+
+  /** Returns the event that has a report with this id. */
+  Optional<RecoveryEvent> find(String id);
+
+  /**
+   * Returns the messages that need a person; none for an unknown event.
+   *
+   * @param afterMessageId empty for the first page
+   */
+  MessagePage messages(String id, String afterMessageId, int limit);
+
+  /** Writes the export of an event's messages to the audit log. */
+  void recordExport(String id);
+
+  /**
+   * Closes an event in the name of the current author. Idempotent; returns empty for an unknown
+   * event.
+   */
+  Optional<RecoveryEvent> close(String id);
+}

@@ -1,0 +1,246 @@
+package io.escrowmq.broker.recovery;
+
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.recovery.RecoveryEvents.ListedMessage;
+import io.escrowmq.broker.runtime.PeerShards;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes one shard's reports of rewinds and copies. Details are idempotent mutations, which the
+ * caller adds to the batch of the repair or passes to {@link #write}. Thread-safe.
+ */
+public final class RecoveryLog {
+
+  /** Further reports share one report for each kind, so that a full log never prevents a repair. */
+  static final int MAX_REPORTS = 2_000;
+
+  private static final String OVERFLOW_SUBJECT = "(several)";
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveryLog.class);
+
+  private final Storage storage;
+  private final PeerShards peers;
+  private final TimeSource time;
+  private final RecoveryEventService events;
+  private final Map<RecoveryId, RecoveryReport> reports = new ConcurrentHashMap<>();
+
+  /** The senders for which a shard may list messages. */
+  private final Set<String> rewoundSenders = ConcurrentHashMap.newKeySet();
+
+  /** Loads the shard's reports. Blocks. */
+  public RecoveryLog(Storage storage, PeerShards peers, StoredAuditLog audit, TimeSource time) {
+    this.storage = storage;
+    this.peers = peers;
+    this.time = time;
+    this.events = new RecoveryEventService(this, audit, time);
+    new ReportIndex(storage.tables(), PeerShards.none()).reports().forEach(this::remember);
+  }
+
+  /**
+   * Stores a report, unless the shard has one with the same kind, subject and occurrence. Blocks
+   * only for a new report.
+   *
+   * @param subject the store that went back or was copied; empty for the broker's store
+   * @param occurrence any text that distinguishes this rewind from the subject's other rewinds
+   * @param fromMs the time of the last surviving write; 0 if unknown
+   * @param toMs the latest time at which a write may have been lost
+   */
+  public RecoveryId open(
+      RecoveryKind kind, String subject, String occurrence, long fromMs, long toMs) {
+    RecoveryId id = RecoveryId.of(kind, subject, occurrence);
+    boolean full = reports.size() >= MAX_REPORTS && !reports.containsKey(id);
+    long nowMs = time.nowMs();
+    RecoveryReport report =
+        full
+            ? new RecoveryReport(
+                RecoveryId.of(kind, OVERFLOW_SUBJECT, ""),
+                kind,
+                OVERFLOW_SUBJECT,
+                fromMs,
+                toMs,
+                nowMs)
+            : new RecoveryReport(id, kind, RecoveryRows.bounded(subject), fromMs, toMs, nowMs);
+    if (!reports.containsKey(report.id())) {
+      StoreWrites.atomic(storage, WriteBatch.of(RecoveryRows.put(report)), () -> remember(report));
+      LOG.warn("recovery event {}: {} {}", report.id().text(), kind, report.subject());
+    }
+    return report.id();
+  }
+
+  private void remember(RecoveryReport report) {
+    reports.put(report.id(), report);
+    if (report.kind() == RecoveryKind.SENDER_REWOUND) {
+      rewoundSenders.add(report.subject());
+    }
+  }
+
+  /** Counts a repair. The counts of all steps add up, and a repeated step replaces its count. */
+  public List<Mutation> repaired(RecoveryId id, Repair repair, String step, long count) {
+    return changes(id, Stream.of(RecoveryRows.put(id, repair, step, count)));
+  }
+
+  /** Adds a period, or replaces the period with the same subject, start and reason. */
+  public List<Mutation> unrepaired(RecoveryId id, UnrepairedPeriod period) {
+    return changes(id, Stream.of(RecoveryRows.put(id, period)));
+  }
+
+  /** Lists messages, with one mutation for each and one more. */
+  public List<Mutation> unresolved(RecoveryId id, List<UnresolvedMessage> messages) {
+    return changes(
+        id, messages.stream().map(it -> RecoveryRows.put(id, new ListedMessage(peers.self(), it))));
+  }
+
+  /** Removes a message that this shard has listed. */
+  public List<Mutation> strikeOff(RecoveryId id, String messageId) {
+    return changes(
+        id,
+        Stream.of(
+            new Mutation.Delete(
+                RecoveryRows.DETAILS_TABLE, RecoveryRows.messageKey(id, messageId))));
+  }
+
+  /**
+   * Whether {@link #sentAgain} may find a listed message. Does not block, and knows the reports of
+   * other shards only from the sender's last call of {@link #sentAgain}.
+   */
+  public boolean awaitsMessages(String sender) {
+    return rewoundSenders.contains(sender);
+  }
+
+  /**
+   * Removes the messages that a rewound sender has sent again from the lists of all shards, and
+   * marks those whose content differs. Blocks.
+   *
+   * @param contentHashes the hashes by message id
+   */
+  public List<Mutation> sentAgain(String sender, Map<String, String> contentHashes) {
+    ReportIndex index = index();
+    List<RecoveryId> open =
+        index.reports().stream()
+            .filter(it -> it.kind() == RecoveryKind.SENDER_REWOUND && it.subject().equals(sender))
+            .map(RecoveryReport::id)
+            .distinct()
+            .filter(it -> index.closure(it).isEmpty())
+            .toList();
+    if (open.isEmpty()) {
+      rewoundSenders.remove(sender);
+    } else {
+      rewoundSenders.add(sender);
+    }
+    List<Mutation> changes = new ArrayList<>();
+    for (RecoveryId id : open) {
+      List<Bytes> keys =
+          contentHashes.keySet().stream().map(it -> RecoveryRows.messageKey(id, it)).toList();
+      Map<Bytes, TableRow> rows = new TreeMap<>();
+      for (ReportIndex.Details list : index.details(id)) {
+        index
+            .tables(list.shard())
+            .getAll(RecoveryRows.DETAILS_TABLE, keys)
+            .forEach(
+                (key, row) -> rows.merge(key, row, (a, b) -> RecoveryRows.isTombstone(a) ? a : b));
+      }
+      rows.values().removeIf(RecoveryRows::isTombstone);
+      if (!rows.isEmpty()) {
+        changes.addAll(
+            changes(id, rows.values().stream().map(row -> compare(id, row, contentHashes))));
+      }
+    }
+    return changes;
+  }
+
+  private static Mutation compare(RecoveryId id, TableRow row, Map<String, String> contentHashes) {
+    ListedMessage listed = RecoveryRows.message(row);
+    UnresolvedMessage message = listed.message();
+    return message.contentHash().equals(contentHashes.get(message.messageId()))
+        ? RecoveryRows.tombstone(row.key())
+        : RecoveryRows.put(
+            id,
+            new ListedMessage(
+                listed.shard(), message.withReason(UnresolvedMessage.Reason.CONTENT_DIFFERS)));
+  }
+
+  /** Writes any number of mutations, in several batches if necessary. Blocks. */
+  public void write(List<Mutation> mutations) {
+    StoreWrites.inChunks(storage, mutations);
+  }
+
+  /** Returns this shard's reports, in no order. Does not block. */
+  public List<RecoveryReport> reports() {
+    return List.copyOf(reports.values());
+  }
+
+  /** Returns the view that combines this shard's reports with those of the other shards. */
+  public RecoveryEventService events() {
+    return events;
+  }
+
+  ReportIndex index() {
+    return new ReportIndex(storage.tables(), peers);
+  }
+
+  /**
+   * Deletes this shard's part of a report, except the tombstones and closures that other shards'
+   * parts need.
+   */
+  void delete(RecoveryId id) {
+    StoreWrites.deleteRows(
+        storage,
+        RecoveryRows.DETAILS_TABLE,
+        detailsOf(id).filter(it -> !RecoveryRows.isTombstone(it)));
+    StoreWrites.inChunks(
+        storage,
+        changes(
+            id,
+            Stream.of(
+                new Mutation.Delete(
+                    RecoveryRows.REPORTS_TABLE, RecoveryRows.key(id, RecoveryRows.HEADER)))),
+        () -> reports.remove(id));
+  }
+
+  /** Deletes the remaining rows of the reports that every shard has deleted. */
+  void deleteOrphans() {
+    List<TableRow> rows = TableScan.all(storage.tables(), RecoveryRows.REPORTS_TABLE);
+    if (rows.stream().map(RecoveryRows::idOf).allMatch(reports::containsKey)) {
+      return;
+    }
+    Set<RecoveryId> known =
+        index().reports().stream().map(RecoveryReport::id).collect(Collectors.toSet());
+    for (TableRow row : rows) {
+      if (!known.contains(RecoveryRows.idOf(row))) {
+        StoreWrites.deleteRows(
+            storage, RecoveryRows.DETAILS_TABLE, detailsOf(RecoveryRows.idOf(row)));
+        StoreWrites.atomic(storage, new Mutation.Delete(RecoveryRows.REPORTS_TABLE, row.key()));
+      }
+    }
+  }
+
+  private Stream<TableRow> detailsOf(RecoveryId id) {
+    return TableScan.rows(
+        storage.tables(),
+        RecoveryRows.DETAILS_TABLE,
+        Bytes.utf8(id.text()),
+        Optional.empty(),
+        ReportIndex.PAGE_SIZE);
+  }
+
+  private static List<Mutation> changes(RecoveryId id, Stream<Mutation> details) {
+    return Stream.concat(details, Stream.of(RecoveryRows.revision(id))).toList();
+  }
+}

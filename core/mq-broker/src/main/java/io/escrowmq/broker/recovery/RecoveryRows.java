@@ -1,0 +1,214 @@
+package io.escrowmq.broker.recovery;
+
+import io.escrowmq.broker.recovery.RecoveryEvent.Closure;
+import io.escrowmq.broker.recovery.RecoveryEvents.ListedMessage;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.codec.HashFunctions;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.TableRow;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Encodes the rows of recovery reports. A key is the report's id, a letter for the row's type, and
+ * a suffix.
+ */
+final class RecoveryRows {
+
+  static final String REPORTS_TABLE = "recovery-reports";
+  static final char HEADER = 'H';
+  static final char CLOSURE = 'C';
+
+  /**
+   * An empty row that is written with every change of details, so that its version validates cached
+   * counts.
+   */
+  static final char REVISION = 'V';
+
+  static final String DETAILS_TABLE = "recovery-details";
+  static final char REPAIR = 'R';
+  static final char PERIOD = 'P';
+  static final char MESSAGE = 'M';
+
+  private static final int FORMAT = 1;
+
+  /** Keeps a full batch of rows below the size limit of a batch. */
+  private static final int MAX_TEXT_LENGTH = 1000;
+
+  private static final int MAX_ID_LENGTH_IN_KEY = 256;
+
+  private RecoveryRows() {}
+
+  static String digest(String... parts) {
+    byte[] hash = HashFunctions.sha256(new ByteWriter().texts(List.of(parts)).toArray());
+    return HexFormat.of().formatHex(hash, 0, RecoveryId.LENGTH / 2);
+  }
+
+  static Bytes key(RecoveryId id, char type) {
+    return key(id, type, "");
+  }
+
+  private static Bytes key(RecoveryId id, char type, String suffix) {
+    return Bytes.utf8(id.text() + type + suffix);
+  }
+
+  static Bytes messageKey(RecoveryId id, String messageId) {
+    return key(
+        id, MESSAGE, messageId.length() <= MAX_ID_LENGTH_IN_KEY ? messageId : digest(messageId));
+  }
+
+  static RecoveryId idOf(TableRow row) {
+    return new RecoveryId(row.key().asUtf8().substring(0, RecoveryId.LENGTH));
+  }
+
+  static char typeOf(TableRow row) {
+    return row.key().asUtf8().charAt(RecoveryId.LENGTH);
+  }
+
+  static Bytes suffixOf(TableRow row) {
+    return Bytes.utf8(row.key().asUtf8().substring(RecoveryId.LENGTH + 1));
+  }
+
+  static Mutation.Put revision(RecoveryId id) {
+    return new Mutation.Put(REPORTS_TABLE, key(id, REVISION), Bytes.EMPTY);
+  }
+
+  static Mutation.Put put(RecoveryReport it) {
+    return put(
+        REPORTS_TABLE,
+        key(it.id(), HEADER),
+        writer()
+            .text(it.kind().name())
+            .text(it.subject())
+            .number(it.fromMs())
+            .number(it.toMs())
+            .number(it.noticedAtMs()));
+  }
+
+  static Mutation.Put put(RecoveryId id, Closure it) {
+    return put(
+        REPORTS_TABLE,
+        key(id, CLOSURE),
+        writer()
+            .text(it.event())
+            .number(it.atMs())
+            .text(it.user())
+            .text(bounded(it.reason()))
+            .number(it.periods())
+            .number(it.messages()));
+  }
+
+  static Mutation.Put put(RecoveryId id, Repair repair, String step, long count) {
+    return put(
+        DETAILS_TABLE,
+        key(id, REPAIR, digest(repair.name(), step)),
+        writer().text(repair.name()).number(count));
+  }
+
+  static Mutation.Put put(RecoveryId id, UnrepairedPeriod it) {
+    return put(
+        DETAILS_TABLE,
+        key(id, PERIOD, digest(it.subject(), Long.toString(it.fromMs()), it.reason())),
+        writer()
+            .text(bounded(it.subject()))
+            .number(it.fromMs())
+            .number(it.toMs())
+            .text(bounded(it.reason())));
+  }
+
+  static Mutation.Put put(RecoveryId id, ListedMessage listed) {
+    UnresolvedMessage it = listed.message();
+    return put(
+        DETAILS_TABLE,
+        messageKey(id, it.messageId()),
+        writer()
+            .number(listed.shard())
+            .text(it.messageId())
+            .text(it.topic())
+            .text(bounded(it.keys()))
+            .number(it.queue())
+            .number(it.offset())
+            .number(it.storedAtMs())
+            .text(it.contentHash())
+            .text(it.reason().name()));
+  }
+
+  private static Mutation.Put put(String table, Bytes key, ByteWriter value) {
+    return new Mutation.Put(table, key, Bytes.wrap(value.toArray()));
+  }
+
+  /** Returns the row that removes a message from another shard's list. */
+  static Mutation.Put tombstone(Bytes messageKey) {
+    return new Mutation.Put(DETAILS_TABLE, messageKey, Bytes.EMPTY);
+  }
+
+  static boolean isTombstone(TableRow row) {
+    return row.value().size() == 0;
+  }
+
+  static RecoveryReport report(TableRow row) {
+    ByteReader in = reader(row);
+    return new RecoveryReport(
+        idOf(row),
+        constant(in, RecoveryKind.class),
+        in.text(),
+        in.number(),
+        in.number(),
+        in.number());
+  }
+
+  static Closure closure(TableRow row) {
+    ByteReader in = reader(row);
+    return new Closure(in.text(), in.number(), in.text(), in.text(), in.number(), in.number());
+  }
+
+  static Map.Entry<Repair, Long> repair(TableRow row) {
+    ByteReader in = reader(row);
+    return Map.entry(constant(in, Repair.class), in.number());
+  }
+
+  static UnrepairedPeriod period(TableRow row) {
+    ByteReader in = reader(row);
+    return new UnrepairedPeriod(in.text(), in.number(), in.number(), in.text());
+  }
+
+  static ListedMessage message(TableRow row) {
+    ByteReader in = reader(row);
+    return new ListedMessage(
+        in.count(),
+        new UnresolvedMessage(
+            in.text(),
+            in.text(),
+            in.text(),
+            (int) in.number(),
+            in.number(),
+            in.number(),
+            in.text(),
+            constant(in, UnresolvedMessage.Reason.class)));
+  }
+
+  static String bounded(String text) {
+    return text.length() <= MAX_TEXT_LENGTH ? text : text.substring(0, MAX_TEXT_LENGTH) + "...";
+  }
+
+  private static ByteWriter writer() {
+    return new ByteWriter().int8(FORMAT);
+  }
+
+  private static ByteReader reader(TableRow row) {
+    ByteReader in = ByteReader.ofRow("a recovery report", row.value().toArray());
+    int _ = in.rowVersion(FORMAT);
+    return in;
+  }
+
+  private static <E extends Enum<E>> E constant(ByteReader in, Class<E> type) {
+    try {
+      return Enum.valueOf(type, in.text());
+    } catch (IllegalArgumentException e) {
+      throw in.malformed(String.valueOf(e.getMessage()));
+    }
+  }
+}
