@@ -76,6 +76,7 @@ import tools.jackson.databind.json.JsonMapper;
 @EnableConfigurationProperties({
   EscrowClientProperties.class,
   EscrowCommitProperties.class,
+  EscrowRecoveryProperties.class,
   EscrowSendProperties.class,
   EscrowTableProperties.class,
   EscrowListenerProperties.class

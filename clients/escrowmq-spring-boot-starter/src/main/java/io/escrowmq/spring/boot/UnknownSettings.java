@@ -41,6 +41,7 @@ final class UnknownSettings {
                   "escrowmqclientrequireprimitives",
                   "escrowmqmodulithenabled"),
               names("escrowmqclientinbox", EscrowInboxProperties.class),
+              names("escrowmqclientrecovery", EscrowRecoveryProperties.class),
               names("escrowmqclientsend", EscrowSendProperties.class),
               names("escrowmqclientlistener", EscrowListenerProperties.class),
               ofStreams())
