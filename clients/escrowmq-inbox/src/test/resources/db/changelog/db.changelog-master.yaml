@@ -1,3 +1,5 @@
 databaseChangeLog:
   - include:
       file: escrowmq/liquibase/changelog.xml
+  - include:
+      file: escrowmq/liquibase/recovery.xml

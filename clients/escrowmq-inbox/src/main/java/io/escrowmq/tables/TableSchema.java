@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,10 @@ public final class TableSchema {
 
   private static final Pattern IDENTIFIER = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,62}");
   private static final String BEFORE_TABLE = "table(?: if not exists)?|on|into|from";
+  private static final String SHARED_SCRIPT = "R__escrowmq.sql";
+
+  /** A statement, without the procedural block that skips it if its table exists. */
+  private static final Pattern STATEMENT = Pattern.compile("(?ms)\\b(create|alter) .*?(?='?;$)");
 
   /** The relay's READPAST skips row locks only, so a page lock would wait for open senders. */
   private static final String NO_PAGE_LOCKS =
@@ -80,10 +85,14 @@ public final class TableSchema {
   public List<String> statements(DatabaseVendor vendor, ApplicationTable table) {
     // Only Oracle creates an index in the user's schema instead of the table's.
     String keywords = vendor == DatabaseVendor.ORACLE ? BEFORE_TABLE + "|index" : BEFORE_TABLE;
-    String script =
-        read(vendor, table) + (vendor == DatabaseVendor.SQL_SERVER ? NO_PAGE_LOCKS : "");
-    return Arrays.stream(script.replaceAll("(?m)^ *--.*\\R", "").split("(?m);$"))
-        .filter(sql -> sql.contains(table.tableName()))
+    boolean pageLocks = vendor == DatabaseVendor.SQL_SERVER && table == ApplicationTable.OUTBOX;
+    String path = pathOf(vendor, table);
+    String script = read(path) + (pageLocks ? NO_PAGE_LOCKS : "");
+    return STATEMENT
+        .matcher(script.replaceAll("(?m)^ *--.*\\R", ""))
+        .results()
+        .map(MatchResult::group)
+        .filter(sql -> !path.endsWith(SHARED_SCRIPT) || sql.contains(table.tableName()))
         .map(sql ->
             sql.strip().replaceAll("\\b(" + keywords + ") escrow_", "$1 " + qualify("escrow_")))
         .toList();
@@ -97,9 +106,18 @@ public final class TableSchema {
         .collect(Collectors.joining());
   }
 
-  private static String read(DatabaseVendor vendor, ApplicationTable table) {
-    String file = table == ApplicationTable.OUTBOX ? "R__escrowmq_outbox.sql" : "R__escrowmq.sql";
-    String path = "/escrowmq/flyway/" + vendor.id() + "/" + file;
+  private static String pathOf(DatabaseVendor vendor, ApplicationTable table) {
+    String file =
+        switch (table) {
+          case JOURNAL, INBOX, STEP -> "%s/" + SHARED_SCRIPT;
+          case OUTBOX -> "%s/R__escrowmq_outbox.sql";
+          case OUTBOX_SENT -> "recovery/%s/afterMigrate__escrowmq_outbox_sent.sql";
+          case INBOX_CHECKPOINT -> "recovery/%s/afterMigrate__escrowmq_inbox_checkpoint.sql";
+        };
+    return "/escrowmq/flyway/" + file.formatted(vendor.id());
+  }
+
+  private static String read(String path) {
     try (InputStream script = TableSchema.class.getResourceAsStream(path)) {
       Objects.requireNonNull(script, () -> "the class path lacks " + path + " of escrowmq-inbox");
       return new String(script.readAllBytes(), StandardCharsets.UTF_8);

@@ -43,6 +43,7 @@ final class ApplicationTableCommands {
       INBOX,
       JOURNAL,
       SAGA,
+      RECOVERY,
       INTAKE;
 
       /** Returns the name as users type it. */
@@ -58,7 +59,7 @@ final class ApplicationTableCommands {
         arity = "0..1",
         paramLabel = "TABLE",
         description =
-            "outbox, inbox, journal or saga; by default all four. Or intake, which needs --schema"
+            "outbox, inbox, journal, saga or recovery; by default all five. Or intake, which needs --schema"
                 + " and the vendor postgresql, postgresql-plain or h2.")
     private @Nullable Table table;
 
@@ -85,6 +86,8 @@ final class ApplicationTableCommands {
             case INBOX -> script(ApplicationTable.INBOX);
             case JOURNAL -> script(ApplicationTable.JOURNAL);
             case SAGA -> script(ApplicationTable.STEP);
+            case RECOVERY ->
+                script(ApplicationTable.OUTBOX_SENT, ApplicationTable.INBOX_CHECKPOINT);
             case INTAKE -> intakeScript();
           });
     }

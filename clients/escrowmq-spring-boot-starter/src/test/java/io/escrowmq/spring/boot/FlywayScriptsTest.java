@@ -100,6 +100,23 @@ class FlywayScriptsTest {
     assertThat(new JdbcTemplate(source).queryForList("select * from escrow_further")).isEmpty();
   }
 
+  @Test
+  void theRecoveryLocationAddsItsTablesWithoutAHistoryRow() throws IOException {
+    earlier("R__escrowmq.sql").load().migrate();
+    for (int start = 0; start < 2; start++) {
+      earlier()
+          .locations("filesystem:" + earlierJar, "classpath:escrowmq/flyway/recovery/h2")
+          .load()
+          .migrate();
+    }
+
+    earlier().load().validate();
+    assertThat(
+            new JdbcTemplate(source)
+                .queryForList("select * from escrow_outbox_sent, escrow_inbox_checkpoint"))
+        .isEmpty();
+  }
+
   private FluentConfiguration earlier(String... addedScripts) throws IOException {
     for (String script : addedScripts) {
       Files.write(

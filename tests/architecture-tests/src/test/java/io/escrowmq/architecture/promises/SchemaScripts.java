@@ -16,7 +16,10 @@ import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
  */
 final class SchemaScripts {
   private static final List<String> LOCATIONS =
-      List.of("classpath*:io/escrowmq/storage/jdbc/*/*.sql", "classpath*:escrowmq/flyway/*/*.sql");
+      List.of(
+          "classpath*:io/escrowmq/storage/jdbc/*/*.sql",
+          "classpath*:escrowmq/flyway/*/*.sql",
+          "classpath*:escrowmq/flyway/recovery/*/*.sql");
   private static final Pattern TABLE =
       Pattern.compile(
           "create (?:[a-z]+ )?table (?:if not exists )?(?:\\S+\\.)?(\\w+) \\(\\n(.+?)\\n\\)",

@@ -1,0 +1,22 @@
+-- The batches that a relay keeps, to send them again if a broker loses them.
+-- Flyway runs this script at every start.
+do $$ begin
+-- Instances may start at the same time.
+perform pg_advisory_xact_lock(hashtext('escrowmq tables'));
+if to_regclass(format('%I.escrow_outbox_sent', current_schema())) is null then
+create table if not exists escrow_outbox_sent (
+  broker            varchar(200) collate "C" not null,
+  batch_number      bigint not null,
+  source_id         varchar(127) collate "C" not null,
+  batch_sequence    bigint not null,
+  previous_sequence bigint not null,
+  fingerprint       bigint not null,
+  sent_at_ms        bigint not null,
+  message_count     bigint not null,
+  messages          bytea not null,
+  primary key (broker, batch_number)
+);
+create index if not exists escrow_outbox_sent_by_time on escrow_outbox_sent (sent_at_ms);
+alter table escrow_outbox_sent alter column messages set storage external;
+end if;
+end $$;
