@@ -53,8 +53,7 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
     this.clientContext = clientContext;
     this.listenerPool = listenerPool;
     this.subscriptionStart =
-        new QueueOwnership.StartPosition(
-            ConsumerGroupSpec.NO_OFFSET, clientContext.clock().nowMs() - MAX_CLOCK_SKEW_MS);
+        QueueOwnership.StartPosition.since(clientContext.clock().nowMs() - MAX_CLOCK_SKEW_MS);
     this.owner = clientContext.clientId() + "#" + clientContext.idGenerator().next();
     this.queueRebalancer =
         new QueueRebalancer(clientContext, listenerPool.listening().consumerGroupSpec(), this);
@@ -87,11 +86,13 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   }
 
   private void startReading(QueueName queue) {
+    QueueOwnership ownership =
+        new QueueOwnership(clientContext, listenerPool.listening(), queue, owner);
     QueueReader reader =
         new QueueReader(
             clientContext,
             listenerPool,
-            new QueueOwnership(clientContext, listenerPool.listening(), queue, owner),
+            ownership,
             idle -> {
               idleReaders.add(idle);
               resume();
@@ -103,7 +104,8 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
           reader.ended(),
           (offset, failure) -> {
             if (offset != null && offset != ConsumerGroupSpec.NO_OFFSET) {
-              startPositions.put(queue, new QueueOwnership.StartPosition(offset, 0));
+              startPositions.put(
+                  queue, new QueueOwnership.StartPosition(offset, 0, ownership.incarnation()));
             }
             readers.remove(queue);
           });

@@ -6,6 +6,7 @@ import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.QueueOffsetTracker;
+import io.escrowmq.light.internal.StoreIdentity;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +50,10 @@ final class QueueOwnership {
   private volatile @Nullable ClientTcpConnection lockConnection;
 
   private volatile long committed = ConsumerGroupSpec.NO_OFFSET;
+
+  /** The incarnation of the broker's store in which the reader's offsets are valid. */
+  private volatile String incarnation = StoreIdentity.NO_INCARNATION;
+
   private boolean released;
   private long committedNanos;
   private volatile CompletableFuture<?> commit = ClientFutures.DONE;
@@ -61,8 +66,12 @@ final class QueueOwnership {
    * @param sinceMs if the offset is unknown, start with the messages stored since this time; 0 for
    *     the end of the queue
    */
-  record StartPosition(long offset, long sinceMs) {
-    static final StartPosition END = new StartPosition(ConsumerGroupSpec.NO_OFFSET, 0);
+  record StartPosition(long offset, long sinceMs, String incarnation) {
+    static final StartPosition END = since(0);
+
+    static StartPosition since(long timeMs) {
+      return new StartPosition(ConsumerGroupSpec.NO_OFFSET, timeMs, StoreIdentity.NO_INCARNATION);
+    }
   }
 
   /**
@@ -89,6 +98,25 @@ final class QueueOwnership {
     return broker;
   }
 
+  String incarnation() {
+    return incarnation;
+  }
+
+  /**
+   * Adopts the incarnation that has accepted a pull, before the reader's offsets advance. A reader
+   * that was moved keeps its incarnation, because it may still commit an offset from before the
+   * move.
+   */
+  void onPulled(InboundFrame response) {
+    if (response.code() != ProtocolCodes.OFFSET_MOVED || isBroadcast()) {
+      incarnation = StoreIdentity.incarnationOf(response);
+    }
+  }
+
+  private OutboundRequest withIncarnation(OutboundRequest request) {
+    return request.with(StoreIdentity.INCARNATION, incarnation);
+  }
+
   private boolean isBroadcast() {
     return consumerGroupSpec.mode() == ConsumerGroupSpec.ConsumeMode.BROADCAST;
   }
@@ -106,6 +134,7 @@ final class QueueOwnership {
               : CompletableFuture.completedFuture(ConsumerGroupSpec.NO_OFFSET));
     }
     if (startPosition.offset() != ConsumerGroupSpec.NO_OFFSET) {
+      incarnation = startPosition.incarnation();
       return CompletableFuture.completedFuture(startPosition.offset());
     }
     return offset(
@@ -126,11 +155,13 @@ final class QueueOwnership {
    */
   private CompletableFuture<Long> offset(OutboundRequest request) {
     RetryingRequest.FixedOperation fixedOperation =
-        readOnlyOperation(request, Set.of(ProtocolCodes.NOTHING_STORED), () -> true);
+        readOnlyOperation(
+            withIncarnation(request), Set.of(ProtocolCodes.NOTHING_STORED), () -> true);
     return RetryingRequest.begin(clientContext.transport(), fixedOperation)
         .thenApply(response -> {
           long offset =
               response.code() == ProtocolCodes.SUCCESS ? Math.max(0, response.number("offset")) : 0;
+          incarnation = StoreIdentity.incarnationOf(response);
           committed = offset;
           return offset;
         });
@@ -201,7 +232,9 @@ final class QueueOwnership {
             .with("recordBatches", recordBatches);
     return clientContext.sendLongPoll(
         readOnlyOperation(
-            request, ProtocolCodes.NOTHING_PULLED, () -> !queueOffsetTracker.isClosed()));
+            withIncarnation(request),
+            ProtocolCodes.NOTHING_PULLED,
+            () -> !queueOffsetTracker.isClosed()));
   }
 
   /**
@@ -216,7 +249,7 @@ final class QueueOwnership {
       committedNanos = nowNanos;
       commit =
           clientContext
-              .sendIfConnected(broker, consumerGroupSpec.commit(queue, offset))
+              .sendIfConnected(broker, withIncarnation(consumerGroupSpec.commit(queue, offset)))
               .thenRun(() -> committed = offset);
     }
   }
@@ -236,7 +269,8 @@ final class QueueOwnership {
       pending =
           pending
               .thenCompose(before ->
-                  clientContext.sendIfConnected(broker, consumerGroupSpec.commit(queue, offset)))
+                  clientContext.sendIfConnected(
+                      broker, withIncarnation(consumerGroupSpec.commit(queue, offset))))
               .handle((response, failure) -> {
                 if (failure != null && offset != committed) {
                   log.warn(

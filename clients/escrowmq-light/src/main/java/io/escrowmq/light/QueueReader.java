@@ -180,9 +180,10 @@ final class QueueReader {
    */
   private long handleResponse(InboundFrame response, int requested) {
     long end = response.number("nextBeginOffset");
+    queueOwnership.onPulled(response);
     if (response.code() == ProtocolCodes.OFFSET_MOVED && end < queueOffsetTracker.next()) {
       log.warn(
-          "{} is rewinding, because its position is beyond the end offset {} of {}",
+          "{} is rewinding to offset {} of {}, because the offsets were reset or the broker's store went back in time",
           listenerPool,
           end,
           queue());

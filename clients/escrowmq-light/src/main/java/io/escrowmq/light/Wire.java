@@ -10,6 +10,7 @@ import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.RequestSigner;
 import io.escrowmq.light.internal.ServerEndpoint;
+import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.light.internal.StoredMessage;
 import java.time.Duration;
 import java.util.List;
@@ -473,5 +474,22 @@ public final class Wire {
       tick.cancel(false);
       await(queueRebalancer.leave());
     };
+  }
+
+  /** Returns the ids of a broker's store; empty if the server has none. */
+  public CompletableFuture<Optional<StoreIdentity>> storeIdentity(String broker) {
+    OutboundRequest request = new OutboundRequest(ProtocolCodes.GET_STORE_IDENTITY);
+    return ask(broker, request, "requesting the cluster id", Set.of(ProtocolCodes.NOT_SUPPORTED))
+        .thenApply(response -> StoreIdentity.of(response, address(broker)));
+  }
+
+  /** Like {@link #storeIdentity(String)}, from any broker, preferring a healthy one. */
+  public CompletableFuture<Optional<StoreIdentity>> storeIdentity() {
+    return allBrokers()
+        .thenApply(names -> names.stream().map(clientContext.brokerRegistry()::named).toList())
+        .thenCompose(all ->
+            all.isEmpty()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : storeIdentity(ServerChannel.choose(all, 0).name()));
   }
 }

@@ -7,6 +7,7 @@ import io.escrowmq.broker.delays.DelayRescheduler;
 import io.escrowmq.broker.delays.DelayedDelivery;
 import io.escrowmq.broker.devices.DeviceAdmin;
 import io.escrowmq.broker.history.StoredHistory;
+import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.ClientRegistry;
 import io.escrowmq.broker.members.ConsumerGroups;
@@ -14,7 +15,6 @@ import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.members.ProducerGroups;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.offsets.OffsetTable;
-import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.operating.StoredAuthority;
 import io.escrowmq.broker.quotas.StoredQuotas;
 import io.escrowmq.broker.recovery.RecoveryEventService;
@@ -96,14 +96,13 @@ public record BrokerCore(
     GroupTable table = new GroupTable(storage, time, settings.topics(), audit);
     TopicManager topicManager = loadTopics(storage, runtime, writes, settings, table, audit);
     var producers = producers(settings, storage, runtime, idGenerator, authority, topicManager);
-    MembershipService.Registry registry = registry(settings, table, runtime, producers);
+    var registry = registry(settings, table, runtime, producers);
     var rescheduler = new DelayRescheduler(storage, runtime, DeliveryTimes.by(settings), table);
     ExternalCheckChannel checks = new ExternalCheckChannel(rules.external().get(), producers, time);
     Consumer<TransactionEvent> events = it -> onEvent(it, counters, rescheduler);
-    var coordinator =
-        TransactionCoordinator.open(storage, time, random, rules.policy(), checks, events);
-    checks.decideWith(coordinator::end);
+    var coordinator = coordinator(storage, time, random, rules, checks, events);
     producers.setJoinListener(coordinator::memberArrived);
+    RecoveryLog recovery = new RecoveryLog(storage, runtime.peers(), audit, time);
     long flushAfterMs = settings.timings().offsetFlush().toMillis();
     OffsetTable offsets = new OffsetTable(storage, runtime, counters, flushAfterMs, audit);
     RetentionClock retentionClock = retentionClockOf(storage, time);
@@ -138,8 +137,8 @@ public record BrokerCore(
             counters,
             time,
             new TopicSizes(storage)),
-        new RecoveryLog(storage, runtime.peers(), audit, time),
-        new StoreRewinds(storage, audit, new RewindGuard(offsets, time)),
+        recovery,
+        new StoreRewinds(storage, audit, recovery, offsets, registry.consumers(), runtime, random),
         new StoredHistory(storage, retentionClock),
         new StoredQuotas(storage, audit, topicManager, authority.enforced(), runtime, contention),
         new ClusterCatalog(writes, runtime, topicManager, audit, random));
@@ -169,6 +168,23 @@ public record BrokerCore(
         authority,
         held -> SagaChecks.topicsOf(held.topic(), held.body(), held.systemFlag(), topicManager),
         held -> SagaReplies.commandTopicOf(held, topicManager, storage.tables(), runtime.peers()));
+  }
+
+  private static TransactionCoordinator coordinator(
+      Storage storage,
+      TimeSource time,
+      RandomBytesSource random,
+      TransactionRules rules,
+      ExternalCheckChannel checks,
+      Consumer<TransactionEvent> events) {
+    var coordinator =
+        TransactionCoordinator.open(storage, time, random, rules.policy(), checks, events);
+    checks.decideWith(coordinator::end);
+    return coordinator;
+  }
+
+  public ShardHistory shardHistory() {
+    return rewinds.history();
   }
 
   private static void onEvent(
@@ -225,6 +241,7 @@ public record BrokerCore(
   /** Stops the background work of these components. */
   void close() {
     clock.close();
+    shardHistory().close();
     delivery.close();
     // The remaining steps may block.
     coordinator.close();

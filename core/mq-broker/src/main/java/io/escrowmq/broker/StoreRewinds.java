@@ -1,33 +1,50 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.incarnations.LostPeriod;
+import io.escrowmq.broker.incarnations.ShardHistory;
+import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RewindGuard;
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.streams.StreamTaskFence;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
+import io.escrowmq.tx.RandomBytesSource;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Handles the rewinds that the engine has recorded in the store. A rewind means that the store went
- * back to an earlier state and lost writes. This class fences the stream tasks, writes the loss to
- * the audit log, arms the {@link RewindGuard}, and deletes the engine's rewind records after a day.
+ * Reports rewinds, in which the store went back to an earlier state and lost writes. A rewind that
+ * an engine or a command has recorded in the store also fences the stream tasks, and arms the
+ * {@link RewindGuard} for all consumers for a day. A client's proof affects no other client.
+ * Thread-safe.
  */
 public final class StoreRewinds {
 
   /** How long a rewind is reported, and how long consumers' offsets are corrected after it. */
-  static final Duration RETENTION = Duration.ofDays(1);
+  static final Duration RETENTION = RewindGuard.RETENTION;
 
   static final String AUDIT_ACTION = "storage.rewind";
 
@@ -40,16 +57,76 @@ public final class StoreRewinds {
   /** Keeps an audit record below its size limit, even with the longest topic names. */
   private static final int MAX_QUEUES_PER_RECORD = 250;
 
+  private static final int MAX_COUNTED_GROUPS = 10_000;
+  private static final Logger LOG = LoggerFactory.getLogger(StoreRewinds.class);
   private static final Author SERVER = Author.of("", "server");
 
   private final Storage storage;
   private final StoredAuditLog audit;
   private final RewindGuard guard;
+  private final ShardHistory history;
+  private final RecoveryLog recovery;
+  private final Set<LostPeriod> logged = ConcurrentHashMap.newKeySet();
+  private final Set<String> countedGroups = ConcurrentHashMap.newKeySet();
 
-  StoreRewinds(Storage storage, StoredAuditLog audit, RewindGuard guard) {
+  /** Begins the shard's next incarnation. Blocks. */
+  StoreRewinds(
+      Storage storage,
+      StoredAuditLog audit,
+      RecoveryLog recovery,
+      OffsetTable offsets,
+      ConsumerGroups consumers,
+      BrokerRuntime runtime,
+      RandomBytesSource random) {
     this.storage = storage;
     this.audit = audit;
-    this.guard = guard;
+    this.history = ShardHistory.open(storage, runtime, random);
+    this.recovery = recovery;
+    this.guard =
+        new RewindGuard(
+            storage.log(), history, offsets, consumers::all, runtime, this::onLostPosition);
+  }
+
+  /**
+   * Opens the recovery event of a rewind that a client has proved. Idempotent; blocks.
+   *
+   * @param incarnation the incarnation whose writes are lost; empty for the previous one
+   */
+  public RecoveryId report(String incarnation, String evidence) {
+    LostPeriod period = history.lostPeriod(incarnation);
+    if (logged.add(period)) {
+      LOG.error(
+          "the store went back in time before it was opened at {}: {}",
+          Instant.ofEpochMilli(period.toMs()),
+          evidence);
+    }
+    return openEvent(period.fromMs(), period.toMs());
+  }
+
+  private RecoveryId openEvent(long fromMs, long toMs) {
+    return recovery.open(RecoveryKind.BROKER_REWOUND, "", Long.toString(toMs), fromMs, toMs);
+  }
+
+  private void onLostPosition(ConsumerPosition position) {
+    String group = position.consumerGroup();
+    if (countedGroups.size() >= MAX_COUNTED_GROUPS || !countedGroups.add(group)) {
+      return;
+    }
+    try {
+      RecoveryId event =
+          report(
+              position.incarnation(),
+              "group %s had reached offset %s of %s"
+                  .formatted(group, position.offset(), position.queue()));
+      recovery.write(recovery.repaired(event, Repair.CONSUMERS_RETURNED, group, 1));
+    } catch (BrokerException e) {
+      countedGroups.remove(group);
+      LOG.warn("the return of group {} cannot be recorded: {}", group, e.describe());
+    }
+  }
+
+  ShardHistory history() {
+    return history;
   }
 
   RewindGuard guard() {
@@ -64,6 +141,7 @@ public final class StoreRewinds {
     List<StoreRewind> rewinds =
         RewindRows.decode(TableScan.all(storage.tables(), RewindRows.TABLE));
     for (StoreRewind rewind : rewinds) {
+      RecoveryId _ = openEvent(rewind.keptUntilMs(), rewind.atMs());
       if (storage.tables().get(HANDLED, keyOf(rewind)).isEmpty()) {
         StreamTaskFence.fenceAll(storage);
         List<Mutation> changes = auditRecords(broker, rewind);

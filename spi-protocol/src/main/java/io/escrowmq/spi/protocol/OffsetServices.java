@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -67,6 +68,14 @@ public interface OffsetServices {
   /** Reads of messages without their bodies. */
   default HeaderReader headers() {
     return this::look;
+  }
+
+  /** The ids of the store, and the check of positions after a restore. */
+  default PositionServices positions() {
+    throw new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        "this server does not know the history of its store",
+        "Send the request to a broker.");
   }
 
   /** Returns the visible message at a position. */

@@ -43,6 +43,10 @@ public final class ProtocolCodes {
   public static final int OUTBOX_AWAIT_WAKE = 30_044;
   public static final int LIST_UNDECIDED_TRANSACTIONS = 30_050;
   public static final int GET_DELIVERY_HORIZON = 30_060;
+
+  /** EscrowMQ only: the ids of a broker's cluster and shard, and its incarnation. */
+  public static final int GET_STORE_IDENTITY = 30_100;
+
   public static final int POP = 200_050;
   public static final int ACKNOWLEDGE_ONE = 200_051;
   public static final int CHANGE_LEASE = 200_053;

@@ -317,10 +317,10 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     boolean offsetValid =
         handover().recordPull(request.consumerGroup(), request.clientId(), request.queue());
     long offset = request.commitOffset().orElse(-1);
+    CommitSource source = new CommitSource(CommitSource.Kind.PULL, request.clientId());
     if (offsetValid
         && offset >= 0
-        && rewindGuard.mayCommit(request.consumerGroup(), request.queue(), offset)) {
-      CommitSource source = new CommitSource(CommitSource.Kind.PULL, request.clientId());
+        && rewindGuard.mayCommit(request.consumerGroup(), request.queue(), offset, source)) {
       offsets.commitAsync(request.consumerGroup(), request.queue(), offset, source);
     }
   }

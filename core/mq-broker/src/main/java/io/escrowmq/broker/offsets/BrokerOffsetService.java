@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.MessageIndex;
@@ -95,7 +96,7 @@ public final class BrokerOffsetService implements OffsetServices {
     checks.requireNotStreamInput(consumerGroup, queue.topic());
     BrokerExceptions.run(() -> {
       requireQueue(consumerGroup, queue);
-      if (!rewindGuard.mayCommit(consumerGroup, queue, offset)) {
+      if (!rewindGuard.mayCommit(consumerGroup, queue, offset, source)) {
         throw new BrokerException(
             ErrorCode.INVALID_PARAMETER,
             "the offset %s of %s may date from before the store went back in time, and would skip new messages"
@@ -200,5 +201,10 @@ public final class BrokerOffsetService implements OffsetServices {
   public Duration oldestDeliverableAge(String consumerGroup, Set<String> subscribed) {
     TopicNames.checkGroup(consumerGroup);
     return BrokerExceptions.translate(() -> horizon.oldestAge(consumerGroup, subscribed));
+  }
+
+  @Override
+  public PositionServices positions() {
+    return rewindGuard;
   }
 }

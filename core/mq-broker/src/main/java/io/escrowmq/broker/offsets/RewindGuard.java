@@ -1,6 +1,17 @@
 package io.escrowmq.broker.offsets;
 
+import io.escrowmq.broker.incarnations.PeerRewinds;
+import io.escrowmq.broker.incarnations.PositionStatus;
+import io.escrowmq.broker.incarnations.ShardHistory;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.PullRequest;
+import io.escrowmq.spi.protocol.positions.ConsumerPosition;
+import io.escrowmq.spi.protocol.positions.PositionServices;
+import io.escrowmq.spi.protocol.positions.StoreIdentity;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
@@ -10,50 +21,82 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
- * Corrects consumers whose positions date from before a rewind, in which the store went back to an
- * earlier state and lost messages. New messages reuse the offsets of the lost messages, so such a
- * consumer would skip the new ones. A position among the reused offsets is trusted only if the
- * consumer has reached it by pulling from this broker, or if its group has already committed an
- * offset there. A wrong correction causes duplicates, never a loss. Thread-safe; may read the
- * store, but only while a rewind is recorded.
+ * Returns consumers whose positions date from before a rewind. New messages reuse the offsets of
+ * lost messages, so such a consumer would skip them. A wrong correction causes only duplicates.
+ *
+ * <p>A position with an incarnation is compared with the {@link ShardHistory}. A bare offset is
+ * foreign if it lies beyond the queue's end at an opening, and the broker has not handed it to the
+ * group. That rule would break the seeks of pull consumers, so it applies to them only after a
+ * recorded rewind. After one accepted pull, any consumer may seek. Thread-safe; may block.
  */
-public final class RewindGuard {
+public final class RewindGuard implements PositionServices {
+  /** How long a rewind is reported, and how long bare offsets are corrected after an opening. */
+  public static final Duration RETENTION = Duration.ofDays(1);
 
-  /**
-   * If a rewind's lost offsets are not known exactly, a consumer without a stored offset is moved
-   * back only within this period after the broker's start. After the period, such a consumer is
-   * assumed to have started at the end of the queue on purpose.
-   */
-  static final Duration RECONNECT_PERIOD = Duration.ofMinutes(15);
+  /** After this time, a consumer without a stored offset has chosen its offset on purpose. */
+  private static final Duration RECONNECT_PERIOD = Duration.ofMinutes(15);
 
   /** The group with which RocketMQ's tools read single messages. */
   private static final String TOOLS_GROUP = "TOOLS_CONSUMER";
 
   private static final int MAX_TRACKED = 200_000;
+  private static final int MAX_SEARCHED_OPENINGS = 32;
 
   private record GroupQueue(String group, QueueId queue) {}
 
-  private record ClientQueue(String client, String group, QueueId queue) {}
+  private record ReaderQueue(String reader, String group, QueueId queue) {}
 
+  /** The source of a consumer's bare offsets. */
+  private enum OffsetSource {
+    /** A push consumer continues from its group's offset, and commits as it reads. */
+    GROUP,
+    /** The consumer continues from an offset that it keeps itself, as in a broadcast. */
+    CLIENT,
+    /** The application may have chosen the offset. */
+    APPLICATION
+  }
+
+  private final MessageLog log;
+  private final ShardHistory history;
+  private final PeerRewinds peers;
   private final OffsetTable offsets;
+  private final Function<String, List<GroupDirectory.Consumer>> members;
   private final TimeSource time;
+  private final Consumer<ConsumerPosition> onLostPosition;
   private final long startedNs;
-  private final Set<ClientQueue> trusted = ConcurrentHashMap.newKeySet();
+  private final Set<ReaderQueue> trusted = ConcurrentHashMap.newKeySet();
   private final Map<GroupQueue, Long> servedUntil = new ConcurrentHashMap<>();
+  private volatile boolean servedIsComplete = true;
   private volatile List<StoreRewind> rewinds = List.of();
 
-  public RewindGuard(OffsetTable offsets, TimeSource time) {
+  public RewindGuard(
+      MessageLog log,
+      ShardHistory history,
+      OffsetTable offsets,
+      Function<String, List<GroupDirectory.Consumer>> members,
+      BrokerRuntime runtime,
+      Consumer<ConsumerPosition> onLostPosition) {
+    this.log = log;
+    this.history = history;
+    this.peers = new PeerRewinds(runtime);
     this.offsets = offsets;
-    this.time = time;
+    this.members = members;
+    this.time = runtime.time();
+    this.onLostPosition = onLostPosition;
     this.startedNs = time.nanos();
   }
 
   /** Sets the rewinds that are recorded in the store. */
   public void setRewinds(List<StoreRewind> recorded) {
     rewinds = List.copyOf(recorded);
-    if (recorded.isEmpty()) {
+    if (!isActive()) {
       trusted.clear();
       servedUntil.clear();
     }
@@ -63,94 +106,222 @@ public final class RewindGuard {
     return rewinds;
   }
 
-  /**
-   * Returns the offset to which the consumer must go back, or empty if the pull's offset is
-   * trusted.
-   */
-  public OptionalLong correction(PullRequest pull) {
-    if (!affects(pull.queue()) || pull.consumerGroup().equals(TOOLS_GROUP)) {
-      return OptionalLong.empty();
-    }
-    String client = pull.clientId().isEmpty() ? pull.connection().id() : pull.clientId();
-    ClientQueue reader = new ClientQueue(client, pull.consumerGroup(), pull.queue());
-    if (trusted.contains(reader)) {
-      return OptionalLong.empty();
-    }
-    OptionalLong correction = correction(pull.consumerGroup(), pull.queue(), pull.offset());
-    if (correction.isEmpty()) {
-      if (trusted.size() >= MAX_TRACKED) {
-        trusted.clear();
-        servedUntil.clear();
-      }
-      trusted.add(reader);
-    }
-    return correction;
+  @Override
+  public StoreIdentity identity() {
+    return new StoreIdentity(history.clusterId(), history.shardId(), history.incarnation());
   }
 
-  /** Records that a pull of the group has read the queue up to the offset. */
+  @Override
+  public String incarnation() {
+    return history.incarnation();
+  }
+
+  @Override
+  public OptionalLong correction(ConsumerPosition position) {
+    return BrokerExceptions.translate(() ->
+        position.incarnation().isEmpty()
+            ? checkBarePull(position, () -> OffsetSource.CLIENT)
+            : trustIfEmpty(position, compareWithHistory(position)));
+  }
+
+  /** Returns the offset to which the consumer must go back, or empty if the pull may proceed. */
+  public OptionalLong correction(PullRequest pull) {
+    String reader = pull.clientId().isEmpty() ? pull.connection().id() : pull.clientId();
+    var position =
+        new ConsumerPosition(reader, pull.consumerGroup(), pull.queue(), pull.offset(), "");
+    return checkBarePull(position, () -> sourceOf(position, pull.commitOffset().isPresent()));
+  }
+
+  /** Whether the commit skips no message that has reused a lost offset. */
+  public boolean mayCommit(String group, QueueId queue, long offset, CommitSource commit) {
+    var position = new ConsumerPosition(commit.clientId(), group, queue, offset, "");
+    return isTrusted(position)
+        || isServed(position)
+        || compareWithOpenings(
+                position, sourceOf(position, commit.kind() != CommitSource.Kind.OTHER))
+            .isEmpty();
+  }
+
+  /** Records that the group has read the queue up to the offset. */
   public void served(String group, QueueId queue, long nextOffset) {
-    if (affects(queue)) {
+    if (isActive()) {
+      if (servedUntil.size() >= MAX_TRACKED) {
+        servedIsComplete = false;
+        servedUntil.clear();
+      }
       servedUntil.merge(new GroupQueue(group, queue), nextOffset, Math::max);
     }
   }
 
   /**
-   * Whether a consumer of the group may commit the offset. False if the offset may date from before
-   * a rewind, and could skip new messages.
-   */
-  public boolean mayCommit(String group, QueueId queue, long offset) {
-    return !affects(queue)
-        || offset <= servedUntil.getOrDefault(new GroupQueue(group, queue), 0L)
-        || correction(group, queue, offset).isEmpty();
-  }
-
-  /**
-   * Returns the offset at which a group without an offset starts if it wants only new messages.
-   * Normally that is {@code end}. If a rewind has affected the queue, then within {@code
-   * RECONNECT_PERIOD} of the broker's start the result is the first reused offset, because the
-   * group may have lost its offset in the rewind.
+   * Returns the offset at which a group starts if it wants only new messages: {@code end}, or soon
+   * after a rewind the first reused offset, because the group may have lost its offset.
    */
   public long startOffset(QueueId queue, long end) {
-    return rewinds.stream()
-        .filter(rewind -> isReconnecting() && affects(rewind, queue))
-        .mapToLong(rewind -> rewind.resumeOffset(queue))
-        .reduce(end, Math::min);
+    return isReconnecting() ? reusedOffsets(queue, end, _ -> true).reduce(end, Math::min) : end;
+  }
+
+  private OptionalLong compareWithHistory(ConsumerPosition position) {
+    String incarnation = position.incarnation();
+    if (incarnation.equals(history.incarnation())) {
+      return OptionalLong.empty();
+    }
+    OptionalLong stored = offsets.find(position.consumerGroup(), position.queue());
+    PositionStatus status =
+        position.offset() <= stored.orElse(0)
+            ? history.check(incarnation)
+            : history.check(incarnation, position.queue(), position.offset());
+    if (status == PositionStatus.VALID) {
+      return OptionalLong.empty();
+    }
+    if (status == PositionStatus.LOST) {
+      onLostPosition.accept(position);
+    }
+    long safe = stored.orElseGet(() -> history.endOffset(incarnation, position.queue()));
+    return position.offset() > safe ? OptionalLong.of(safe) : OptionalLong.empty();
+  }
+
+  private OptionalLong checkBarePull(ConsumerPosition position, Supplier<OffsetSource> sourceOf) {
+    if (isTrusted(position)) {
+      return OptionalLong.empty();
+    }
+    OffsetSource source = sourceOf.get();
+    OptionalLong correction = compareWithOpenings(position, source);
+    if (correction.isPresent() && source == OffsetSource.GROUP && provesRewind(position)) {
+      onLostPosition.accept(position);
+    }
+    return trustIfEmpty(position, correction);
+  }
+
+  private boolean provesRewind(ConsumerPosition position) {
+    return isReconnecting()
+        && servedIsComplete
+        && position.offset() > log.offsetAt(position.queue(), history.beganMs() + 1);
   }
 
   /**
-   * Returns the offset to which a consumer at this position must go back, or empty if the position
-   * is trusted. If the group has a committed offset, the consumer goes back to that offset rather
-   * than to the first reused one, because a client that is moved drops the messages that it has
-   * fetched and not yet processed.
+   * A consumer returns to its group's offset rather than to the first reused one, because a client
+   * that is moved drops the messages that it has fetched and not yet processed.
    */
-  private OptionalLong correction(String group, QueueId queue, long position) {
-    List<StoreRewind> suspected =
-        rewinds.stream().filter(rewind -> rewind.mayFollowLostMessages(queue, position)).toList();
-    if (suspected.isEmpty()) {
+  private OptionalLong compareWithOpenings(ConsumerPosition position, OffsetSource source) {
+    OptionalLong stored =
+        source == OffsetSource.CLIENT
+            ? OptionalLong.empty()
+            : offsets.find(position.consumerGroup(), position.queue());
+    if (position.offset() <= stored.orElse(0)) {
       return OptionalLong.empty();
     }
-    OptionalLong committed = offsets.find(group, queue);
-    if (committed.isPresent()) {
-      boolean passed =
-          suspected.stream().allMatch(rewind -> committed.getAsLong() > rewind.resumeOffset(queue));
-      return passed ? OptionalLong.empty() : committed;
+    if (stored.isEmpty()) {
+      return firstForeignOffset(position, source);
     }
-    return suspected.stream()
-        .filter(rewind -> rewind.exact() || isReconnecting())
-        .mapToLong(rewind -> rewind.resumeOffset(queue))
-        .min();
+    return !isServed(position) && isForeign(position, source, stored.getAsLong())
+        ? stored
+        : OptionalLong.empty();
+  }
+
+  /**
+   * Earlier openings count until the group has committed beyond them, because a restored shard can
+   * change its owner before the consumer returns.
+   */
+  private boolean isForeign(ConsumerPosition position, OffsetSource source, long stored) {
+    QueueId queue = position.queue();
+    long offset = position.offset();
+    if (source == OffsetSource.GROUP) {
+      boolean beyondOpening =
+          isReconnecting() && endsBelow(queue, offset, history.beganMs()).findAny().isPresent();
+      long sinceMs = history.beganMs() - RETENTION.toMillis();
+      if (beyondOpening || endsBelow(queue, offset, sinceMs).findFirst().orElse(-1) >= stored) {
+        return true;
+      }
+    }
+    return reusedOffsets(queue, offset, it -> it.mayFollowLostMessages(queue, offset))
+        .anyMatch(it -> it >= stored);
+  }
+
+  private OptionalLong firstForeignOffset(ConsumerPosition position, OffsetSource source) {
+    QueueId queue = position.queue();
+    long offset = position.offset();
+    if (!isReconnecting()) {
+      return rewinds.stream()
+          .filter(it -> it.exact() && it.mayFollowLostMessages(queue, offset))
+          .mapToLong(it -> it.resumeOffset(queue))
+          .min();
+    }
+    OptionalLong reused =
+        reusedOffsets(queue, offset, it -> it.mayFollowLostMessages(queue, offset)).min();
+    if (reused.isPresent() || source == OffsetSource.APPLICATION || isServed(position)) {
+      return reused;
+    }
+    long earlierMs = source == OffsetSource.GROUP ? RECONNECT_PERIOD.toMillis() : 0;
+    return endsBelow(queue, offset, history.beganMs() - earlierMs).min();
+  }
+
+  /** Returns the queue's end at each recorded rewind of this shard or another one. */
+  private LongStream reusedOffsets(QueueId queue, long below, Predicate<StoreRewind> filter) {
+    if (rewinds.isEmpty()) {
+      return history.isNew()
+          ? LongStream.empty()
+          : peers.earliestMs().stream().flatMap(sinceMs -> endsBelow(queue, below, sinceMs));
+    }
+    return rewinds.stream()
+        .filter(filter)
+        .filter(it -> it.mayFollowLostMessages(queue, it.resumeOffset(queue) + 1))
+        .mapToLong(it -> it.resumeOffset(queue));
+  }
+
+  /** Returns the queue's ends at the openings since a store time, newest first. */
+  private LongStream endsBelow(QueueId queue, long below, long sinceMs) {
+    return history
+        .beginningsSince(sinceMs)
+        .limit(MAX_SEARCHED_OPENINGS)
+        .map(beganMs -> log.offsetAt(queue, beganMs))
+        .filter(end -> end < below);
+  }
+
+  /** Before its first heartbeat, a push consumer is recognized by its automatic commits. */
+  private OffsetSource sourceOf(ConsumerPosition position, boolean commitsAutomatically) {
+    for (GroupDirectory.Consumer member : members.apply(position.consumerGroup())) {
+      if (member.clientId().equals(position.reader())) {
+        if (member.membership().type() == Heartbeat.ConsumeType.ACTIVELY) {
+          return OffsetSource.APPLICATION;
+        }
+        return member.membership().model() == Heartbeat.MessageModel.BROADCASTING
+            ? OffsetSource.CLIENT
+            : OffsetSource.GROUP;
+      }
+    }
+    return commitsAutomatically ? OffsetSource.GROUP : OffsetSource.APPLICATION;
+  }
+
+  private OptionalLong trustIfEmpty(ConsumerPosition position, OptionalLong correction) {
+    if (correction.isEmpty() && isActive()) {
+      if (trusted.size() >= MAX_TRACKED) {
+        trusted.clear();
+      }
+      trusted.add(new ReaderQueue(position.reader(), position.consumerGroup(), position.queue()));
+      served(position.consumerGroup(), position.queue(), position.offset());
+    }
+    return correction;
+  }
+
+  private boolean isTrusted(ConsumerPosition position) {
+    return !isActive()
+        || position.consumerGroup().equals(TOOLS_GROUP)
+        || trusted.contains(
+            new ReaderQueue(position.reader(), position.consumerGroup(), position.queue()));
+  }
+
+  private boolean isServed(ConsumerPosition position) {
+    return position.offset()
+        <= servedUntil.getOrDefault(new GroupQueue(position.consumerGroup(), position.queue()), 0L);
+  }
+
+  private boolean isActive() {
+    return !rewinds.isEmpty()
+        || (!history.isNew() && time.nanos() - startedNs < RETENTION.toNanos());
   }
 
   private boolean isReconnecting() {
     return time.nanos() - startedNs < RECONNECT_PERIOD.toNanos();
-  }
-
-  private boolean affects(QueueId queue) {
-    List<StoreRewind> recorded = rewinds;
-    return !recorded.isEmpty() && recorded.stream().anyMatch(rewind -> affects(rewind, queue));
-  }
-
-  private static boolean affects(StoreRewind rewind, QueueId queue) {
-    return rewind.mayFollowLostMessages(queue, rewind.resumeOffset(queue) + 1);
   }
 }

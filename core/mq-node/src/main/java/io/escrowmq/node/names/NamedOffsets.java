@@ -2,6 +2,9 @@ package io.escrowmq.node.names;
 
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.positions.ConsumerPosition;
+import io.escrowmq.spi.protocol.positions.PositionServices;
+import io.escrowmq.spi.protocol.positions.StoreIdentity;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
@@ -111,5 +114,32 @@ record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping
       return queueNumberMapping.toExternal(message);
     }
     return message.withQueue(message.queue() / queueNumberMapping.count());
+  }
+
+  @Override
+  public PositionServices positions() {
+    PositionServices positions = broker.offsets().positions();
+    return new PositionServices() {
+      @Override
+      public StoreIdentity identity() {
+        return positions.identity();
+      }
+
+      @Override
+      public String incarnation() {
+        return positions.incarnation();
+      }
+
+      @Override
+      public OptionalLong correction(ConsumerPosition position) {
+        return positions.correction(
+            new ConsumerPosition(
+                position.reader(),
+                position.consumerGroup(),
+                queueNumberMapping.toInternal(position.queue()),
+                position.offset(),
+                position.incarnation()));
+      }
+    };
   }
 }

@@ -7,9 +7,12 @@ import io.escrowmq.protocol.remoting.request.WireEnum;
 import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Routes;
+import io.escrowmq.spi.protocol.positions.StoreIdentity;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
@@ -17,6 +20,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
 
 /** Handles requests for consumer offsets and queue bounds, and message lookups. Blocking. */
 final class OffsetRequestHandler {
@@ -37,7 +41,8 @@ final class OffsetRequestHandler {
           from.runConcurrently(() -> view(request.longNumber("offset")));
       case RequestCodes.QUERY_MESSAGE -> from.runConcurrently(() -> query(request));
       case RequestCodes.GET_DELIVERY_HORIZON -> from.runConcurrently(() -> horizon(request));
-      default -> from.runConcurrently(() -> handleQueueQuery(request));
+      case RequestCodes.GET_STORE_IDENTITY -> from.runConcurrently(this::identity);
+      default -> from.runConcurrently(() -> handleQueueQuery(request, from));
     };
   }
 
@@ -58,13 +63,16 @@ final class OffsetRequestHandler {
     return from.runOrdered(
             () -> services.consuming().handover().turn(group, from.clientId(), queue))
         .thenCompose(turn -> turn)
-        .thenCompose(_ -> from.runConcurrently(() -> committed(group, queue, zero)));
+        .thenCompose(_ -> from.runConcurrently(() -> storedOffset(request, from, zero)));
   }
 
-  private RemotingResponse committed(String group, QueueId queue, boolean zeroIfNotFound) {
+  private RemotingResponse storedOffset(
+      RequestFields request, RemotingConnection from, boolean zeroIfNotFound) {
+    String group = request.text("consumerGroup");
+    QueueId queue = queue(request);
     OptionalLong offset = services.offsets().committed(group, queue, zeroIfNotFound);
     return offset.isPresent()
-        ? number("offset", offset.getAsLong())
+        ? from.positions().onLookup(services, request, queue, offset.getAsLong())
         : RemotingResponse.error(
             ResponseCodes.QUERY_NOT_FOUND,
             "the group %s has no offset for queue %s of %s yet"
@@ -81,6 +89,7 @@ final class OffsetRequestHandler {
                 group,
                 queue,
                 () -> {
+                  requireValid(request, from, offset);
                   // The official consumers commit one-way. A client that awaits the response
                   // sets the offset on purpose.
                   if (request.oneWay()) {
@@ -98,16 +107,41 @@ final class OffsetRequestHandler {
     });
   }
 
-  private RemotingResponse handleQueueQuery(RequestFields request) {
+  private void requireValid(RequestFields request, RemotingConnection from, long offset) {
+    QueueId queue = queue(request);
+    if (from.positions().correction(services, request, from, queue, offset).isPresent()) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the offset %s of %s is not part of this store's history, as after a restore"
+              .formatted(offset, queue),
+          "Pull again: the response has the offset at which to continue.");
+    }
+  }
+
+  private RemotingResponse identity() {
+    StoreIdentity identity = services.offsets().positions().identity();
+    return RemotingResponse.success(
+        Map.of(
+            "clusterId",
+            identity.clusterId(),
+            "shardId",
+            identity.shardId(),
+            ConnectionPositions.FIELD,
+            identity.incarnation()));
+  }
+
+  private RemotingResponse handleQueueQuery(RequestFields request, RemotingConnection from) {
     QueueId queue = queue(request);
     OffsetServices offsets = services.offsets();
+    LongFunction<RemotingResponse> found =
+        offset -> from.positions().onLookup(services, request, queue, offset);
     return switch (request.code()) {
       case RequestCodes.SEARCH_OFFSET_BY_TIMESTAMP -> {
         boolean upper = WireEnum.BOUNDARY_TYPE.read(request, "LOWER").equals("UPPER");
-        yield number("offset", offsets.offsetAt(queue, request.longNumber("timestamp"), upper));
+        yield found.apply(offsets.offsetAt(queue, request.longNumber("timestamp"), upper));
       }
-      case RequestCodes.GET_MAX_OFFSET -> number("offset", offsets.bounds(queue).max());
-      case RequestCodes.GET_MIN_OFFSET -> number("offset", offsets.bounds(queue).min());
+      case RequestCodes.GET_MAX_OFFSET -> found.apply(offsets.bounds(queue).max());
+      case RequestCodes.GET_MIN_OFFSET -> found.apply(offsets.bounds(queue).min());
       default -> {
         long oldest = offsets.bounds(queue).min();
         yield number("timestamp", TopicAdminHandler.storedAtMs(services, queue, oldest).orElse(-1));

@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.storage.FileRange;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueBounds;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -59,15 +61,30 @@ final class PullRequestHandler {
             Math.clamp(waitMs, 0, MAX_SUSPEND_MS),
             subscription(header, flags),
             header.longOr("subVersion", 0));
-    boolean recordBatches = header.flag("recordBatches", false);
-    ConsumeServices consuming = services.consuming();
-    Callable<CompletionStage<PullAnswer>> pull =
-        () -> recordBatches ? consuming.pullRecordBatches(request) : consuming.pull(request);
-    CompletionStage<CompletionStage<PullAnswer>> started =
+    Callable<CompletionStage<RemotingResponse>> pull = () -> serve(header, from, request);
+    CompletionStage<CompletionStage<RemotingResponse>> started =
         request.commitOffset().isPresent()
             ? from.commitOrder().run(request.consumerGroup(), request.queue(), pull)
             : from.runConcurrently(pull);
-    return started.thenCompose(waiting -> waiting).thenApply(PullRequestHandler::toResponse);
+    return started.thenCompose(waiting -> waiting);
+  }
+
+  private CompletionStage<RemotingResponse> serve(
+      RequestFields header, RemotingConnection from, PullRequest request) {
+    OptionalLong correction =
+        from.positions().correction(services, header, from, request.queue(), request.offset());
+    Map<String, String> fields = ConnectionPositions.responseFields(services, header);
+    if (correction.isPresent()) {
+      addOffsets(fields, correction.getAsLong(), services.offsets().bounds(request.queue()));
+      return CompletableFuture.completedFuture(
+          new RemotingResponse(
+              ResponseCodes.PULL_OFFSET_MOVED, PullAnswer.Status.OFFSET_MOVED.name(), fields));
+    }
+    ConsumeServices consuming = services.consuming();
+    return (header.flag("recordBatches", false)
+            ? consuming.pullRecordBatches(request)
+            : consuming.pull(request))
+        .thenApply(found -> toResponse(found, fields));
   }
 
   /**
@@ -87,12 +104,15 @@ final class PullRequestHandler {
             header.longOr("subVersion", 0)));
   }
 
-  private static RemotingResponse toResponse(PullAnswer found) {
-    Map<String, String> fields = HashMap.newHashMap(4);
+  private static void addOffsets(Map<String, String> fields, long nextOffset, QueueBounds bounds) {
     fields.put("suggestWhichBrokerId", "0");
-    fields.put("nextBeginOffset", Long.toString(found.nextOffset()));
-    fields.put("minOffset", Long.toString(found.bounds().min()));
-    fields.put("maxOffset", Long.toString(found.bounds().max()));
+    fields.put("nextBeginOffset", Long.toString(nextOffset));
+    fields.put("minOffset", Long.toString(bounds.min()));
+    fields.put("maxOffset", Long.toString(bounds.max()));
+  }
+
+  private static RemotingResponse toResponse(PullAnswer found, Map<String, String> fields) {
+    addOffsets(fields, found.nextOffset(), found.bounds());
     List<ByteBuffer> body = found.messages().stream().map(Message::bytes).toList();
     return switch (found.status()) {
       case FOUND ->

@@ -60,6 +60,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
   private final PendingClientCalls pendingCalls = new PendingClientCalls();
   private final ConnectionInFlightLimiter inFlight;
   private final ConnectionMemberships memberships = new ConnectionMemberships();
+  private final ConnectionPositions positions = new ConnectionPositions();
   private volatile ClientProfile peer;
   private boolean closing;
 
@@ -76,8 +77,7 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
             node.settings().limits(),
             () -> node.services().quotaLimiter().hasOtherSenders(remoteAddress));
     this.authenticator = new RemotingAuthenticator(node, channel);
-    boolean authDisabled = !node.services().authority().enforced();
-    this.peer = ClientProfile.unreported(authDisabled);
+    this.peer = ClientProfile.unreported(!node.services().authority().enforced());
   }
 
   @Override
@@ -125,6 +125,10 @@ final class RemotingConnection extends SimpleChannelInboundHandler<RemotingFrame
     node.traffic().count(TrafficMetric.PUSHES_TOTAL);
     writeQueue.add(call.frame());
     return call.reply();
+  }
+
+  ConnectionPositions positions() {
+    return positions;
   }
 
   /** Returns the client id of the last heartbeat, or an empty string before the first heartbeat. */

@@ -30,6 +30,9 @@ import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.access.CheckedBroker;
+import io.escrowmq.spi.protocol.positions.ConsumerPosition;
+import io.escrowmq.spi.protocol.positions.PositionServices;
+import io.escrowmq.spi.protocol.positions.StoreIdentity;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
@@ -642,6 +645,26 @@ final class FakeBroker
       @Override
       public boolean hasOtherSenders(InetSocketAddress client) {
         return othersSend;
+      }
+    };
+  }
+
+  @Override
+  public PositionServices positions() {
+    return new PositionServices() {
+      @Override
+      public StoreIdentity identity() {
+        return new StoreIdentity("cluster", "shard", incarnation());
+      }
+
+      @Override
+      public String incarnation() {
+        return "incarnation";
+      }
+
+      @Override
+      public OptionalLong correction(ConsumerPosition position) {
+        return OptionalLong.empty();
       }
     };
   }

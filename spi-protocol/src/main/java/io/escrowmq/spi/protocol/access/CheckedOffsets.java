@@ -3,6 +3,9 @@ package io.escrowmq.spi.protocol.access;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.messages.Withheld;
+import io.escrowmq.spi.protocol.positions.ConsumerPosition;
+import io.escrowmq.spi.protocol.positions.PositionServices;
+import io.escrowmq.spi.protocol.positions.StoreIdentity;
 import io.escrowmq.spi.protocol.security.BodyAccess;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
@@ -127,5 +130,30 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
     permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
     topics.forEach(topic -> permissionChecker.requireTopic(topic, PermissionChecker.DESCRIBE));
     return offsets.oldestDeliverableAge(consumerGroup, topics);
+  }
+
+  @Override
+  public PositionServices positions() {
+    PositionServices positions = offsets.positions();
+    return new PositionServices() {
+      @Override
+      public StoreIdentity identity() {
+        Principal _ = permissionChecker.user();
+        return positions.identity();
+      }
+
+      @Override
+      public String incarnation() {
+        Principal _ = permissionChecker.user();
+        return positions.incarnation();
+      }
+
+      @Override
+      public OptionalLong correction(ConsumerPosition position) {
+        permissionChecker.requireTopicAndGroup(
+            position.queue().topic(), position.consumerGroup(), PermissionChecker.SUB_OR_UPDATE);
+        return positions.correction(position);
+      }
+    };
   }
 }

@@ -140,6 +140,9 @@ public final class RequestCodes {
   public static final int LIST_UNDECIDED_TRANSACTIONS = 30_050;
   public static final int GET_DELIVERY_HORIZON = 30_060;
 
+  /** EscrowMQ only: the ids of a broker's cluster and shard, and its incarnation. */
+  public static final int GET_STORE_IDENTITY = 30_100;
+
   public static final int POP_MESSAGE = 200_050;
   public static final int ACK_MESSAGE = 200_051;
   public static final int PEEK_MESSAGE = 200_052;

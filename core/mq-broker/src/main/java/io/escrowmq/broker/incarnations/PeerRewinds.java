@@ -1,0 +1,58 @@
+package io.escrowmq.broker.incarnations;
+
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.PeerShards;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.rewind.RewindRows;
+import io.escrowmq.spi.storage.rewind.StoreRewind;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the rewinds that the other shards have recorded. The shards of a database go back together,
+ * but a server may have evidence for only one of them. Thread-safe; blocks.
+ */
+public final class PeerRewinds {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerRewinds.class);
+  private static final long MAX_AGE_MS = 200;
+
+  private final BrokerRuntime runtime;
+  private OptionalLong earliestMs = OptionalLong.empty();
+  private long validUntilMs = Long.MIN_VALUE;
+
+  public PeerRewinds(BrokerRuntime runtime) {
+    this.runtime = runtime;
+  }
+
+  /** Returns a store time before the oldest recorded rewind, if there is a rewind. */
+  public synchronized OptionalLong earliestMs() {
+    if (runtime.time().steadyMs() >= validUntilMs) {
+      PeerShards peers = runtime.peers();
+      earliestMs =
+          IntStream.range(0, peers.count())
+              .filter(shard -> shard != peers.self())
+              .mapToObj(this::oldestOf)
+              .flatMap(List::stream)
+              .mapToLong(StoreRewind::keptUntilMs)
+              .min();
+      validUntilMs = runtime.time().steadyMs() + MAX_AGE_MS;
+    }
+    return earliestMs;
+  }
+
+  private List<StoreRewind> oldestOf(int shard) {
+    try {
+      return RewindRows.decode(
+          runtime.peers().tables(shard).scan(RewindRows.TABLE, Bytes.EMPTY, Optional.empty(), 1));
+    } catch (StorageException e) {
+      // An unreadable shard has its own finding, and must not stop this shard's consumers.
+      LOG.debug("the rewinds of shard {} cannot be read", shard, e);
+      return List.of();
+    }
+  }
+}
