@@ -623,6 +623,32 @@ interface Outbox {
   problems: string[];
 }
 
+interface RecoveryEvent {
+  id: string;
+  kind: string;
+  subject: string;
+  state: 'DETECTED' | 'REPAIRED' | 'NEEDS_ATTENTION' | 'CLOSED';
+  noticedAt: string;
+  from?: string;
+  to: string;
+  repaired: Record<string, number>;
+  unrepaired: Array<{subject: string; from?: string; to: string; reason: string}>;
+  unrepairedPeriods: number;
+  unresolvedMessages: number;
+  closed?: {at: string; user: string; reason: string};
+}
+
+interface UnresolvedMessage {
+  messageId: string;
+  topic: string;
+  keys: string;
+  reason: string;
+  storedAt?: string;
+  broker: string;
+  queue?: number;
+  offset?: number;
+}
+
 interface SiteLink {
   site: string;
   connected: boolean;

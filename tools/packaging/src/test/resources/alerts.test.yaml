@@ -357,6 +357,28 @@ tests:
             exp_annotations:
               summary: devices get only a part of 2 topics, because other brokers have them too
               runbook: docs/operating/alerts.md#escrowmqdevicetopicselsewhere
+  - name: one alert for each recovery event
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_recovery_event_open{job="escrowmq",instance="a",event="e1",kind="SENDER_REWOUND"}', values: '1+0x9 stale'}
+      - {series: 'escrowmq_recovery_event_open{job="escrowmq",instance="b",event="e1",kind="SENDER_REWOUND"}', values: '1+0x9 stale'}
+      - {series: 'escrowmq_recovery_event_open{job="escrowmq",instance="a",event="e2",kind="BROKER_REWOUND"}', values: '1+0x20'}
+      - {series: 'escrowmq_broker_store_rewinds{job="escrowmq",instance="b"}', values: '1+0x9 0x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: EscrowMQRecoveryEvent
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq, event: e1, kind: SENDER_REWOUND}
+            exp_annotations:
+              summary: "recovery event e1 is open: SENDER_REWOUND"
+              runbook: docs/operating/alerts.md#escrowmqrecoveryevent
+      - eval_time: 15m
+        alertname: EscrowMQRecoveryEvent
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq, event: e2, kind: BROKER_REWOUND}
+            exp_annotations:
+              summary: "recovery event e2 is open: BROKER_REWOUND"
+              runbook: docs/operating/alerts.md#escrowmqrecoveryevent
   - name: outboxes
     interval: 1m
     input_series:

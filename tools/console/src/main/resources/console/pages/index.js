@@ -23,6 +23,7 @@ export const PAGES = [
   {name: 'devices', view: lazy(async () => (await import('./devices.js')).Devices), section: 'edge'},
   {name: 'links', view: lazy(async () => (await import('./links.js')).Links)},
   {name: 'cluster', view: lazy(async () => (await import('./cluster.js')).ClusterPage), section: 'administration'},
+  {name: 'recovery', view: lazy(async () => (await import('./recovery.js')).Recovery)},
   {name: 'archive', view: lazy(async () => (await import('./archive.js')).Archive)},
   {name: 'access', view: lazy(async () => (await import('./access.js')).Access)},
   {name: 'quotas', view: lazy(async () => (await import('./quotas.js')).Quotas)},

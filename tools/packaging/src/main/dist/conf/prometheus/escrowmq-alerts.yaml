@@ -241,6 +241,14 @@ groups:
         annotations:
           summary: "the database of {{ $labels.instance }} went back in time, and lost acknowledged writes"
           runbook: docs/operating/alerts.md#escrowmqstorerewound
+      - alert: EscrowMQRecoveryEvent
+        expr: max by (job, event, kind) (escrowmq_recovery_event_open{kind!="BROKER_REWOUND"} or (escrowmq_recovery_event_open unless on (job) escrowmq_broker_store_rewinds > 0))
+        for: 1m
+        labels:
+          severity: page
+        annotations:
+          summary: "recovery event {{ $labels.event }} is open: {{ $labels.kind }}"
+          runbook: docs/operating/alerts.md#escrowmqrecoveryevent
       - alert: EscrowMQUnreadDeleted
         expr: increase(escrowmq_broker_unread_deleted_messages_total[15m]) > 0
         for: 0m

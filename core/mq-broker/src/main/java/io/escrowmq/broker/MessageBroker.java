@@ -6,6 +6,7 @@ import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.intake.RelayedIntake;
 import io.escrowmq.broker.quotas.QuotaManager;
+import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.DelayScheduler;
 import io.escrowmq.broker.runtime.IdGenerator;
@@ -284,6 +285,10 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    */
   public LinkFeature linkFeature() {
     return components.links;
+  }
+
+  public RecoveryLog recovery() {
+    return components.core.recovery();
   }
 
   public ClusterCatalog catalog() {

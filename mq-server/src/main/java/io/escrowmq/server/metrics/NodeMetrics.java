@@ -116,6 +116,7 @@ final class NodeMetrics implements MultiCollector {
         JobMetrics.add(broker, jobs, gauges);
         QuotaMetrics.add(broker, gauges);
         OutboxMetrics.add(broker, gauges);
+        RecoveryMetrics.add(broker, nowMs, gauges);
       }
       return gauges;
     } catch (BrokerException e) {

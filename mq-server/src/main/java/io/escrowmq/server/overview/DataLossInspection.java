@@ -17,23 +17,6 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
 
   private static final Duration MIN_REPORTED_CLOCK_JUMP = Duration.ofMinutes(10);
 
-  void rewinds(Map<String, Long> statistics) {
-    if (statistics.getOrDefault(BrokerStatistics.STORE_REWINDS, 0L) > 0) {
-      long lost = statistics.getOrDefault(BrokerStatistics.STORE_REWIND_LOST_MESSAGES, 0L);
-      inspection.add(
-          Code.STORE_REWOUND,
-          lost,
-          null,
-          null,
-          lost == 0
-              ? "The store went back in time, as after the promotion of a standby, and may have lost an unknown number of acknowledged writes. The audit log has the time of the last kept write (keptUntil)"
-              : "The database went back in time and lost acknowledged writes, with at least "
-                  + countOf(lost, "message")
-                  + ". The audit log lists their topics, queues and offsets",
-          new DetailsLink("audit", "audit --action storage.rewind"));
-    }
-  }
-
   void retention() {
     RetentionReport report = broker.operations().retention();
     worst(report.deleted().stream(), RetentionReport.Unread::messages).forEach(this::deleted);

@@ -180,10 +180,15 @@ public record Finding(
     /** Messages of a group became dead letters in the last 24 hours and have not been resent. */
     DEAD_LETTERS(Severity.LOOK),
     /**
-     * Within the last day, the database lost acknowledged writes, for example in a failover to a
-     * lagging standby.
+     * The broker's store lost acknowledged writes, for example in a failover to a lagging standby.
      */
     STORE_REWOUND(Severity.ACT),
+    /** The database of a receiving application went back in time. */
+    RECEIVER_REWOUND(Severity.ACT),
+    /** The database of a sending application went back in time. */
+    SENDER_REWOUND(Severity.ACT),
+    /** An application on a copy of a database was refused. */
+    COPY_REFUSED(Severity.ACT),
     /** Messages were deleted before they were read. */
     UNREAD_DELETED(Severity.ACT),
     /** Retention will soon delete messages that a group has not read. */

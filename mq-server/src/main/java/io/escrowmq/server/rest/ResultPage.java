@@ -72,7 +72,8 @@ public record ResultPage<T>(List<T> entries, int total, @Nullable String nextCur
         page.size() == rest.size() ? null : cursor(page.getLast().key()));
   }
 
-  private static String cursor(String key) {
+  /** Returns the cursor of the page that begins after the key. */
+  public static String cursor(String key) {
     byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }

@@ -91,9 +91,19 @@ public final class RecoveryLog {
     }
   }
 
-  /** Counts a repair. The counts of all steps add up, and a repeated step replaces its count. */
+  /**
+   * Counts a repair. The counts of all steps add up, and a repeated step keeps its larger count.
+   * Blocks.
+   */
   public List<Mutation> repaired(RecoveryId id, Repair repair, String step, long count) {
-    return changes(id, Stream.of(RecoveryRows.put(id, repair, step, count)));
+    Mutation.Put row = RecoveryRows.put(id, repair, step, count);
+    long stored =
+        storage
+            .tables()
+            .get(row.table(), row.key())
+            .map(it -> RecoveryRows.repair(it).getValue())
+            .orElse(0L);
+    return changes(id, stored > count ? Stream.empty() : Stream.of(row));
   }
 
   /** Adds a period, or replaces the period with the same subject, start and reason. */

@@ -3,6 +3,7 @@ package io.escrowmq.server.rest.servers;
 import io.escrowmq.http.api.JsonRequests;
 import io.escrowmq.server.overview.CountedFindingTexts;
 import io.escrowmq.server.overview.Finding;
+import io.escrowmq.server.overview.RecoveryInspection;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.BrokerResponses;
@@ -47,13 +48,7 @@ final class OverviewMerge implements MergeFunction {
             responses.entries("findings").stream())
         .forEach(it -> {
           it.putArray("brokers").add(it.remove(BrokerResolver.BROKER));
-          findings.merge(
-              List.of(
-                  text(it, "code"),
-                  text(it, "subject"),
-                  countedText(it).isPresent() ? "" : text(it, "text")),
-              it,
-              OverviewMerge::add);
+          findings.merge(identityOf(it), it, OverviewMerge::add);
         });
     ObjectNode overview =
         JsonNodeFactory.instance
@@ -76,6 +71,16 @@ final class OverviewMerge implements MergeFunction {
     return responses.merged(overview);
   }
 
+  /** The text of a recovery event can change between the responses of two brokers. */
+  private static List<String> identityOf(JsonNode finding) {
+    return text(finding, "page").startsWith(RecoveryInspection.PAGE_PREFIX)
+        ? List.of(text(finding, "page"))
+        : List.of(
+            text(finding, "code"),
+            text(finding, "subject"),
+            countedText(finding).isPresent() ? "" : text(finding, "text"));
+  }
+
   private static ObjectNode missing(String broker, BrokerResponse failure) {
     Finding finding =
         new Finding(
@@ -95,6 +100,8 @@ final class OverviewMerge implements MergeFunction {
     if (countedText(sum).isPresent()) {
       JsonFigures.add(sum, part, "count");
       sum.put("text", countedText(sum).orElseThrow());
+    } else if (text(sum, "code").equals(Finding.Code.STORE_REWOUND.name())) {
+      JsonFigures.add(sum, part, "count");
     }
     Stream.of(sum, part)
         .filter(it -> it.has("since"))

@@ -45,10 +45,16 @@ final class ApiDescription {
   /** The media types of the routes with streamed responses. All other routes respond with JSON. */
   private static final Map<String, List<String>> WRITTEN =
       Map.of(
-          "/api/v1/live", List.of("text/event-stream"),
-          "/api/v1/audit/export", List.of("text/csv"),
-          "/api/v1/transactions/export", List.of("text/csv", "application/json"),
-          "/api/v1/openapi.json", List.of("application/json"));
+          "/api/v1/live",
+          List.of("text/event-stream"),
+          "/api/v1/audit/export",
+          List.of("text/csv"),
+          "/api/v1/recovery-events/{id}/export",
+          List.of("text/csv"),
+          "/api/v1/transactions/export",
+          List.of("text/csv", "application/json"),
+          "/api/v1/openapi.json",
+          List.of("application/json"));
 
   /** Matches the paths that concern the server and not one of its brokers. */
   private static final Pattern OF_SERVER =

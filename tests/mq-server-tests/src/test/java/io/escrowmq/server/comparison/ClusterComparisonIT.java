@@ -126,6 +126,7 @@ final class ClusterComparisonIT {
     all.put(
         "linksAndOutboxes",
         it -> new IntegrationScenarios(it, new Random(seed), size).linksAndOutboxes());
+    all.put("reconciliation", it -> new RecoveryScenarios(it, size).reconciliation());
     all.put(
         "absentJobsAndArchives",
         it -> new IntegrationScenarios(it, new Random(seed), size).absentJobsAndArchives());

@@ -1,0 +1,107 @@
+package io.escrowmq.server.overview;
+
+import static io.escrowmq.server.overview.BrokerInspection.countOf;
+
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.recovery.RecoveryEvent;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.BrokerStatistics;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+
+/**
+ * Reports one finding for each recovery event. The finding's page identifies the event in the whole
+ * cluster.
+ */
+public final class RecoveryInspection {
+
+  public static final String PAGE_PREFIX = "recovery/";
+
+  /** How long an event that needs no person is reported. */
+  private static final Duration REPORTED_FOR = Duration.ofDays(1);
+
+  private RecoveryInspection() {}
+
+  /** Returns the events for which the broker has a finding, newest first. Blocks. */
+  public static List<RecoveryEvent> openEvents(BrokerServices broker, long nowMs) {
+    return BrokerAdmin.of(broker).recovery().reportedHere().stream()
+        .filter(
+            it -> it.closure().isEmpty() && !it.isSettledBefore(nowMs - REPORTED_FOR.toMillis()))
+        .toList();
+  }
+
+  static void run(
+      BrokerServices broker,
+      Map<String, Long> statistics,
+      long nowMs,
+      BrokerInspection inspection) {
+    List<RecoveryEvent> events = openEvents(broker, nowMs);
+    long lostHere = statistics.getOrDefault(BrokerStatistics.STORE_REWIND_LOST_MESSAGES, 0L);
+    for (RecoveryKind kind : RecoveryKind.values()) {
+      BrokerInspection.worst(
+              events.stream().filter(it -> it.kind() == kind),
+              it -> it.unresolvedMessages() + it.unrepairedPeriods())
+          .forEach(it ->
+              inspection.add(
+                  codeOf(kind),
+                  kind == RecoveryKind.BROKER_REWOUND ? lostHere : it.unresolvedMessages(),
+                  it.subject().isEmpty() ? null : it.subject(),
+                  it.noticedAtMs(),
+                  causeOf(it) + ". " + nextStepOf(it),
+                  new DetailsLink(PAGE_PREFIX + it.id(), "recovery show " + it.id())));
+    }
+  }
+
+  /** Returns the work that no automatic repair does. */
+  public static String adviceFor(RecoveryKind kind) {
+    return switch (kind) {
+      case BROKER_REWOUND ->
+          "Only relays that keep sent batches send again. Have all other producers resend the period, and repeat its configuration changes";
+      case RECEIVER_REWOUND ->
+          "The listeners process the period again. Check their effects outside the database";
+      case SENDER_REWOUND ->
+          "Receivers get messages whose transactions are lost. Book each transaction again without sending, or reverse its effect at the receiver";
+      case COPY_REFUSED ->
+          "Stop the application that uses the copy, or connect it to its own cluster";
+    };
+  }
+
+  private static Code codeOf(RecoveryKind kind) {
+    return switch (kind) {
+      case BROKER_REWOUND -> Code.STORE_REWOUND;
+      case RECEIVER_REWOUND -> Code.RECEIVER_REWOUND;
+      case SENDER_REWOUND -> Code.SENDER_REWOUND;
+      case COPY_REFUSED -> Code.COPY_REFUSED;
+    };
+  }
+
+  private static String causeOf(RecoveryEvent event) {
+    return switch (event.kind()) {
+      case BROKER_REWOUND -> "The store went back in time, and may have lost acknowledged writes";
+      case RECEIVER_REWOUND ->
+          "The database of the receiver " + event.subject() + " went back in time";
+      case SENDER_REWOUND -> "The database of the sender " + event.subject() + " went back in time";
+      case COPY_REFUSED -> "A copy of the database of " + event.subject() + " was refused";
+    };
+  }
+
+  private static String nextStepOf(RecoveryEvent event) {
+    StringJoiner work =
+        new StringJoiner(" and ", "Reconcile ", ", then close the event")
+            .setEmptyValue(
+                event.kind() == RecoveryKind.SENDER_REWOUND
+                    ? "No message is known to lack its transaction"
+                    : adviceFor(event.kind()));
+    if (event.unresolvedMessages() > 0) {
+      work.add(countOf(event.unresolvedMessages(), "message"));
+    }
+    if (event.unrepairedPeriods() > 0) {
+      work.add(countOf(event.unrepairedPeriods(), "unrepaired period"));
+    }
+    return work.toString();
+  }
+}

@@ -1,0 +1,80 @@
+package io.escrowmq.server.rest.recovery;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.recovery.RecoveryEvent;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.server.overview.RecoveryInspection;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store that went back in time, or a refused copy, as all brokers and clients have reported it.
+ *
+ * @param subject the affected database, outbox or group; empty for the broker's store
+ * @param from the time of the last surviving write, if known
+ * @param to the latest time at which a write may have been lost
+ * @param repaired the counts MESSAGES_RESENT, MESSAGES_REREAD, CONSUMERS_RETURNED and
+ *     LINKS_RESUMED, unless 0
+ * @param unrepaired the first 200 periods whose losses can be neither repaired nor listed
+ * @param unrepairedPeriods the number of all such periods
+ * @param unresolvedMessages the number of messages that a person must reconcile
+ * @param advice the operator's next step
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+record RecoveryEventView(
+    String id,
+    RecoveryKind kind,
+    String subject,
+    RecoveryEvent.State state,
+    Instant noticedAt,
+    @Nullable Instant from,
+    Instant to,
+    Map<Repair, Long> repaired,
+    List<UnrepairedPeriodView> unrepaired,
+    long unrepairedPeriods,
+    long unresolvedMessages,
+    String advice,
+    @Nullable RecoveryClosureView closed) {
+
+  /** A period in which a party may have lost messages, with the cause and the remedy. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record UnrepairedPeriodView(String subject, @Nullable Instant from, Instant to, String reason) {}
+
+  /** The operator's confirmation that the event is reconciled. */
+  record RecoveryClosureView(Instant at, String user, String reason) {}
+
+  static RecoveryEventView of(RecoveryEvent event) {
+    return new RecoveryEventView(
+        event.id(),
+        event.kind(),
+        event.subject(),
+        event.state(),
+        Instant.ofEpochMilli(event.noticedAtMs()),
+        timeIfKnown(event.fromMs()),
+        Instant.ofEpochMilli(event.toMs()),
+        event.repaired(),
+        event.unrepaired().stream()
+            .map(it ->
+                new UnrepairedPeriodView(
+                    it.subject(),
+                    timeIfKnown(it.fromMs()),
+                    Instant.ofEpochMilli(it.toMs()),
+                    it.reason()))
+            .toList(),
+        event.unrepairedPeriods(),
+        event.unresolvedMessages(),
+        RecoveryInspection.adviceFor(event.kind()),
+        event
+            .closure()
+            .map(it ->
+                new RecoveryClosureView(Instant.ofEpochMilli(it.atMs()), it.user(), it.reason()))
+            .orElse(null));
+  }
+
+  static @Nullable Instant timeIfKnown(long ms) {
+    return ms > 0 ? Instant.ofEpochMilli(ms) : null;
+  }
+}
