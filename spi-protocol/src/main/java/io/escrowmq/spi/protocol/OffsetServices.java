@@ -1,5 +1,7 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
 import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
@@ -95,6 +97,17 @@ public interface OffsetServices {
     throw new BrokerException(
         ErrorCode.ILLEGAL_OPERATION,
         "this server does not know the oldest message of a group",
+        "Send the request to a broker.");
+  }
+
+  /**
+   * Compares a consumer's checkpoint with the stored one, and returns the group to it if the
+   * consumer's database has gone back in time.
+   */
+  default CheckpointResponse checkpoint(CheckpointRequest request) {
+    throw new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        "this server stores no checkpoints",
         "Send the request to a broker.");
   }
 

@@ -2,6 +2,8 @@ package io.escrowmq.node.names;
 
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
 import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.protocol.positions.StoreIdentity;
@@ -91,6 +93,11 @@ record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping
   @Override
   public Duration oldestDeliverableAge(String consumerGroup, Set<String> topics) {
     return broker.offsets().oldestDeliverableAge(consumerGroup, topics);
+  }
+
+  @Override
+  public CheckpointResponse checkpoint(CheckpointRequest request) {
+    return broker.offsets().checkpoint(request);
   }
 
   private static MessageIndex.Query rest(

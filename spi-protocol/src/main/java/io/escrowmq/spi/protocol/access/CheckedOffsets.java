@@ -1,6 +1,8 @@
 package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.OffsetServices;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.messages.Withheld;
 import io.escrowmq.spi.protocol.positions.ConsumerPosition;
@@ -155,5 +157,16 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
         return positions.correction(position);
       }
     };
+  }
+
+  @Override
+  public CheckpointResponse checkpoint(CheckpointRequest request) {
+    permissionChecker.requireGroup(request.group(), PermissionChecker.SUB_OR_UPDATE);
+    request
+        .topics()
+        .forEach(topic ->
+            permissionChecker.requireTopicAndGroup(
+                topic, request.group(), PermissionChecker.SUB_OR_UPDATE));
+    return offsets.checkpoint(request);
   }
 }

@@ -1,0 +1,44 @@
+package io.escrowmq.spi.protocol.checkpoints;
+
+import java.util.Set;
+
+/**
+ * Presents the checkpoint of a consumer's database.
+ *
+ * @param broker the broker name under which the database has the checkpoint
+ * @param tenant empty without tenants
+ * @param database the database's name for operators
+ * @param member a random id of the consumer's process
+ * @param inboxCleaned for {@link Action#RETURN}: whether the inbox has lost rows from the
+ *     checkpoint's time
+ * @param lastProcessedMs for {@link Action#RETURN} without a checkpoint: the time of the newest
+ *     inbox row
+ */
+public record CheckpointRequest(
+    String group,
+    Set<String> topics,
+    String broker,
+    String tenant,
+    String database,
+    String member,
+    Action action,
+    InboxCheckpoint checkpoint,
+    boolean inboxCleaned,
+    long lastProcessedMs) {
+
+  /** The purpose of a request. */
+  public enum Action {
+    /** Only presents the checkpoint. */
+    POLL,
+    /** Requests the next checkpoint. */
+    WRITE,
+    /**
+     * Confirms that the primary database still has a checkpoint that the broker reported as behind.
+     */
+    RETURN,
+    /** Reports the loss of transactions that no checkpoint has covered. */
+    REPORT_LOSS,
+    /** Ends the membership. */
+    LEAVE
+  }
+}
