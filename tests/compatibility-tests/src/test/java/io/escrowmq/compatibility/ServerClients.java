@@ -54,7 +54,13 @@ final class ServerClients implements AutoCloseable {
 
   private final List<Runnable> onClose = new ArrayList<>();
   private final HttpClient http = HttpClient.newHttpClient();
-  private final DefaultMQProducer producer = new DefaultMQProducer(GROUP, hook());
+
+  /**
+   * Not a member of {@link #GROUP}: after a heartbeat, which goes to all shards, it would receive
+   * check-backs, and those change the stored transactions before they are compared.
+   */
+  private final DefaultMQProducer producer = new DefaultMQProducer("writer", hook());
+
   private final DefaultMQPullConsumer consumer = new DefaultMQPullConsumer("reader", hook());
   private final DefaultMQAdminExt admin = new DefaultMQAdminExt(hook(), TIMEOUT_MS);
 

@@ -214,7 +214,8 @@ final class StoredDataIT {
   private static void everythingIsThere(ServerClients clients, List<String> written)
       throws Exception {
     Collection<String> found = StoreReport.of(clients);
-    assertThat(found).as("what the server that wrote the store said about it").containsAll(written);
+    List<String> missing = written.stream().filter(line -> !found.contains(line)).toList();
+    assertThat(missing).withFailMessage("the store lacks %s; it has%n%s", missing, found).isEmpty();
     assertThat(found.stream().filter(line -> line.startsWith("message ")))
         .as("no message that was not there")
         .hasSize((int) written.stream().filter(line -> line.startsWith("message ")).count())
