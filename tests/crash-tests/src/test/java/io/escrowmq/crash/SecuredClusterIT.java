@@ -45,13 +45,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two servers on one database, with authentication, and with TLS on their REST API. */
-@Tag("campaign")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class SecuredClusterIT {
 
