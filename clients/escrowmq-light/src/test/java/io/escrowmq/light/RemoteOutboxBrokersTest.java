@@ -134,7 +134,7 @@ final class RemoteOutboxBrokersTest {
     server.next(ProtocolCodes.OUTBOX_WAKE).answer(ProtocolCodes.SUCCESS);
     CompletableFuture<Position> marker = brokers.claim("a", LEASE);
     answerClaim(2);
-    assertThat(marker.get()).isEqualTo(new Position(7, "h", 5, UTF_8.encode("i")));
+    assertThat(marker.get()).isEqualTo(new Position(7, "h", 5, 2, UTF_8.encode("i")));
     assertThat(server.waiting()).isZero();
   }
 

@@ -2,21 +2,23 @@ package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.AppendResult;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.Comparison;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Lease;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Message;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.NotCompared;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Position;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.Reconciliation;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Refused;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.SentBatch;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Stored;
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends batches to one broker, one at a time. The broker remembers only the last batch, so the rows
@@ -24,12 +26,13 @@ import org.slf4j.LoggerFactory;
  * a claim fences all earlier appends and returns the last batch.
  */
 final class BrokerSession {
-  private static final Logger log = LoggerFactory.getLogger(BrokerSession.class);
+  private static final long CHECK_INTERVAL_MS = 3_000;
   private static final long RETRY_INTERVAL_MS = 500;
 
   private final String broker;
   private final OutboxBrokers brokers;
   private final RowStore store;
+  private final SentBatchLog sent;
   private final RowRouter router;
   private final RelayLease lease;
   private final RelayContext context;
@@ -39,6 +42,10 @@ final class BrokerSession {
   private @Nullable String problem;
   private boolean hasAssignedRows;
   private long nextListenMs;
+  private @Nullable PositionCheck check;
+  private long nextCheckMs;
+
+  private record PositionCheck(long sequence, CompletableFuture<Comparison> answer) {}
 
   private sealed interface State {}
 
@@ -46,29 +53,46 @@ final class BrokerSession {
 
   private record Claiming(CompletableFuture<Position> position) implements State {}
 
+  private record Reconciling(ClaimReconciler reconciler) implements State {}
+
   private record Ready(long sequence) implements State {}
 
   private record Appending(
-      CompletableFuture<AppendResult> result, List<OutboxRow> rows, String rowState)
+      CompletableFuture<AppendResult> result,
+      SentBatch name,
+      BatchIdentity identity,
+      List<OutboxRow> rows,
+      String rowState)
       implements State {}
 
   private record Superseded() implements State {}
 
   BrokerSession(
-      String broker,
+      SentBatchLog sent,
       OutboxBrokers brokers,
       RowStore store,
       RowRouter router,
       RelayLease lease,
       RelayContext context)
       throws SQLException {
-    this.broker = broker;
+    this.broker = sent.broker();
+    this.sent = sent;
     this.brokers = brokers;
     this.store = store;
     this.router = router;
     this.lease = lease;
     this.context = context;
     this.claimed = lease.at(broker);
+    sent.open();
+  }
+
+  SentBatchLog sent() {
+    return sent;
+  }
+
+  /** Whether rows that the broker has lost are about to return to the outbox. */
+  boolean hasLostBatches() {
+    return state instanceof Reconciling reconciling && reconciling.reconciler().hasLostBatches();
   }
 
   String broker() {
@@ -84,19 +108,21 @@ final class BrokerSession {
     return state instanceof Appending;
   }
 
-  /** Whether the broker requires a higher epoch. */
+  /** Whether the broker, or the return of lost rows, requires a new epoch. */
   boolean isSuperseded() {
     return state instanceof Superseded;
   }
 
   boolean isClaimed() {
-    return isReady() || isAppending();
+    return isReady() || isAppending() || hasLostBatches();
   }
 
   /** Returns the lease if the broker has answered its claim, even if the database then failed. */
   Optional<Lease> claimedLease() {
     boolean answered = state instanceof Claiming claiming && claiming.position().isDone();
-    return isClaimed() || answered ? Optional.of(claimed) : Optional.empty();
+    return isClaimed() || answered || state instanceof Reconciling
+        ? Optional.of(claimed)
+        : Optional.empty();
   }
 
   boolean hasAssignedRows() {
@@ -114,11 +140,7 @@ final class BrokerSession {
   /** Handles the broker's answers, and starts a claim if one is due. */
   void advance() throws SQLException {
     try {
-      if (state instanceof Claiming claiming && claiming.position().isDone()) {
-        onClaimed(claiming.position().join());
-      } else if (state instanceof Appending appending && appending.result().isDone()) {
-        onAppended(appending);
-      }
+      handleAnswers();
       receiveWakeUp();
     } catch (CompletionException e) {
       context.failures().incrementAndGet();
@@ -132,27 +154,71 @@ final class BrokerSession {
     }
   }
 
+  private void handleAnswers() throws SQLException {
+    if (state instanceof Claiming claiming && claiming.position().isDone()) {
+      onClaimed(claiming.position().join());
+    } else if (state instanceof Appending appending && appending.result().isDone()) {
+      onAppended(appending);
+    }
+    if (state instanceof Reconciling reconciling) {
+      reconcile(reconciling.reconciler());
+    } else if (state instanceof Ready ready) {
+      checkPosition(ready);
+    }
+  }
+
   private void onClaimed(Position position) throws SQLException {
     if (!position.isHeldBy(claimed)) {
       lease.observeEpoch(position.epoch());
       state = new Superseded();
       return;
     }
-    BatchIdentity last = BatchIdentity.decode(position.lastBatch());
-    // On MySQL, the deletion of an absent row would lock a gap.
-    context.sentMessages().addAndGet(store.delete(store.existing(last.rows())));
-    if (lease.register(broker, claimed.source(), last)) {
-      state = new Ready(position.sequence());
+    state =
+        new Reconciling(
+            new ClaimReconciler(brokers, store, sent, lease, context, claimed, position));
+  }
+
+  private void reconcile(ClaimReconciler reconciler) throws SQLException {
+    state =
+        switch (reconciler.advance()) {
+          case PENDING -> state;
+          case AGREED -> new Ready(reconciler.sequence());
+          case CLAIM_AGAIN -> new Unclaimed(0);
+          case REQUEUED -> new Superseded();
+        };
+    if (isReady()) {
+      nextCheckMs = context.nowMs() + CHECK_INTERVAL_MS;
       context.wake();
-    } else {
-      log.warn(
-          "outbox {}: broker {} has a batch that this database does not know, so the database was restored or copied, or the broker was restored or renamed. The source {} continues as {}. Rows that were waiting at the time of the backup or copy may arrive twice, with the same message id",
-          context.name(),
-          broker,
-          claimed.source(),
-          lease.at(broker).source());
-      state = new Unclaimed(0);
     }
+  }
+
+  /**
+   * Without appends, only this check reveals that the broker went back. It also renews the sender's
+   * registration.
+   */
+  private void checkPosition(Ready ready) throws SQLException {
+    if (sent.needsReconciliation()) {
+      state = new Unclaimed(0);
+    } else if (check != null && check.answer().isDone()) {
+      if (check.sequence() == ready.sequence() && needsClaim(check.answer())) {
+        state = new Unclaimed(0);
+      }
+      check = null;
+    } else if (check == null && context.nowMs() >= nextCheckMs) {
+      nextCheckMs = context.nowMs() + CHECK_INTERVAL_MS;
+      Reconciliation request =
+          new Reconciliation(
+              ready.sequence(), lease.origin(), sent.kept().keepMs(), List.of(), List.of());
+      check =
+          new PositionCheck(
+              ready.sequence(), context.signalling(brokers.reconcile(broker, claimed, request)));
+    }
+  }
+
+  private boolean needsClaim(CompletableFuture<Comparison> answer) {
+    return answer.isCompletedExceptionally()
+        || answer.join() == NotCompared.FENCED
+        || (answer.join() == NotCompared.UNSUPPORTED && sent.kept().isEnabled());
   }
 
   private void onAppended(Appending batch) throws SQLException {
@@ -164,11 +230,12 @@ final class BrokerSession {
     AppendResult result = batch.result().join();
     problem = null;
     if (result instanceof Stored success) {
-      context.sentMessages().addAndGet(store.delete(OutboxRow.ids(batch.rows())));
+      context.sentMessages().addAndGet(sent.add(batch.name(), batch.identity(), batch.rows()));
       state = new Ready(success.sequence());
     } else if (result instanceof Refused refused) {
       router.onRefused(batch.rows(), batch.rowState(), refused.refusals());
-      state = new Ready(refused.sequence());
+      // Permissions and quotas are checked before the position, so a refusal can hide a rewind.
+      state = new Unclaimed(0);
     } else {
       state = new Unclaimed(0);
     }
@@ -213,19 +280,19 @@ final class BrokerSession {
     if (batch.size() < candidates.size()) {
       readAgain(rowState);
     }
-    List<OutboxRow> rows = RoutedRow.rows(batch);
-    Map<Long, ByteBuffer> bodies = store.readLargeBodies(rows);
+    List<OutboxRow> rows = store.withWholeBodies(RoutedRow.rows(batch));
     List<Message> messages =
-        batch.stream()
-            .map(next ->
-                next.row()
-                    .toMessage(
-                        next.target(), bodies.getOrDefault(next.row().id(), next.row().body())))
+        IntStream.range(0, rows.size())
+            .mapToObj(index -> rows.get(index).toMessage(batch.get(index).target()))
             .toList();
-    ByteBuffer identity = lease.identityOf(rows).encode();
+    messages.forEach(message -> sent.onSending(message.topic(), message.layout()));
+    BatchIdentity identity = lease.identityOf(rows, sent.previousSequence());
+    ByteBuffer encoded = identity.encode();
     state =
         new Appending(
-            context.signalling(brokers.append(broker, claimed, sequence, identity, messages)),
+            context.signalling(brokers.append(broker, claimed, sequence, encoded, messages)),
+            SentBatch.of(claimed.source(), sequence, encoded),
+            identity,
             rows,
             rowState);
   }
@@ -234,8 +301,7 @@ final class BrokerSession {
     long bytes = 0;
     for (int index = 0; index < candidates.size(); index++) {
       OutboxRow row = candidates.get(index).row();
-      bytes +=
-          row.toMessage(candidates.get(index).target(), row.body()).sizeBytes() + row.unreadBytes();
+      bytes += row.toMessage(candidates.get(index).target()).sizeBytes() + row.unreadBytes();
       if (index > 0 && bytes > OutboxBrokers.MAX_BATCH_BYTES) {
         return candidates.subList(0, index);
       }

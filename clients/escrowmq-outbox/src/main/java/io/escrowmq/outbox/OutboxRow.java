@@ -28,8 +28,12 @@ record OutboxRow(
     return Math.max(0, bodyBytes - body.remaining());
   }
 
-  Message toMessage(OutboxBrokers.Target target, ByteBuffer wholeBody) {
-    return new Message(topic, target.queue(), createdAtMs, properties, wholeBody, target.layout());
+  Message toMessage(OutboxBrokers.Target target) {
+    return new Message(topic, target.queue(), createdAtMs, properties, body, target.layout());
+  }
+
+  OutboxRow withBody(ByteBuffer wholeBody) {
+    return new OutboxRow(rowId, topic, keyHash, createdAtMs, bodyBytes, properties, wholeBody);
   }
 
   static List<RowId> ids(List<OutboxRow> rows) {

@@ -17,6 +17,7 @@ import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.TableLocator;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,29 +31,33 @@ import org.jspecify.annotations.Nullable;
  * OutboxRelay} sends the committed rows. Immutable and thread-safe.
  */
 public final class OutboxTable {
+  static final String COLUMNS =
+      "nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body";
+
   private static final int DEFAULT_MAX_BODY_BYTES = 4 << 20;
+  private static final Duration MAX_KEEP_SENT = Duration.ofDays(30);
   private static final MessageIdGenerator IDS = new MessageIdGenerator();
   private static final String PARAMETERS = "?, ?, ?, ?, ?, ?, ?, ?";
   private static final String VALUES = "values (" + PARAMETERS + ")";
 
   private final TableSchema schema;
   private final int maxBodyBytes;
+  private final long keepSentMs;
   private final String insertInto;
 
   private record NewRow(String messageId, List<Object> values) {}
 
-  private OutboxTable(TableSchema schema, int maxBodyBytes) {
+  private OutboxTable(TableSchema schema, int maxBodyBytes, long keepSentMs) {
     this.schema = schema;
     this.maxBodyBytes = maxBodyBytes;
+    this.keepSentMs = keepSentMs;
     this.insertInto =
-        "insert into "
-            + schema.qualify(ApplicationTable.OUTBOX)
-            + " (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body) ";
+        "insert into " + schema.qualify(ApplicationTable.OUTBOX) + " (" + COLUMNS + ") ";
   }
 
   /** Returns the table in the default schema of each connection. Executes no DDL. */
   public static OutboxTable create() {
-    return new OutboxTable(TableSchema.DEFAULT, DEFAULT_MAX_BODY_BYTES);
+    return new OutboxTable(TableSchema.DEFAULT, DEFAULT_MAX_BODY_BYTES, 0);
   }
 
   /**
@@ -61,7 +66,7 @@ public final class OutboxTable {
    * @param name a plain identifier, or null for the default schema of each connection
    */
   public OutboxTable inSchema(@Nullable String name) {
-    return new OutboxTable(TableSchema.of(name), maxBodyBytes);
+    return new OutboxTable(TableSchema.of(name), maxBodyBytes, keepSentMs);
   }
 
   /** Returns a copy with another limit for bodies. The default is the servers' default, 4 MiB. */
@@ -69,7 +74,21 @@ public final class OutboxTable {
     if (limit < 1) {
       throw new IllegalArgumentException("the limit for bodies must be positive, not " + limit);
     }
-    return new OutboxTable(schema, limit);
+    return new OutboxTable(schema, limit, keepSentMs);
+  }
+
+  /**
+   * Returns a copy whose relay keeps sent batches in the table {@code escrow_outbox_sent}, and
+   * sends them again if a broker's store goes back in time. Use the same time in all instances.
+   *
+   * @param time from 1 second to 30 days; longer than the age of any backup that may be restored
+   */
+  public OutboxTable keepingSent(Duration time) {
+    if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(MAX_KEEP_SENT) > 0) {
+      throw new IllegalArgumentException(
+          "sent batches can be kept for 1 second to 30 days, not for " + time);
+    }
+    return new OutboxTable(schema, maxBodyBytes, time.toMillis());
   }
 
   /**
@@ -154,6 +173,15 @@ public final class OutboxTable {
 
   String name() {
     return schema.qualify(ApplicationTable.OUTBOX);
+  }
+
+  /** Returns 0 if sent batches are not kept. */
+  long keepSentMs() {
+    return keepSentMs;
+  }
+
+  String sentTableName() {
+    return name() + "_sent";
   }
 
   String relayTableName() {

@@ -41,6 +41,11 @@ final class RelayContext {
     return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - startNanos);
   }
 
+  /** Returns the time since the epoch, for stored rows and reports. */
+  long wallClockMs() {
+    return clock.nowMs();
+  }
+
   /** Uses another thread, because a data source may block, or join the caller's transaction. */
   <T> CompletableFuture<T> call(Callable<T> statements) {
     CompletableFuture<T> result = new CompletableFuture<>();

@@ -146,7 +146,9 @@ final class RelayLease {
   String heldCondition(List<@Nullable Object> values) throws SQLException {
     values.add(holder);
     values.add(epoch);
-    return connection.dialect().existsLocked(table, HELD);
+    values.add(heartbeat);
+    // A database that went back within the epoch has an older heartbeat.
+    return connection.dialect().existsLocked(table, HELD + " and heartbeat = ?");
   }
 
   /** Returns the broker that receives new rows without an assignment, or null. */
@@ -174,30 +176,42 @@ final class RelayLease {
     return new Lease(source, epoch, HexFormat.of().toHexDigits(holder));
   }
 
-  BatchIdentity identityOf(List<OutboxRow> rows) {
-    return new BatchIdentity(holder, heartbeat, OutboxRow.ids(rows));
+  /** Returns the table's first source. */
+  String origin() throws SQLException {
+    return entry(LEASE).source();
   }
+
+  BatchIdentity identityOf(List<OutboxRow> rows, long previousSequence) {
+    return new BatchIdentity(
+        holder, heartbeat, OutboxRow.ids(rows), context.wallClockMs(), previousSequence);
+  }
+
+  /** Returns the database's record of the relays that have appended to a broker. */
+  BrokerRecord recordOf(String broker) throws SQLException {
+    load();
+    Entry known = entries.get(RowStates.ASSIGNED + broker);
+    return known == null
+        ? new BrokerRecord(NO_HOLDER, 0, 0)
+        : new BrokerRecord(known.holder(), known.heartbeat(), known.inheritedBatch());
+  }
+
+  /** The last relay that was allowed to append to a broker, and the batch that it found there. */
+  record BrokerRecord(long holder, long heartbeat, long inheritedBatch) {}
 
   /**
    * Records that this relay appends to a broker after the given batch.
    *
-   * <p>If the database has no record of that batch's sender, the database was restored or is a
-   * copy. The table then gets a new source, because the relay of the original may still need that
-   * batch.
+   * <p>If the database has no record of that batch, the database was restored or is a copy. The
+   * table then gets a new source, because the relay of the original may still need that batch.
    *
-   * @return false if the source has changed, and must be claimed again
+   * @param own false to change the source, which must then be claimed
    */
-  boolean register(String broker, String source, BatchIdentity last) throws SQLException {
+  void register(String broker, String source, BatchIdentity last, boolean own) throws SQLException {
     String name = RowStates.ASSIGNED + broker;
     if (!entries.containsKey(name)) {
       insertIfAbsent(name, source);
     }
-    load();
-    Entry known = entry(name);
-    boolean own =
-        last.rows().isEmpty()
-            || last.fingerprint() == known.inheritedBatch()
-            || (last.holder() == known.holder() && last.heartbeat() <= known.heartbeat());
+
     requireHeld(
         update(
             "source_id = ?, epoch = ?, holder = ?, heartbeat = ?, inherited_batch = ? where name = ? and source_id = ? and epoch <= ?",
@@ -210,10 +224,7 @@ final class RelayLease {
             source,
             epoch));
     registeredBrokers.add(broker);
-    if (!own) {
-      load();
-    }
-    return own;
+    load();
   }
 
   private String newSource() {

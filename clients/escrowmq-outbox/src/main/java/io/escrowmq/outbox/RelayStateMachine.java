@@ -3,9 +3,12 @@ package io.escrowmq.outbox;
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +31,8 @@ final class RelayStateMachine {
   private final OutboxBrokers brokers;
   private final RelayConnection connection;
   private final RowStore store;
+  private final KeptBatchStore kept;
+  private final Function<String, SentBatchLog> sentLogs;
   private final RelayLease lease;
   private final BacklogReporter reporter;
   private final RejectedRowRetrier retrier;
@@ -48,6 +53,12 @@ final class RelayStateMachine {
     this.connection = connection;
     this.store = new RowStore(connection, table);
     this.lease = new RelayLease(connection, table, holder, context);
+    this.kept = new KeptBatchStore(connection, table, store, lease, context);
+    Map<String, SentBatchLog> logs = new HashMap<>();
+    this.sentLogs =
+        broker ->
+            logs.computeIfAbsent(
+                broker, name -> new SentBatchLog(name, connection, table, store, kept));
     this.reporter = new BacklogReporter(brokers, admin, context);
     this.retrier = new RejectedRowRetrier(brokers, admin, context);
     this.context = context;
@@ -84,7 +95,7 @@ final class RelayStateMachine {
         retrier.retryIfDue();
       }
     } else if (lease.tryAcquire()) {
-      dispatcher = new RowDispatcher(brokers, store, lease, context);
+      dispatcher = new RowDispatcher(brokers, store, sentLogs, lease, context);
       lastContactMs = context.nowMs();
       if (problem == null) {
         log.info("outbox {}: this instance has taken the lease", context.name());
@@ -102,6 +113,7 @@ final class RelayStateMachine {
   private void dispatch(RowDispatcher current) throws SQLException {
     long sentBefore = context.sentMessages().get();
     current.step();
+    deleteExpiredBatches(current);
     Optional<String> found = current.problem();
     // A new epoch has not solved the problem until it has sent rows or found none.
     if (found.isPresent() || !current.isBusy() || context.sentMessages().get() > sentBefore) {
@@ -117,6 +129,14 @@ final class RelayStateMachine {
     }
   }
 
+  /** The last batch is recorded first, because its kept row may be the only evidence of it. */
+  private void deleteExpiredBatches(RowDispatcher current) throws SQLException {
+    if (kept.isExpiryDue() && !current.hasLostBatches()) {
+      current.flush();
+      kept.deleteExpired();
+    }
+  }
+
   private void report() {
     RowDispatcher current = dispatcher;
     if (current != null) {
@@ -129,6 +149,7 @@ final class RelayStateMachine {
     RowDispatcher current = dispatcher;
     if (current != null) {
       endEpoch(RelayLease.RENEWAL_INTERVAL_MS + RETRY_INTERVAL_MS);
+      current.flush();
       current.clearSoleBroker();
       lease.release();
     }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -32,6 +33,7 @@ final class RowDispatcher {
 
   private final OutboxBrokers brokers;
   private final RowStore store;
+  private final Function<String, SentBatchLog> sentLogs;
   private final RelayLease lease;
   private final RelayContext context;
   private final RouteResolver routes;
@@ -54,15 +56,21 @@ final class RowDispatcher {
   /** Whether a scan since the last release has found less than a batch of new rows. */
   private boolean caughtUp;
 
-  RowDispatcher(OutboxBrokers brokers, RowStore store, RelayLease lease, RelayContext context)
+  RowDispatcher(
+      OutboxBrokers brokers,
+      RowStore store,
+      Function<String, SentBatchLog> sentLogs,
+      RelayLease lease,
+      RelayContext context)
       throws SQLException {
     this.brokers = brokers;
     this.store = store;
+    this.sentLogs = sentLogs;
     this.lease = lease;
     this.context = context;
     this.routes = new RouteResolver(brokers, context);
     this.scanner = new RowScanner(store);
-    this.router = new RowRouter(store, scanner, lease, routes, context);
+    this.router = new RowRouter(store, scanner, lease, routes, this::awaitsReconciliation, context);
     this.releaser = new RowReleaser(store, router, lease);
     this.reassigner = new RowReassigner(store, router);
     readStates();
@@ -84,6 +92,10 @@ final class RowDispatcher {
 
   /** Looks for changes that have caused no wake-up. */
   void poll() throws SQLException {
+    flush();
+    if (hasLostBatches()) {
+      return;
+    }
     List<String> listed = routes.brokerNames();
     sessions
         .values()
@@ -111,6 +123,9 @@ final class RowDispatcher {
     for (BrokerSession session : sessions.values()) {
       session.advance();
     }
+    if (hasLostBatches() || sessions.values().stream().anyMatch(BrokerSession::isSuperseded)) {
+      return;
+    }
     if (releaser.releaseOrphans() || releaseResolvedIfDue()) {
       onReleased();
       return;
@@ -127,6 +142,25 @@ final class RowDispatcher {
     if (isReleaseDue()) {
       context.signal();
     }
+  }
+
+  /** Records the last batch of each broker. */
+  void flush() throws SQLException {
+    for (BrokerSession session : sessions.values()) {
+      session.sent().flush();
+    }
+  }
+
+  boolean hasLostBatches() {
+    return sessions.values().stream().anyMatch(BrokerSession::hasLostBatches);
+  }
+
+  private boolean awaitsReconciliation(RoutedRow routed) {
+    boolean waits = false;
+    for (BrokerSession session : sessions.values()) {
+      waits |= session.sent().delays(routed.row().topic(), routed.target().layout());
+    }
+    return waits;
   }
 
   private void reassign() throws SQLException {
@@ -274,7 +308,7 @@ final class RowDispatcher {
   private BrokerSession session(String broker) throws SQLException {
     BrokerSession session = sessions.get(broker);
     if (session == null) {
-      session = new BrokerSession(broker, brokers, store, router, lease, context);
+      session = new BrokerSession(sentLogs.apply(broker), brokers, store, router, lease, context);
       sessions.put(broker, session);
     }
     return session;
@@ -294,6 +328,7 @@ final class RowDispatcher {
     return !isCutOff()
         && (context.isWoken()
             || awaitsRoutes
+            || hasLostBatches()
             || sessions.values().stream()
                 .anyMatch(session -> session.isAppending() || hasSendableRows(session)));
   }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ final class RowRouter {
   private final RowScanner scanner;
   private final RelayLease lease;
   private final RouteResolver routes;
+  private final Predicate<RoutedRow> awaitsReconciliation;
   private final RelayContext context;
   private final Map<String, Deferral> deferrals = new TreeMap<>();
 
@@ -47,11 +49,13 @@ final class RowRouter {
       RowScanner scanner,
       RelayLease lease,
       RouteResolver routes,
+      Predicate<RoutedRow> awaitsReconciliation,
       RelayContext context) {
     this.store = store;
     this.scanner = scanner;
     this.lease = lease;
     this.routes = routes;
+    this.awaitsReconciliation = awaitsReconciliation;
     this.context = context;
   }
 
@@ -105,10 +109,16 @@ final class RowRouter {
       if (triage.admit(row)) {
         RouteResolver.Result result = Objects.requireNonNull(results.get().get(row.topic()));
         Route route = result.route();
-        if (route == null) {
+        RoutedRow next = route == null ? null : routed(row, route);
+        if (next == null) {
           triage.refuse(row, result.permanent(), result.reason());
+        } else if (awaitsReconciliation.test(next)) {
+          triage.refuse(
+              row,
+              false,
+              "the topic has lost a resize, and not all of its former brokers have answered since");
         } else {
-          routed.add(routed(row, route));
+          routed.add(next);
         }
       }
     }

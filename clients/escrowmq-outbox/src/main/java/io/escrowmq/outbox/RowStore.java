@@ -187,15 +187,32 @@ final class RowStore {
     return bytes == null ? ByteBuffer.allocate(0) : ByteBuffer.wrap(bytes);
   }
 
-  /** Returns the bodies that were too large for a page, by id. */
-  Map<Long, ByteBuffer> readLargeBodies(List<OutboxRow> rows) throws SQLException {
+  /** Returns the rows with the bodies that were too large for a page. */
+  List<OutboxRow> withWholeBodies(List<OutboxRow> rows) throws SQLException {
     List<RowId> large =
         rows.stream().filter(row -> row.unreadBytes() > 0).map(OutboxRow::rowId).toList();
     Map<Long, ByteBuffer> bodies = new HashMap<>();
     selectById("id, body", large, row -> Map.entry(row.getLong(1), bufferOf(row.getBytes(2))))
         .forEach(body -> bodies.put(body.getKey(), body.getValue()));
     requireAll(large.size(), bodies.size());
-    return bodies;
+    return rows.stream()
+        .map(row -> row.withBody(bodies.getOrDefault(row.id(), row.body())))
+        .toList();
+  }
+
+  /** Returns those of the rows that exist, in the order of ids. */
+  List<OutboxRow> readWhole(List<RowId> rows) throws SQLException {
+    return withWholeBodies(readAgain(rows, "%", null));
+  }
+
+  /** Returns the rows that have the ids of these rows, whatever their nonces. */
+  List<RowId> withSameIds(List<RowId> rows) throws SQLException {
+    List<@Nullable Object> values = new ArrayList<>();
+    String condition = in("id", rows.stream().map(RowId::id).toList(), values);
+    return connection.query(
+        "select id, nonce from " + dialect().byId(table) + " where " + condition + " order by id",
+        values,
+        row -> new RowId(row.getLong(1), row.getLong(2)));
   }
 
   List<RowId> existing(List<RowId> rows) throws SQLException {
@@ -322,6 +339,23 @@ final class RowStore {
   }
 
   /**
+   * Executes the conditional insert of one row, and deletes the rows if that row was inserted.
+   * PostgreSQL needs one commit for both.
+   */
+  int deleteAfter(String insert, List<@Nullable Object> values, List<RowId> rows)
+      throws SQLException {
+    if (dialect() != Dialect.POSTGRESQL) {
+      requireAll(1, connection.updateRows(insert, values));
+      return delete(rows);
+    }
+    String sql =
+        "with kept as (%s returning 1) delete from %s where exists (select 1 from kept) and %s"
+            .formatted(insert, table, isOneOf(rows, values));
+    requireAll(rows.size(), connection.updateRows(sql, values));
+    return rows.size();
+  }
+
+  /**
    * Changes the state of rows, provided that the lease is still held.
    *
    * @param from the current state, or its prefix
@@ -390,7 +424,7 @@ final class RowStore {
     return "concat(state, '') like ?";
   }
 
-  private static void requireAll(int expected, int found) throws SQLException {
+  static void requireAll(int expected, int found) throws SQLException {
     if (found != expected) {
       throw new SQLException(
           "another session has taken the lease or changed rows; the relay reads the table again");

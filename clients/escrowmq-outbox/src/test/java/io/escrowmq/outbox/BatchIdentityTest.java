@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 class BatchIdentityTest {
   @Test
   void hasAFixedFormat() {
-    BatchIdentity identity = new BatchIdentity(2, 3, List.of(new RowId(4, -5)));
+    BatchIdentity identity =
+        new BatchIdentity(2, 3, List.of(new RowId(4, -5)), 0, BatchIdentity.NOT_KEPT);
     ByteBuffer bytes =
         ByteBuffer.wrap(
             HexFormat.of()

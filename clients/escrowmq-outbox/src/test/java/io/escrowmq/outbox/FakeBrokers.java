@@ -24,6 +24,8 @@ import java.util.function.Supplier;
 
 /** Brokers in memory. Tests choose when requests arrive, and which responses are lost. */
 final class FakeBrokers implements OutboxBrokers {
+  private static final Position UNCLAIMED = new Position(0, "", 0, 0, ByteBuffer.allocate(0));
+
   volatile List<String> names = List.of("a");
   volatile int layout = FIRST_LAYOUT;
   final Set<String> down = Collections.synchronizedSet(new HashSet<>());
@@ -36,11 +38,29 @@ final class FakeBrokers implements OutboxBrokers {
   volatile Executor network = Runnable::run;
   volatile BooleanSupplier losesResponse = () -> false;
   volatile Report lastReport;
+  volatile boolean reconciles = true;
+  final List<Loss> losses = Collections.synchronizedList(new ArrayList<>());
 
   private final Map<String, Position> positions = new HashMap<>();
   private final Map<String, CompletableFuture<Boolean>> waiting = new HashMap<>();
   private final Set<String> woken = new HashSet<>();
   private final List<Map.Entry<String, Message>> stored = new ArrayList<>();
+  private final Set<Map.Entry<String, SentBatch>> batches = new HashSet<>();
+
+  /** Returns the action that takes all brokers back to their current state. */
+  synchronized Runnable backup() {
+    var savedPositions = Map.copyOf(positions);
+    var savedMessages = List.copyOf(stored);
+    var savedBatches = Set.copyOf(batches);
+    return () -> {
+      positions.clear();
+      positions.putAll(savedPositions);
+      stored.clear();
+      stored.addAll(savedMessages);
+      batches.clear();
+      batches.addAll(savedBatches);
+    };
+  }
 
   synchronized List<Message> messages() {
     return stored.stream().map(Map.Entry::getValue).toList();
@@ -128,13 +148,16 @@ final class FakeBrokers implements OutboxBrokers {
         broker,
         () -> {
           String key = broker + lease.source();
-          Position before =
-              positions.getOrDefault(key, new Position(0, "", 0, ByteBuffer.allocate(0)));
+          Position before = positions.getOrDefault(key, UNCLAIMED);
           if (before.epoch() < lease.epoch() || before.isHeldBy(lease)) {
             positions.put(
                 key,
                 new Position(
-                    lease.epoch(), lease.holder(), before.sequence() + 1, before.lastBatch()));
+                    lease.epoch(),
+                    lease.holder(),
+                    before.sequence() + 1,
+                    before.lastBatchSequence(),
+                    before.lastBatch()));
           }
           return positions.get(key);
         });
@@ -150,7 +173,7 @@ final class FakeBrokers implements OutboxBrokers {
     return request(
         broker,
         () -> {
-          Position position = positions.get(broker + lease.source());
+          Position position = positions.getOrDefault(broker + lease.source(), UNCLAIMED);
           if (!position.isHeldBy(lease) || position.sequence() != sequence) {
             return new Fenced(position);
           }
@@ -172,8 +195,31 @@ final class FakeBrokers implements OutboxBrokers {
           messages.forEach(message -> stored.add(Map.entry(broker, message)));
           positions.put(
               broker + lease.source(),
-              new Position(lease.epoch(), lease.holder(), sequence + 1, identity));
+              new Position(lease.epoch(), lease.holder(), sequence + 1, sequence, identity));
+          batches.add(Map.entry(broker, SentBatch.of(lease.source(), sequence, identity)));
+          batches.add(Map.entry(broker, new SentBatch(lease.source(), sequence, 0)));
           return new Stored(sequence + 1);
+        });
+  }
+
+  @Override
+  public CompletableFuture<Comparison> reconcile(
+      String broker, Lease lease, Reconciliation request) {
+    return request(
+        broker,
+        () -> {
+          Position position = positions.getOrDefault(broker + lease.source(), UNCLAIMED);
+          if (!reconciles) {
+            return NotCompared.UNSUPPORTED;
+          }
+          if (!position.isHeldBy(lease) || position.sequence() != request.sequence()) {
+            return NotCompared.FENCED;
+          }
+          losses.addAll(request.losses());
+          return new Compared(
+              request.batches().stream()
+                  .map(it -> !batches.contains(Map.entry(broker, it)))
+                  .toList());
         });
   }
 

@@ -25,8 +25,11 @@ import io.escrowmq.broker.operating.CheckRulesCatalogTable;
 import io.escrowmq.broker.operating.StoredValues;
 import io.escrowmq.broker.operating.UserCatalogTable;
 import io.escrowmq.broker.operating.UserTable;
+import io.escrowmq.broker.outbox.OutboxReconciler;
 import io.escrowmq.broker.outbox.OutboxService;
 import io.escrowmq.broker.outbox.RelayRegistry;
+import io.escrowmq.broker.outbox.SenderRegistry;
+import io.escrowmq.broker.outbox.SenderRewindReporter;
 import io.escrowmq.broker.quotas.QuotaCatalogTable;
 import io.escrowmq.broker.retention.TopicCleaner;
 import io.escrowmq.broker.runtime.AppendPoller;
@@ -86,6 +89,8 @@ final class BrokerComponents {
   private final PeriodicTaskRunner periodicTaskRunner;
   private final CounterRates rates;
   private final SagaEngine sagas;
+  private final SenderRegistry senders;
+  private final SenderRewindReporter senderRewinds;
   private final TopicCleaner cleaner;
   private final List<BrokerFeature> features;
   private final BrokerFeature.QueueWatcher[] queueWatchers;
@@ -114,7 +119,11 @@ final class BrokerComponents {
     sagas = sagas();
     streams = streams();
     cleaner = core.newTopicCleaner(links.withUncopiedMessages(core.unread()));
-    outboxes = outboxes();
+    RelayRegistry relays = new RelayRegistry(core.storage(), core.audit(), time);
+    senders = new SenderRegistry(core.storage(), time);
+    senderRewinds =
+        new SenderRewindReporter(core.storage(), core.runtime(), relays, core.recovery());
+    outboxes = outboxes(relays);
     operations = operations();
     core.topicManager()
         .changes()
@@ -193,13 +202,20 @@ final class BrokerComponents {
         core.counters());
   }
 
-  private OutboxService outboxes() {
+  private OutboxService outboxes(RelayRegistry relays) {
     return new OutboxService(
         sending.messageWriter,
         sending.admission,
         core.counters(),
         core.runtime(),
-        new RelayRegistry(core.storage(), core.audit(), core.runtime().time()));
+        relays,
+        senders,
+        new OutboxReconciler(
+            core.storage().tables(),
+            core.runtime().time(),
+            senders,
+            senderRewinds,
+            core.recovery()));
   }
 
   private ShardForwarder forwarder() {
@@ -384,6 +400,10 @@ final class BrokerComponents {
         TopicLayouts.UPDATE_INTERVAL_MS,
         "updating resized topics",
         core.topicManager().layouts()::update);
+    periodicTaskRunner.every(
+        SenderRegistry.EXPIRY_INTERVAL_MS, "deleting old outbox batches", senders::deleteExpired);
+    periodicTaskRunner.every(
+        SenderRewindReporter.UPDATE_INTERVAL_MS, "reporting senders", senderRewinds::update);
     core.clock().start(core.storage());
     LOG.info(
         "broker {} of cluster {} serves {} topics and {} consumer groups",

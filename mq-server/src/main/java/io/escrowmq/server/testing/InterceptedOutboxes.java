@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Refused;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Stored;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import java.time.Duration;
 import java.util.List;
@@ -63,6 +64,12 @@ final class InterceptedOutboxes implements OutboxServices {
   @Override
   public CompletionStage<OutboxPosition> claim(OutboxLease lease) {
     return outboxes.claim(lease);
+  }
+
+  @Override
+  public CompletionStage<Optional<List<Boolean>>> reconcile(
+      OutboxLease lease, OutboxReconciliation request) {
+    return outboxes.reconcile(lease, request);
   }
 
   @Override

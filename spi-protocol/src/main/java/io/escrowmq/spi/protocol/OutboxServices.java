@@ -4,9 +4,12 @@ import io.escrowmq.spi.protocol.outbox.OutboxAdmin;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.storage.Internal;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -26,6 +29,13 @@ public interface OutboxServices {
 
   /** Stores all messages and the identity of a batch, or nothing. Safe to repeat. */
   CompletionStage<OutboxAppendResult> append(OutboxBatch batch);
+
+  /**
+   * Records the request's losses, and returns for each of its batches whether the broker has lost
+   * the batch. Returns empty if the broker has another lease or sequence. Safe to repeat.
+   */
+  CompletionStage<Optional<List<Boolean>>> reconcile(
+      OutboxLease lease, OutboxReconciliation request);
 
   /** Records the state of the table. Fails unless the lease holds the source. */
   CompletionStage<Void> report(OutboxLease lease, OutboxReport report);

@@ -7,8 +7,10 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.access.ForeignText;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.storage.MessageProperties;
+import java.time.Duration;
 import java.util.regex.Pattern;
 
 /** Validates the requests of relays. Each method throws {@link BrokerException}. */
@@ -17,6 +19,7 @@ final class OutboxChecks {
   private static final Pattern SOURCE = Pattern.compile("[A-Za-z0-9_.:-]{1,127}");
   private static final int MAX_HOLDER_CHARS = 255;
   private static final int MAX_REPORT_TEXT_CHARS = 1_000;
+  private static final Duration MAX_KEEP_SENT = Duration.ofDays(30);
 
   private OutboxChecks() {}
 
@@ -45,6 +48,26 @@ final class OutboxChecks {
     require(
         batch.identity().size() <= OutboxBatch.MAX_IDENTITY_BYTES,
         "the identity of a batch may have at most " + OutboxBatch.MAX_IDENTITY_BYTES + " bytes");
+  }
+
+  static void checkReconciliation(OutboxReconciliation request) {
+    checkSource(request.origin());
+    require(
+        request.keepSentMs() >= 0 && request.keepSentMs() <= MAX_KEEP_SENT.toMillis(),
+        "sent batches may be kept for 0 to " + MAX_KEEP_SENT.toDays() + " days");
+    require(
+        request.batches().size() <= OutboxReconciliation.MAX_BATCHES
+            && request.losses().size() <= OutboxReconciliation.Kind.values().length,
+        "a reconciliation may have "
+            + OutboxReconciliation.MAX_BATCHES
+            + " batches, and one loss of each kind");
+    request.batches().forEach(batch -> checkSource(batch.source()));
+    for (OutboxReconciliation.Loss loss : request.losses()) {
+      checkSource(loss.source());
+      require(
+          loss.sequence() >= 0 && loss.fromMs() >= 0 && loss.toMs() >= 0 && loss.messages() >= 0,
+          "the numbers of a loss must not be negative");
+    }
   }
 
   static void checkMessage(SendRequest message) {

@@ -19,6 +19,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Refusal;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
@@ -29,10 +30,12 @@ import io.escrowmq.tx.DecisionLoop.Step;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,19 +56,32 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
   private final BrokerCounters counters;
   private final BrokerRuntime runtime;
   private final RelayRegistry relays;
+  private final SenderRegistry senders;
+  private final OutboxReconciler reconciler;
 
   public OutboxService(
       MessageWriter writer,
       MessageAdmission admission,
       BrokerCounters counters,
       BrokerRuntime runtime,
-      RelayRegistry relays) {
+      RelayRegistry relays,
+      SenderRegistry senders,
+      OutboxReconciler reconciler) {
     this.writer = writer;
     this.admission = admission;
 
     this.counters = counters;
     this.runtime = runtime;
     this.relays = relays;
+    this.senders = senders;
+    this.reconciler = reconciler;
+  }
+
+  /**
+   * Returns the longest time for which a relay can send a batch again; 0 if no relay keeps batches.
+   */
+  public long longestKeepSentMs() {
+    return senders.longestKeepSentMs();
   }
 
   @Override
@@ -148,7 +164,10 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
         batch.lease(),
         row,
         next,
-        writes.stream().map(MessageWrite::mutation).toList(),
+        Stream.concat(
+                senders.record(batch, current.lastBatchSequence(), writes).stream(),
+                writes.stream().map(MessageWrite::mutation))
+            .toList(),
         () -> {
           writes.forEach(write -> write.onStored(counters));
           return new OutboxAppendResult.Stored(next.sequence(), false);
@@ -186,6 +205,17 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
       }
     }
     return writes;
+  }
+
+  @Override
+  public CompletionStage<Optional<List<Boolean>>> reconcile(
+      OutboxLease lease, OutboxReconciliation request) {
+    return writer
+        .admissionControl()
+        .serve(() ->
+            CompletableFuture.supplyAsync(
+                () -> reconciler.reconcile(lease, readOwned(lease).position(), request),
+                runtime.workers()));
   }
 
   @Override

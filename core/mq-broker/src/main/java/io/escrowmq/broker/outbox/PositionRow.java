@@ -26,8 +26,21 @@ record PositionRow(Bytes key, long version, String owner, OutboxPosition positio
   private static final int FORMAT = 1;
   private static final int MAX_ATTEMPTS = 20;
 
+  /** Returns the key of a source under the broker name that a lease addresses. */
+  static String keyOf(String source, OutboxLease lease) {
+    return source + "/" + lease.brokerNameIndex();
+  }
+
+  static String sourceOf(String positionKey) {
+    return positionKey.substring(0, positionKey.indexOf('/'));
+  }
+
   static PositionRow read(Tables tables, OutboxLease lease) {
-    Bytes key = Bytes.utf8(lease.source() + "/" + lease.brokerNameIndex());
+    return read(tables, keyOf(lease.source(), lease));
+  }
+
+  static PositionRow read(Tables tables, String positionKey) {
+    Bytes key = Bytes.utf8(positionKey);
     return tables
         .get(TABLE, key)
         .map(PositionRow::decode)

@@ -121,6 +121,12 @@ public final class RelayRegistry implements OutboxAdmin {
     return relay.signal();
   }
 
+  /** Whether a source has reported after a time of {@link TimeSource#steadyMs}. */
+  boolean hasReportedAfter(String source, long steadyMs) {
+    Relay relay = relays.get(source);
+    return relay != null && relay.heardMs() > steadyMs;
+  }
+
   void wakeAll() {
     relays.values().forEach(relay -> relay.signal().wake());
   }

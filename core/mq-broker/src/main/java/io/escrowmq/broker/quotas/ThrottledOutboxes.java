@@ -8,6 +8,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Refusal;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -72,6 +74,12 @@ record ThrottledOutboxes(OutboxServices outboxes, QuotaScope scope) implements O
   @Override
   public CompletionStage<OutboxPosition> claim(OutboxLease lease) {
     return outboxes.claim(lease);
+  }
+
+  @Override
+  public CompletionStage<Optional<List<Boolean>>> reconcile(
+      OutboxLease lease, OutboxReconciliation request) {
+    return outboxes.reconcile(lease, request);
   }
 
   @Override

@@ -6,8 +6,11 @@ import io.escrowmq.spi.protocol.outbox.OutboxAdmin;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -29,6 +32,12 @@ record NamedOutboxes(OutboxServices outboxes, NamedSendServices sending, int nam
   @Override
   public CompletionStage<OutboxPosition> claim(OutboxLease lease) {
     return outboxes.claim(lease.withBrokerNameIndex(nameIndex));
+  }
+
+  @Override
+  public CompletionStage<Optional<List<Boolean>>> reconcile(
+      OutboxLease lease, OutboxReconciliation request) {
+    return outboxes.reconcile(lease.withBrokerNameIndex(nameIndex), request);
   }
 
   @Override

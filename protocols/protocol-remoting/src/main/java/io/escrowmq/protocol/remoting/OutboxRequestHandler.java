@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /** Handles the requests of outbox relays ({@code docs/formats/outbox.md}). Never blocks. */
 final class OutboxRequestHandler {
@@ -43,6 +44,12 @@ final class OutboxRequestHandler {
                           from.clientId(),
                           from.remoteAddress())))
               .thenApply(OutboxRequestHandler::result);
+      case RequestCodes.OUTBOX_RECONCILE ->
+          outboxes
+              .reconcile(lease(fields), OutboxBatchDecoder.decodeReconciliation(body))
+              .thenApply(lost ->
+                  lost.map(OutboxRequestHandler::comparison)
+                      .orElseGet(() -> RemotingResponse.success(Map.of("result", "FENCED"))));
       case RequestCodes.OUTBOX_REPORT ->
           outboxes.report(lease(fields), report(fields)).thenApply(_ -> RemotingResponse.success());
       case RequestCodes.OUTBOX_WAKE ->
@@ -117,5 +124,10 @@ final class OutboxRequestHandler {
             "lastBatchSequence",
             Long.toString(position.lastBatchSequence())),
         position.lastBatch().toArray());
+  }
+
+  private static RemotingResponse comparison(List<Boolean> lost) {
+    String digits = lost.stream().map(it -> it ? "1" : "0").collect(Collectors.joining());
+    return RemotingResponse.success(Map.of("result", "COMPARED", "lost", digits));
   }
 }

@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Refusal;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
 import io.escrowmq.spi.protocol.security.Principal;
@@ -18,6 +19,7 @@ import io.escrowmq.spi.protocol.security.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -62,6 +64,12 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
       }
     }
     return refusals;
+  }
+
+  @Override
+  public CompletionStage<Optional<List<Boolean>>> reconcile(
+      OutboxLease lease, OutboxReconciliation request) {
+    return asCaller(user -> broker.outboxes().reconcile(lease.withUser(user), request));
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.nio.ByteBuffer;
@@ -110,6 +111,33 @@ final class RelayTransport implements OutboxBrokers {
   }
 
   @Override
+  public CompletableFuture<Comparison> reconcile(
+      String broker, Lease lease, Reconciliation request) {
+    OutboxReconciliation sent =
+        new OutboxReconciliation(
+            request.sequence(),
+            request.origin(),
+            request.keepSentMs(),
+            request.batches().stream()
+                .map(it ->
+                    new OutboxReconciliation.SentBatch(
+                        it.source(), it.sequence(), it.fingerprint()))
+                .toList(),
+            request.losses().stream()
+                .map(it ->
+                    new OutboxReconciliation.Loss(
+                        OutboxReconciliation.Kind.valueOf(it.kind().name()),
+                        it.source(),
+                        it.sequence(),
+                        it.fromMs(),
+                        it.toMs(),
+                        it.messages()))
+                .toList());
+    return call(broker, it -> it.reconcile(leaseOf(lease), sent))
+        .thenApply(lost -> lost.<Comparison>map(Compared::new).orElse(NotCompared.FENCED));
+  }
+
+  @Override
   public CompletableFuture<Void> report(String broker, Lease lease, Report report) {
     return CompletableFuture.completedFuture(null);
   }
@@ -156,6 +184,7 @@ final class RelayTransport implements OutboxBrokers {
         position.epoch(),
         position.holder(),
         position.sequence(),
+        position.lastBatchSequence(),
         ByteBuffer.wrap(position.lastBatch().toArray()));
   }
 }

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.zip.CRC32C;
 
 /**
  * The brokers, as an outbox relay uses them. Each broker keeps one {@link Position} for each
@@ -42,9 +43,11 @@ public interface OutboxBrokers {
    * A broker's state of a source.
    *
    * @param sequence the value that the next append must pass
+   * @param lastBatchSequence the sequence of the last stored batch; 0 if there is none
    * @param lastBatch the identity of the last stored batch; empty if there is none
    */
-  record Position(long epoch, String holder, long sequence, ByteBuffer lastBatch) {
+  record Position(
+      long epoch, String holder, long sequence, long lastBatchSequence, ByteBuffer lastBatch) {
 
     /** Whether the broker accepts the batches of this lease. */
     public boolean isHeldBy(Lease lease) {
@@ -130,6 +133,66 @@ public interface OutboxBrokers {
   record Report(
       String description, long waitingRows, long oldestAgeMs, long rejectedRows, String error) {}
 
+  /**
+   * Names a batch that a broker has acknowledged.
+   *
+   * @param fingerprint 1 plus the CRC-32C of the batch's identity; 0 for any identity
+   */
+  record SentBatch(String source, long sequence, long fingerprint) {
+
+    public static SentBatch of(String source, long sequence, ByteBuffer identity) {
+      CRC32C crc = new CRC32C();
+      crc.update(identity.duplicate());
+      return new SentBatch(source, sequence, crc.getValue() + 1);
+    }
+  }
+
+  /** The end that has lost batches, as in {@code docs/formats/outbox.md}. */
+  enum LossKind {
+    BROKER_REPLAYED(0),
+    BROKER_NOT_KEPT(1),
+    SENDER(2),
+    BOTH(3);
+
+    final byte code;
+
+    LossKind(int code) {
+      this.code = (byte) code;
+    }
+  }
+
+  /**
+   * A period whose batches are lost.
+   *
+   * @param sequence that of the source's last surviving batch
+   * @param messages the number of messages that the relay sends again
+   */
+  record Loss(LossKind kind, String source, long sequence, long fromMs, long toMs, long messages) {}
+
+  /**
+   * Batches to compare with a broker's store, and the results of earlier comparisons.
+   *
+   * @param sequence the value that the next append would pass
+   * @param origin the table's first source
+   * @param keepSentMs 0 if the relay keeps no batches
+   */
+  record Reconciliation(
+      long sequence, String origin, long keepSentMs, List<SentBatch> batches, List<Loss> losses) {}
+
+  /** The outcome of a reconciliation. */
+  sealed interface Comparison {}
+
+  /** Has for each batch of the request whether the broker has lost the batch. */
+  record Compared(List<Boolean> lost) implements Comparison {}
+
+  /** The reason why a broker has compared nothing. */
+  enum NotCompared implements Comparison {
+    /** The broker has another lease or sequence. */
+    FENCED,
+    /** The server is of an earlier release. */
+    UNSUPPORTED
+  }
+
   /** Returns the sorted names of all brokers from the cached route, reachable or not. */
   CompletableFuture<List<String>> brokers();
 
@@ -161,6 +224,9 @@ public interface OutboxBrokers {
    */
   CompletableFuture<AppendResult> append(
       String broker, Lease lease, long sequence, ByteBuffer identity, List<Message> messages);
+
+  /** Asks which batches a broker has lost, and reports losses to its operators. Safe to repeat. */
+  CompletableFuture<Comparison> reconcile(String broker, Lease lease, Reconciliation request);
 
   /**
    * Reports to a broker on which the lease has claimed the source. A broker shows a relay as silent

@@ -7,6 +7,7 @@ import io.escrowmq.light.internal.outbox.OutboxBrokers.Refusal;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
@@ -15,7 +16,31 @@ final class OutboxCodec {
 
   private static final int MESSAGE_HEADER_BYTES = 4 * Integer.BYTES + Long.BYTES;
 
+  /** Bounds a source of 127 ASCII characters together with its numbers. */
+  private static final int MAX_RECONCILIATION_ITEM_BYTES = 168;
+
   private OutboxCodec() {}
+
+  static byte[] encodeReconciliation(OutboxBrokers.Reconciliation request) {
+    int items = 1 + request.batches().size() + request.losses().size();
+    ByteBuffer out = ByteBuffer.allocate(items * MAX_RECONCILIATION_ITEM_BYTES);
+    putText(out.putLong(request.sequence()), request.origin()).putLong(request.keepSentMs());
+    out.putShort((short) request.batches().size());
+    for (OutboxBrokers.SentBatch batch : request.batches()) {
+      putText(out, batch.source()).putLong(batch.sequence()).putLong(batch.fingerprint());
+    }
+    out.put((byte) request.losses().size());
+    for (OutboxBrokers.Loss loss : request.losses()) {
+      putText(out.put(loss.kind().code), loss.source()).putLong(loss.sequence());
+      out.putLong(loss.fromMs()).putLong(loss.toMs()).putLong(loss.messages());
+    }
+    return Arrays.copyOf(out.array(), out.position());
+  }
+
+  private static ByteBuffer putText(ByteBuffer out, String text) {
+    byte[] bytes = text.getBytes(UTF_8);
+    return out.putShort((short) bytes.length).put(bytes);
+  }
 
   static byte[] encodeBatch(ByteBuffer identity, List<Message> messages) {
     byte[][] topics = new byte[messages.size()][];

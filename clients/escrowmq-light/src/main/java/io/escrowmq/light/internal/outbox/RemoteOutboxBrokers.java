@@ -180,7 +180,7 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
     return sendClaim(broker, lease)
         .thenApply(response -> {
           Position position = position(response);
-          long lastBatchSequence = response.number("lastBatchSequence");
+          long lastBatchSequence = position.lastBatchSequence();
           if (!position.isHeldBy(lease)) {
             return new Fenced(position);
           }
@@ -190,6 +190,23 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
           return lastBatchSequence == sequence && position.lastBatch().equals(identity)
               ? new Stored(position.sequence())
               : new Fenced(position);
+        });
+  }
+
+  @Override
+  public CompletableFuture<Comparison> reconcile(
+      String broker, Lease lease, Reconciliation request) {
+    OutboundRequest encoded =
+        request(ProtocolCodes.OUTBOX_RECONCILE, lease)
+            .withBody(OutboxCodec.encodeReconciliation(request));
+    return wire.ask(broker, encoded, "comparing the outbox's sent batches", HANDLED_CODES)
+        .thenApply(response -> {
+          if (response.code() == ProtocolCodes.NOT_SUPPORTED) {
+            return NotCompared.UNSUPPORTED;
+          }
+          return response.field("result").equals("COMPARED")
+              ? new Compared(response.field("lost").chars().mapToObj(it -> it == '1').toList())
+              : NotCompared.FENCED;
         });
   }
 
@@ -271,6 +288,7 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
         response.number("epoch"),
         response.field("holder"),
         response.number("sequence"),
+        response.number("lastBatchSequence"),
         response.body().slice());
   }
 }

@@ -8,12 +8,15 @@ import io.escrowmq.spi.protocol.OutboxBatch;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
 import io.escrowmq.spi.storage.Bytes;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Decodes the body of an outbox relay's append ({@code docs/formats/outbox.md}). Stateless. */
+/** Decodes the bodies of an outbox relay's requests ({@code docs/formats/outbox.md}). Stateless. */
 public final class OutboxBatchDecoder {
 
   private static final String PRODUCER_GROUP = "escrowmq-outbox";
@@ -63,5 +66,37 @@ public final class OutboxBatchDecoder {
         .contents(new String(in.bytes32(), UTF_8), ByteBuffer.wrap(in.bytes32()))
         .newTopic("", NEW_TOPIC_QUEUES)
         .build();
+  }
+
+  /** Throws {@link ProtocolException} if the body is malformed. */
+  public static OutboxReconciliation decodeReconciliation(ByteBuffer body) {
+    ByteReader in = new ByteReader(body);
+    try {
+      return new OutboxReconciliation(
+          in.int64(),
+          in.text16(),
+          in.int64(),
+          in.list(in.uint16(), _ -> new SentBatch(in.text16(), in.int64(), in.int64())),
+          in.list(in.uint8(), OutboxBatchDecoder::loss));
+    } catch (IllegalArgumentException e) {
+      throw new ProtocolException(
+          ProtocolException.Fault.BAD_BODY,
+          "the reconciliation of an outbox is " + e.getMessage() + "; see docs/formats/outbox.md",
+          e);
+    }
+  }
+
+  private static Loss loss(ByteReader in) {
+    int kind = in.uint8();
+    if (kind >= OutboxReconciliation.Kind.values().length) {
+      throw in.malformed("a loss has the unknown kind " + kind);
+    }
+    return new Loss(
+        OutboxReconciliation.Kind.values()[kind],
+        in.text16(),
+        in.int64(),
+        in.int64(),
+        in.int64(),
+        in.int64());
   }
 }

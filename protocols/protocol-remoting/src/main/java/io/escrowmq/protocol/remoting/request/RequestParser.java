@@ -96,6 +96,7 @@ public final class RequestParser {
       case RequestCodes.OUTBOX_CLAIM,
           RequestCodes.OUTBOX_APPEND,
           RequestCodes.OUTBOX_REPORT,
+          RequestCodes.OUTBOX_RECONCILE,
           RequestCodes.OUTBOX_WAKE,
           RequestCodes.OUTBOX_AWAIT_WAKE ->
           new RemotingRequest.Outbox(fields, body);

@@ -1,0 +1,202 @@
+package io.escrowmq.outbox;
+
+import io.escrowmq.light.internal.outbox.OutboxBrokers;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.SentBatch;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The database's record of the batches that one broker has acknowledged: the kept batches, and the
+ * last batch, which is written to {@code escrow_outbox_relay} once a second. Outlives the epochs of
+ * the lease, so that a relay remembers a batch that both ends have lost. Not thread-safe.
+ */
+final class SentBatchLog {
+  /** Followed by the broker's name. */
+  static final String ROW_PREFIX = "sent:";
+
+  private final String broker;
+  private final RelayConnection connection;
+  private final String table;
+  private final RowStore rows;
+  private final KeptBatchStore kept;
+
+  /** See {@link BatchContent#layouts}. */
+  private final Map<String, Integer> layouts = new TreeMap<>();
+
+  /** The topics whose layout version has decreased since the last reconciliation. */
+  private final Set<String> rewoundTopics = new HashSet<>();
+
+  private LastBatch last = LastBatch.NONE;
+  private boolean unsaved;
+  private long lastNumber;
+
+  /** The last batch that a relay knew in an epoch. The sequence is 0 if the source has no batch. */
+  record LastBatch(SentBatch batch, long sentAtMs, long epoch) {
+    static final LastBatch NONE = new LastBatch(new SentBatch("", 0, 0), 0, 0);
+  }
+
+  SentBatchLog(
+      String broker,
+      RelayConnection connection,
+      OutboxTable table,
+      RowStore rows,
+      KeptBatchStore kept) {
+    this.broker = broker;
+    this.connection = connection;
+    this.table = table.relayTableName();
+    this.rows = rows;
+    this.kept = kept;
+  }
+
+  String broker() {
+    return broker;
+  }
+
+  KeptBatchStore kept() {
+    return kept;
+  }
+
+  /** Returns the last batch that this relay has recorded, whatever the database has. */
+  LastBatch remembered() {
+    return last;
+  }
+
+  /** Reads the newest kept batch, before the first claim of an epoch. */
+  void open() throws SQLException {
+    unsaved = false;
+    layouts.clear();
+    Optional<KeptBatch> newest = kept.newest(broker);
+    lastNumber = newest.map(KeptBatch::number).orElse(0L);
+    if (newest.isPresent()) {
+      layouts.putAll(kept.content(broker, newest.get()).layouts());
+    }
+  }
+
+  LastBatch readLast() throws SQLException {
+    return connection
+        .query(
+            "select source_id, heartbeat, inherited_batch, holder, epoch from "
+                + table
+                + " where name = ?",
+            List.of(ROW_PREFIX + broker),
+            row ->
+                new LastBatch(
+                    new SentBatch(row.getString(1), row.getLong(2), row.getLong(3)),
+                    -row.getLong(4),
+                    row.getLong(5)))
+        .stream()
+        .findFirst()
+        .orElse(LastBatch.NONE);
+  }
+
+  /**
+   * Fails if a later epoch has written the row. The time is negated, so that no relay takes it for
+   * a holder.
+   */
+  void writeLast(LastBatch next) throws SQLException {
+    SentBatch batch = next.batch();
+    List<Object> values =
+        List.of(
+            batch.source(),
+            batch.sequence(),
+            batch.fingerprint(),
+            -next.sentAtMs(),
+            next.epoch(),
+            ROW_PREFIX + broker,
+            next.epoch());
+    String update =
+        "update "
+            + table
+            + " set source_id = ?, heartbeat = ?, inherited_batch = ?, holder = ?, epoch = ? where name = ? and epoch <= ?";
+    if (connection.updateRows(update, values) == 0) {
+      LastBatch stored = readLast();
+      if (stored.equals(LastBatch.NONE)) {
+        connection.update(
+            "insert into "
+                + table
+                + " (source_id, heartbeat, inherited_batch, holder, epoch, name) values (?, ?, ?, ?, ?, ?)",
+            values.subList(0, values.size() - 1));
+      } else if (!stored.equals(next)) {
+        throw new SQLException("another relay has taken the lease");
+      }
+    }
+    last = next;
+    unsaved = false;
+  }
+
+  /** Writes the last batch if it has changed, unless the database has lost that batch. */
+  void flush() throws SQLException {
+    if (unsaved) {
+      if (kept.isEnabled()
+          && kept.newest(broker).filter(it -> it.number() == lastNumber).isEmpty()) {
+        throw new SQLException(
+            "the database has lost a kept batch; the relay reads the tables again");
+      }
+      writeLast(last);
+    }
+  }
+
+  /** Returns the value for the next batch's {@link BatchIdentity#previousSequence}. */
+  long previousSequence() {
+    return kept.isEnabled() ? last.batch().sequence() : BatchIdentity.NOT_KEPT;
+  }
+
+  /**
+   * Records a batch that the broker has stored, and returns the number of rows deleted from the
+   * outbox.
+   */
+  int add(SentBatch batch, BatchIdentity identity, List<OutboxRow> sent) throws SQLException {
+    long sentAtMs = identity.sentAtMs();
+    int deleted;
+    if (kept.isEnabled()) {
+      // The lease's heartbeat does not reveal a database that has lost only the batches since the
+      // last flush.
+      deleted =
+          kept.keep(
+              broker,
+              new KeptBatch(
+                  lastNumber + 1, batch, identity.previousSequence(), sentAtMs, sent.size()),
+              new BatchContent(layouts, sent),
+              unsaved);
+      lastNumber++;
+    } else {
+      deleted = rows.delete(OutboxRow.ids(sent));
+    }
+    last = new LastBatch(batch, sentAtMs, last.epoch());
+    unsaved = true;
+    return deleted;
+  }
+
+  void onSending(String topic, int layout) {
+    if (kept.isEnabled() && layout != OutboxBrokers.FIRST_LAYOUT) {
+      layouts.put(topic, layout);
+    }
+  }
+
+  /**
+   * Whether messages with this layout must wait for a reconciliation. If a topic's layout went
+   * back, this broker may have lost earlier messages of keys that belong to other brokers again.
+   */
+  boolean delays(String topic, int layout) {
+    if (layouts.getOrDefault(topic, layout) <= layout) {
+      return false;
+    }
+    rewoundTopics.add(topic);
+    return true;
+  }
+
+  boolean needsReconciliation() {
+    return !rewoundTopics.isEmpty();
+  }
+
+  /** Records that the broker has all batches. */
+  void onReconciled() {
+    layouts.keySet().removeAll(rewoundTopics);
+    rewoundTopics.clear();
+  }
+}

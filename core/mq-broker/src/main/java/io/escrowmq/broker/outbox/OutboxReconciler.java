@@ -1,0 +1,138 @@
+package io.escrowmq.broker.outbox;
+
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.broker.recovery.UnrepairedPeriod;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.protocol.outbox.OutboxPosition;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Tells a relay which batches the store has lost, and reports the relay's conclusions. Thread-safe;
+ * blocks.
+ */
+public final class OutboxReconciler {
+
+  static final String BOTH_REWOUND =
+      "The broker's store and the sender's database both went back, so neither knows the messages of this period. Reconcile the receivers' records with the sender's.";
+  private static final String NOT_KEPT =
+      "The broker has lost messages that the relay has not kept. Send them again from the sender's records, and set or raise escrowmq.client.recovery.keep-sent in all instances.";
+
+  private final Tables tables;
+  private final TimeSource time;
+  private final SenderRegistry senders;
+  private final SenderRewindReporter senderRewinds;
+  private final RecoveryLog recovery;
+
+  public OutboxReconciler(
+      Tables tables,
+      TimeSource time,
+      SenderRegistry senders,
+      SenderRewindReporter senderRewinds,
+      RecoveryLog recovery) {
+    this.tables = tables;
+    this.time = time;
+    this.senders = senders;
+    this.senderRewinds = senderRewinds;
+    this.recovery = recovery;
+  }
+
+  Optional<List<Boolean>> reconcile(
+      OutboxLease lease, OutboxPosition position, OutboxReconciliation request) {
+    OutboxChecks.checkReconciliation(request);
+    if (position.isHeldBy(lease) && request.keepSentMs() > 0) {
+      senders.register(lease, request.origin(), request.keepSentMs());
+    }
+    if (!position.isHeldBy(lease) || position.sequence() != request.sequence()) {
+      return Optional.empty();
+    }
+    request.losses().forEach(loss -> report(lease, request.origin(), loss));
+    Map<String, OutboxPosition> positions = new HashMap<>();
+    positions.put(PositionRow.keyOf(lease.source(), lease), position);
+    List<Boolean> lost = new ArrayList<>();
+    for (SentBatch batch : request.batches()) {
+      String key = PositionRow.keyOf(batch.source(), lease);
+      lost.add(
+          isLost(
+              key,
+              positions.computeIfAbsent(key, _ -> PositionRow.read(tables, key).position()),
+              batch));
+    }
+    return Optional.of(lost);
+  }
+
+  /**
+   * A relay of an earlier release reuses sequences after a rewind, so the identities are compared
+   * too.
+   */
+  private boolean isLost(String key, OutboxPosition position, SentBatch batch) {
+    if (batch.sequence() == position.lastBatchSequence()) {
+      return differs(batch, BatchRow.fingerprintOf(position.lastBatch()));
+    }
+    return batch.sequence() > position.lastBatchSequence()
+        || BatchRow.firstAfter(tables, key, batch.sequence() - 1)
+            .filter(row ->
+                row.sequence() == batch.sequence()
+                    ? differs(batch, row.fingerprint())
+                    : row.previousSequence() < batch.sequence())
+            .isPresent();
+  }
+
+  private static boolean differs(SentBatch batch, long fingerprint) {
+    return batch.fingerprint() != 0 && batch.fingerprint() != fingerprint;
+  }
+
+  private void report(OutboxLease lease, String origin, Loss loss) {
+    String key = PositionRow.keyOf(loss.source(), lease);
+    OutboxChecks.checkOwner(loss.source(), PositionRow.read(tables, key).owner(), lease.user());
+    String occurrence = key + "/" + loss.sequence();
+    switch (loss.kind()) {
+      case BROKER_REPLAYED ->
+          recovery.write(
+              recovery.repaired(
+                  brokerRewound(occurrence, loss),
+                  Repair.MESSAGES_RESENT,
+                  occurrence,
+                  loss.messages()));
+      case BROKER_NOT_KEPT -> reportPeriod(brokerRewound(occurrence, loss), origin, loss, NOT_KEPT);
+      case BOTH -> reportPeriod(brokerRewound(occurrence, loss), origin, loss, BOTH_REWOUND);
+      case SENDER ->
+          senderRewinds.add(
+              new SenderRewindRow(
+                  key,
+                  PositionRow.keyOf(lease.source(), lease),
+                  origin,
+                  lease.user(),
+                  loss.sequence(),
+                  loss.fromMs(),
+                  time.nowMs(),
+                  false));
+    }
+  }
+
+  private RecoveryId brokerRewound(String occurrence, Loss loss) {
+    return recovery.open(
+        RecoveryKind.BROKER_REWOUND,
+        "",
+        occurrence,
+        Math.min(loss.fromMs(), time.nowMs()),
+        time.nowMs());
+  }
+
+  private void reportPeriod(RecoveryId event, String origin, Loss loss, String reason) {
+    recovery.write(
+        recovery.unrepaired(
+            event, new UnrepairedPeriod(origin, loss.fromMs(), loss.toMs(), reason)));
+  }
+}

@@ -1,0 +1,222 @@
+package io.escrowmq.broker.outbox;
+
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.UnrepairedPeriod;
+import io.escrowmq.broker.recovery.UnresolvedMessage;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageIndex;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lists the messages whose transactions a sender's database has lost: those of all batches after
+ * the last batch that the database knows. {@link ResentMessageMatcher} then removes the messages
+ * that the table sends again. Thread-safe; blocks. One thread calls {@link #update}.
+ */
+public final class SenderRewindReporter {
+
+  /** The interval of {@link #update}. */
+  public static final long UPDATE_INTERVAL_MS = 2_000;
+
+  /** The original of a copy takes its source back, and reports, within this time. */
+  private static final long ORIGINAL_TIMEOUT_MS = 12_000;
+
+  /** A report within this time may have been sent before the change of the source. */
+  private static final long LATE_REPORT_MS = 4_000;
+
+  private static final long RETENTION_MS = Duration.ofDays(30).toMillis();
+  private static final String NOT_LISTED =
+      "The sender's database may have lost the transactions of this period's messages, which the broker cannot list. Reconcile the topics' messages with the sender's records, and set or raise escrowmq.client.recovery.keep-sent in all instances.";
+  private static final Logger LOG = LoggerFactory.getLogger(SenderRewindReporter.class);
+
+  private final Storage storage;
+  private final TimeSource time;
+  private final RelayRegistry relays;
+  private final RecoveryLog recovery;
+  private final ResentMessageMatcher matcher;
+
+  /**
+   * For each stored row, the {@link TimeSource#steadyMs} at which this broker first saw the row.
+   */
+  private final Map<SenderRewindRow, Long> rewinds = new ConcurrentHashMap<>();
+
+  /** Loads the stored rewinds. */
+  public SenderRewindReporter(
+      Storage storage, BrokerRuntime runtime, RelayRegistry relays, RecoveryLog recovery) {
+    this.storage = storage;
+    this.time = runtime.time();
+    this.relays = relays;
+    this.recovery = recovery;
+    this.matcher = new ResentMessageMatcher(storage.tables(), runtime.peers(), recovery);
+    SenderRewindRow.readAll(storage.tables())
+        .forEach(row -> rewinds.put(row, runtime.time().steadyMs()));
+  }
+
+  /** Stores a relay's notice. A source has one predecessor, so a further notice is a repetition. */
+  void add(SenderRewindRow rewind) {
+    if (rewinds.keySet().stream()
+        .noneMatch(it -> it.successorKey().equals(rewind.successorKey()))) {
+      StoreWrites.atomic(
+          storage,
+          WriteBatch.builder().durability(Durability.DURABLE).add(rewind.put()).build(),
+          () -> rewinds.put(rewind, time.steadyMs()));
+    }
+  }
+
+  /** Reports the rewinds that have not turned out to be copies, and updates their lists. */
+  public void update() {
+    for (SenderRewindRow rewind : oldestFirst()) {
+      long seenMs = rewinds.getOrDefault(rewind, 0L);
+      if (rewind.listed() && time.nowMs() - rewind.noticedAtMs() > RETENTION_MS) {
+        replace(rewind, List.of());
+      } else if (!rewind.listed() && time.steadyMs() - seenMs >= ORIGINAL_TIMEOUT_MS) {
+        decide(rewind, seenMs);
+      }
+    }
+    matcher.update(oldestFirst().stream().filter(SenderRewindRow::listed).toList());
+  }
+
+  private List<SenderRewindRow> oldestFirst() {
+    return rewinds.keySet().stream()
+        .sorted(Comparator.comparingLong(SenderRewindRow::noticedAtMs))
+        .toList();
+  }
+
+  private void decide(SenderRewindRow rewind, long seenMs) {
+    // A backup from before an earlier rewind also lacks all batches of the sources since then.
+    Map<String, Long> lostAfter = new TreeMap<>(Map.of(rewind.positionKey(), rewind.sequence()));
+    Map<String, Long> listedAfter = new HashMap<>();
+    for (SenderRewindRow earlier : oldestFirst()) {
+      if (earlier.listed() && lostAfter.containsKey(earlier.positionKey())) {
+        lostAfter.putIfAbsent(earlier.successorKey(), 0L);
+        listedAfter.put(earlier.positionKey(), earlier.sequence());
+      }
+    }
+    List<SenderRewindRow> listings = new ArrayList<>();
+    if (lostAfter.keySet().stream()
+        .anyMatch(
+            key -> relays.hasReportedAfter(PositionRow.sourceOf(key), seenMs + LATE_REPORT_MS))) {
+      LOG.warn(
+          "outbox {} is a copy of outbox {}, which is still in use",
+          PositionRow.sourceOf(rewind.successorKey()),
+          rewind.origin());
+    } else {
+      lostAfter.forEach((key, sequence) -> listings.add(rewind.listing(key, sequence)));
+      listings.forEach(it -> list(it, listedAfter.getOrDefault(it.positionKey(), Long.MAX_VALUE)));
+    }
+    replace(rewind, listings);
+  }
+
+  private void replace(SenderRewindRow rewind, List<SenderRewindRow> listings) {
+    WriteBatch.Builder batch =
+        WriteBatch.builder().add(new Mutation.Delete(SenderRewindRow.TABLE, rewind.key()));
+    listings.forEach(it -> batch.add(it.put()));
+    StoreWrites.atomic(
+        storage,
+        batch.build(),
+        () -> {
+          listings.forEach(it -> rewinds.put(it, time.steadyMs()));
+          rewinds.remove(rewind);
+        });
+  }
+
+  private void list(SenderRewindRow rewind, long maxSequence) {
+    long last =
+        Math.min(
+            maxSequence,
+            PositionRow.read(storage.tables(), rewind.positionKey())
+                .position()
+                .lastBatchSequence());
+    if (last <= rewind.sequence()) {
+      return;
+    }
+    RecoveryId event =
+        recovery.open(
+            RecoveryKind.SENDER_REWOUND,
+            rewind.origin(),
+            rewind.successorKey(),
+            rewind.fromMs(),
+            rewind.noticedAtMs());
+    long previous = rewind.sequence();
+    long previousMs = rewind.fromMs();
+    // The database has no record of a batch that was not kept. Such a batch is certainly lost only
+    // after a lost one.
+    Iterable<BatchRow> batches =
+        BatchRow.after(storage.tables(), rewind.positionKey(), previous)
+                .map(BatchRow::decode)
+                .takeWhile(it -> it.sequence() <= last)
+                .dropWhile(it -> !it.kept())
+            ::iterator;
+    for (BatchRow batch : batches) {
+      if (batch.previousSequence() != previous) {
+        reportPeriod(event, rewind, previousMs, batch.storedAtMs(), NOT_LISTED);
+      }
+      recovery.write(
+          recovery.unresolved(
+              event, batch.messages().stream().map(it -> describe(it, batch)).toList()));
+      previous = batch.sequence();
+      previousMs = batch.storedAtMs();
+    }
+    if (previous < last) {
+      reportPeriod(event, rewind, previousMs, rewind.noticedAtMs(), NOT_LISTED);
+    }
+    reportBrokerRewinds(event, rewind, previousMs);
+  }
+
+  /**
+   * If the store went back after the source's last batch, later batches may be lost at both ends.
+   */
+  private void reportBrokerRewinds(RecoveryId event, SenderRewindRow rewind, long lastBatchMs) {
+    if (recovery.reports().stream()
+        .anyMatch(it -> it.kind() == RecoveryKind.BROKER_REWOUND && it.toMs() > lastBatchMs)) {
+      reportPeriod(event, rewind, lastBatchMs, rewind.noticedAtMs(), OutboxReconciler.BOTH_REWOUND);
+    }
+  }
+
+  private void reportPeriod(
+      RecoveryId event, SenderRewindRow rewind, long fromMs, long toMs, String reason) {
+    recovery.write(
+        recovery.unrepaired(event, new UnrepairedPeriod(rewind.origin(), fromMs, toMs, reason)));
+  }
+
+  /** The index lacks a message that is still delayed, or that retention has deleted. */
+  private UnresolvedMessage describe(BatchRow.Entry entry, BatchRow batch) {
+    MessageIndex.Query query =
+        new MessageIndex.Query(
+            entry.topic(),
+            MessageIndex.Field.UNIQUE_ID,
+            entry.id(),
+            0,
+            Long.MAX_VALUE,
+            1,
+            Optional.empty());
+    Optional<Message> stored = storage.index().find(query).messages().stream().findFirst();
+    return new UnresolvedMessage(
+        entry.id(),
+        entry.topic(),
+        stored.map(it -> String.join(" ", it.keys())).orElse(""),
+        stored.map(Message::queue).orElse(-1),
+        stored.map(Message::queueOffset).orElse(-1L),
+        batch.storedAtMs(),
+        entry.contentHash(),
+        UnresolvedMessage.Reason.NO_TRANSACTION);
+  }
+}

@@ -1,0 +1,80 @@
+package io.escrowmq.broker.outbox;
+
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.Tables;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A table's change of its source, because its database did not know the broker's last batch.
+ *
+ * @param positionKey that of the former source
+ * @param successorKey that of the new source
+ * @param sequence that of the former source's last batch that the database knows
+ * @param fromMs the time of that batch
+ * @param listed whether the later batches have been reported
+ */
+record SenderRewindRow(
+    String positionKey,
+    String successorKey,
+    String origin,
+    String user,
+    long sequence,
+    long fromMs,
+    long noticedAtMs,
+    boolean listed) {
+
+  static final String TABLE = "outbox-rewinds";
+  private static final int FORMAT = 1;
+
+  static List<SenderRewindRow> readAll(Tables tables) {
+    return TableScan.all(tables, TABLE).stream()
+        .map(SenderRewindRow::decode)
+        .sorted(Comparator.comparingLong(SenderRewindRow::noticedAtMs))
+        .toList();
+  }
+
+  static SenderRewindRow decode(TableRow row) {
+    ByteReader in = ByteReader.ofRow("the rewind of an outbox", row.value().toArray());
+    int _ = in.rowVersion(FORMAT);
+    return new SenderRewindRow(
+        in.text16(),
+        in.text16(),
+        in.text16(),
+        in.text16(),
+        in.int64(),
+        in.int64(),
+        in.int64(),
+        in.bool());
+  }
+
+  /** Returns the record that this rewind has listed a source's batches after a sequence. */
+  SenderRewindRow listing(String lostKey, long afterSequence) {
+    return new SenderRewindRow(
+        lostKey, successorKey, origin, user, afterSequence, fromMs, noticedAtMs, true);
+  }
+
+  Bytes key() {
+    return Bytes.utf8(positionKey + "/" + successorKey);
+  }
+
+  Mutation put() {
+    ByteWriter value =
+        new ByteWriter()
+            .int8(FORMAT)
+            .text16(positionKey)
+            .text16(successorKey)
+            .text16(origin)
+            .text16(user)
+            .int64(sequence)
+            .int64(fromMs)
+            .int64(noticedAtMs)
+            .bool(listed);
+    return new Mutation.Put(TABLE, key(), Bytes.wrap(value.toArray()));
+  }
+}
