@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.outbox.OutboxTable;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -16,6 +17,7 @@ import java.util.Optional;
  *     and 4 MiB for the rows of {@link TransactionMode#OUTBOX}
  * @param relay false if this process leaves the rows of {@code escrow_outbox} to other processes
  * @param withoutTransaction what a send does on a thread that has no transaction
+ * @param keepSent how long the relay keeps sent messages, to send them again if a broker loses them
  */
 public record OutboxSettings(
     Optional<String> group,
@@ -24,7 +26,8 @@ public record OutboxSettings(
     boolean compressBatches,
     Optional<Integer> maxBodyBytes,
     boolean relay,
-    WithoutTransaction withoutTransaction) {
+    WithoutTransaction withoutTransaction,
+    Optional<Duration> keepSent) {
 
   /**
    * What a send does on a thread that has no transaction, such as a worker of a parallel stream.
@@ -61,6 +64,42 @@ public record OutboxSettings(
           "escrowmq.client.send.without-transaction=outbox needs the mode outbox",
           "Set escrowmq.client.transactions=outbox, or choose direct or refuse.");
     }
+    keepSent.ifPresent(time -> checkKeepSent(time, transactions));
+  }
+
+  private static void checkKeepSent(Duration time, TransactionMode transactions) {
+    if (transactions != TransactionMode.OUTBOX) {
+      throw new SetupException(
+          "escrowmq.client.recovery.keep-sent needs the mode outbox",
+          "Set escrowmq.client.transactions=outbox, or remove the setting.");
+    }
+    try {
+      OutboxTable.create().keepingSent(time);
+    } catch (IllegalArgumentException e) {
+      throw new SetupException(
+          "escrowmq.client.recovery.keep-sent is invalid: " + e.getMessage(),
+          "Specify a time with its unit, such as 24h, or remove the setting.");
+    }
+  }
+
+  /** Creates settings that keep no sent messages. */
+  public OutboxSettings(
+      Optional<String> group,
+      TransactionMode transactions,
+      Duration commitPatience,
+      boolean compressBatches,
+      Optional<Integer> maxBodyBytes,
+      boolean relay,
+      WithoutTransaction withoutTransaction) {
+    this(
+        group,
+        transactions,
+        commitPatience,
+        compressBatches,
+        maxBodyBytes,
+        relay,
+        withoutTransaction,
+        Optional.empty());
   }
 
   /** Creates settings with a relay and {@link WithoutTransaction#DIRECT}. */

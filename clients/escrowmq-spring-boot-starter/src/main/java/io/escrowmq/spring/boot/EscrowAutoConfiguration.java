@@ -42,6 +42,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
@@ -140,7 +141,11 @@ public class EscrowAutoConfiguration {
             send.compressBatches(),
             send.maxBodyBytes(),
             environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true),
-            send.withoutTransaction()),
+            send.withoutTransaction(),
+            Optional.ofNullable(
+                Binder.get(environment)
+                    .bindOrCreate("escrowmq.client.recovery", EscrowRecoveryProperties.class)
+                    .keepSent())),
         Optional.ofNullable(database.getIfAvailable()));
   }
 

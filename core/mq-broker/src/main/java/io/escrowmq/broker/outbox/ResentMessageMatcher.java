@@ -4,6 +4,7 @@ import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.spi.storage.Tables;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -74,14 +75,15 @@ final class ResentMessageMatcher {
     if (after >= maxSequence) {
       return after;
     }
-    Iterable<BatchRow> batches =
+    Iterator<BatchRow> batches =
         BatchRow.after(tables, sender.positionKey(), after)
-                .map(BatchRow::decode)
-                .takeWhile(it -> it.sequence() <= maxSequence)
-            ::iterator;
+            .map(BatchRow::decode)
+            .takeWhile(it -> it.sequence() <= maxSequence)
+            .iterator();
     Map<String, String> hashes = new HashMap<>();
     long last = after;
-    for (BatchRow batch : batches) {
+    while (batches.hasNext()) {
+      BatchRow batch = batches.next();
       if (hashes.size() >= MAX_PENDING_IDS) {
         recovery.write(recovery.sentAgain(sender.origin(), hashes));
         hashes.clear();

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -159,13 +160,14 @@ public final class SenderRewindReporter {
     long previousMs = rewind.fromMs();
     // The database has no record of a batch that was not kept. Such a batch is certainly lost only
     // after a lost one.
-    Iterable<BatchRow> batches =
+    Iterator<BatchRow> batches =
         BatchRow.after(storage.tables(), rewind.positionKey(), previous)
-                .map(BatchRow::decode)
-                .takeWhile(it -> it.sequence() <= last)
-                .dropWhile(it -> !it.kept())
-            ::iterator;
-    for (BatchRow batch : batches) {
+            .map(BatchRow::decode)
+            .takeWhile(it -> it.sequence() <= last)
+            .dropWhile(it -> !it.kept())
+            .iterator();
+    while (batches.hasNext()) {
+      BatchRow batch = batches.next();
       if (batch.previousSequence() != previous) {
         reportPeriod(event, rewind, previousMs, batch.storedAtMs(), NOT_LISTED);
       }

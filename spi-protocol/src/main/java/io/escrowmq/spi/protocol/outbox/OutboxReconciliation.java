@@ -34,7 +34,7 @@ public record OutboxReconciliation(
   public record Loss(
       Kind kind, String source, long sequence, long fromMs, long toMs, long messages) {}
 
-  /** The end that has lost batches. The ordinals are part of the wire format. */
+  /** The end that has lost batches. */
   public enum Kind {
     /** The broker, and the relay sends the batches again. */
     BROKER_REPLAYED,

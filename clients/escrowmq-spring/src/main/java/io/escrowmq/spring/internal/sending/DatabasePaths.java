@@ -6,9 +6,11 @@ import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.Implementation;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.internal.JournalTable;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -46,6 +48,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
 
   private final TransactionMode mode;
   private final BusinessDatabase database;
+  private final boolean keepsSent;
   private final HalfMessagePath half;
   private final OutboxPath outbox;
   private final AfterCommitPath afterCommit;
@@ -62,6 +65,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   public DatabasePaths(PlainSender plain, OutboxSettings settings, BusinessDatabase database) {
     this.mode = settings.transactions();
     this.database = database;
+    this.keepsSent = settings.keepSent().isPresent() && settings.relay();
     this.half = new HalfMessagePath(plain.client(), settings, database);
     this.outbox = new OutboxPath(plain.client(), settings, database);
     this.afterCommit = new AfterCommitPath(plain);
@@ -96,13 +100,27 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
 
   /**
    * Starts the background work. Logs a failure instead of throwing, so that the application starts
-   * even if its database is unavailable or lacks tables that only some features need.
+   * even if its database is unavailable or lacks tables that only some features need. Only a
+   * setting without its table is refused.
    */
   @Override
   public void resume() {
+    requireSentTable();
     startBackgroundWork();
     checkTables();
     missingTable.ifPresent(it -> log.warn("Transactional messages cannot be sent yet: {}", it));
+  }
+
+  private void requireSentTable() {
+    try {
+      if (keepsSent && !database.access().hasTable(ApplicationTable.OUTBOX_SENT.tableName())) {
+        throw new SetupException(
+            "escrowmq.client.recovery.keep-sent is set, but the table escrow_outbox_sent is missing",
+            "Create the table with the script of 'mq ddl recovery' (docs/spring-tables.md), or remove the setting.");
+      }
+    } catch (SQLException e) {
+      log.debug("The table of sent batches cannot be checked; the relay reports the failure", e);
+    }
   }
 
   /** In the mode {@code auto}, an application needs no table until it sends in a transaction. */

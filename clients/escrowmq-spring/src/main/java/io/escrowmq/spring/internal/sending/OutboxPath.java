@@ -72,7 +72,8 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     OutboxTable located = OutboxTable.create().inSchema(database.schema().orElse(null));
     this.client = client;
     this.database = database;
-    this.table = settings.maxBodyBytes().map(located::withMaxBodyBytes).orElse(located);
+    OutboxTable limited = settings.maxBodyBytes().map(located::withMaxBodyBytes).orElse(located);
+    this.table = settings.keepSent().map(limited::keepingSent).orElse(limited);
     this.active = settings.relay();
     this.selected = settings.transactions() == TransactionMode.OUTBOX;
   }

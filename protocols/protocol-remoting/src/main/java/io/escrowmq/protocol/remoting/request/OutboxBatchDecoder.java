@@ -9,6 +9,7 @@ import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Kind;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
 import io.escrowmq.spi.storage.Bytes;
@@ -25,6 +26,10 @@ public final class OutboxBatchDecoder {
    * The number of queues that clients assume when they route to a topic that does not exist yet.
    */
   private static final int NEW_TOPIC_QUEUES = 4;
+
+  /** The index is the code on the wire. */
+  private static final List<Kind> LOSS_KINDS =
+      List.of(Kind.BROKER_REPLAYED, Kind.BROKER_NOT_KEPT, Kind.SENDER, Kind.BOTH);
 
   private OutboxBatchDecoder() {}
 
@@ -88,15 +93,10 @@ public final class OutboxBatchDecoder {
 
   private static Loss loss(ByteReader in) {
     int kind = in.uint8();
-    if (kind >= OutboxReconciliation.Kind.values().length) {
+    if (kind >= LOSS_KINDS.size()) {
       throw in.malformed("a loss has the unknown kind " + kind);
     }
     return new Loss(
-        OutboxReconciliation.Kind.values()[kind],
-        in.text16(),
-        in.int64(),
-        in.int64(),
-        in.int64(),
-        in.int64());
+        LOSS_KINDS.get(kind), in.text16(), in.int64(), in.int64(), in.int64(), in.int64());
   }
 }
