@@ -111,7 +111,20 @@ public final class ApplicationClient {
 
   /** Makes a request that stores messages of the topic. Returns empty after a justified refusal. */
   public <T> Optional<T> send(String topic, Supplier<CompletionStage<T>> request) {
-    return attempt(broker.model().maySend(topic), () -> awaitThrottled(request.get()));
+    return attemptSend(topic, () -> awaitThrottled(request.get()));
+  }
+
+  /** Like {@link #send}, for a request that waits for its own response. */
+  public <T> Optional<T> attemptSend(String topic, Supplier<T> request) {
+    try {
+      return attempt(broker.model().maySend(topic), request);
+    } catch (BrokerException e) {
+      if (e.code() != ErrorCode.OVERLOADED || !broker.model().isResizing(topic)) {
+        throw e;
+      }
+      broker.record("refused", e.code());
+      return Optional.empty();
+    }
   }
 
   /**

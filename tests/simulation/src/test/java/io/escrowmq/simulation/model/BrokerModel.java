@@ -146,6 +146,17 @@ public final class BrokerModel {
     return mayAccess(topic) && !has(Restriction.Kind.TOPIC_READ_ONLY, topic);
   }
 
+  /** Whether keyed sends may have to wait for a transaction from before a resize. */
+  public boolean isResizing(String topic) {
+    return held.inTransactions()
+        .anyMatch(it -> it.topic().equals(topic) && it.layout() < topic(topic).layout());
+  }
+
+  /** Whether only a quota can delay or refuse a send. */
+  public boolean mustAccept(String topic) {
+    return maySend(topic) && !isResizing(topic);
+  }
+
   public boolean mayConsume(GroupSpec group) {
     return mayAccess(group.topic())
         && !has(Restriction.Kind.GROUP_DISABLED, group.name())

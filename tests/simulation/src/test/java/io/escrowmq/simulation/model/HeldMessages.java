@@ -46,11 +46,14 @@ public final class HeldMessages {
   }
 
   public List<SentMessage> of(String topic) {
-    return Stream.concat(
-            delayed.stream().map(Delayed::message),
-            unreleased.stream().flatMap(it -> it.messages().stream()))
+    return Stream.concat(delayed.stream().map(Delayed::message), inTransactions())
         .filter(it -> it.topic().equals(topic))
         .toList();
+  }
+
+  /** Returns the messages of the transactions that are undecided or wait for another one. */
+  public Stream<SentMessage> inTransactions() {
+    return unreleased.stream().flatMap(it -> it.messages().stream());
   }
 
   public boolean isEmpty() {

@@ -262,7 +262,7 @@ final class SendSteps {
       String topic = newLines.getFirst().topic();
       BrokerModel model = broker.model();
       // Under a quota, the call blocks until the clock moves.
-      if (!model.maySend(topic)
+      if (!model.mustAccept(topic)
           || model.has(Restriction.Kind.TOPIC_QUOTA, topic)
           || !broker.node().isBucketReachable()) {
         return false;
@@ -297,7 +297,7 @@ final class SendSteps {
   record RelayOutbox(List<Draft> rows) implements Step {
     @Override
     public boolean apply(SimulatedBroker broker) {
-      return broker.model().maySend(rows.getFirst().topic())
+      return broker.model().mustAccept(rows.getFirst().topic())
           && byQueue(broker, rows).stream().allMatch(it -> relay(broker, it));
     }
 

@@ -148,7 +148,7 @@ final class StorageSteps {
   record PowerCutDuringSend(Draft draft, boolean written) implements Step {
     @Override
     public boolean apply(SimulatedBroker broker) {
-      if (!broker.model().maySend(draft.topic())) {
+      if (!broker.model().mustAccept(draft.topic())) {
         return false;
       }
       ApplicationClient client = broker.client();

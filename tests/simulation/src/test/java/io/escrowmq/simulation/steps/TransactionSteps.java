@@ -3,6 +3,7 @@ package io.escrowmq.simulation.steps;
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.simulation.driver.ApplicationClient;
 import io.escrowmq.simulation.driver.SimulatedBroker;
+import io.escrowmq.simulation.model.BrokerModel;
 import io.escrowmq.simulation.model.Draft;
 import io.escrowmq.simulation.model.HeldMessages;
 import io.escrowmq.simulation.model.Invariant;
@@ -54,6 +55,9 @@ final class TransactionSteps {
   private static final String CLIENT = ApplicationClient.CLIENT_ID;
   private static final Duration DELAY = Duration.ofMinutes(30);
 
+  /** The time in which a resize notices a decision. */
+  private static final Duration RESIZE_DELAY = Duration.ofMillis(250);
+
   private TransactionSteps() {}
 
   enum Decider {
@@ -86,9 +90,7 @@ final class TransactionSteps {
                   MessageProperties.TRANSACTION, "true", MessageProperties.PRODUCER_GROUP, GROUP));
       Optional<TxHandle> handle =
           client
-              .attempt(
-                  broker.model().maySend(draft.topic()),
-                  () -> client.await(client.sending(message).send(request)))
+              .attemptSend(draft.topic(), () -> client.await(client.sending(message).send(request)))
               .map(receipt -> new TxHandle(receipt.positions().getFirst(), receipt.queueOffset()));
       handle.ifPresent(it ->
           broker
@@ -104,7 +106,7 @@ final class TransactionSteps {
   record BeginTransaction(List<Draft> drafts, boolean delayed) implements Step {
     @Override
     public boolean apply(SimulatedBroker broker) {
-      if (!maySend(broker, drafts)) {
+      if (!mustAccept(broker, drafts)) {
         return false;
       }
       ApplicationClient client = broker.client();
@@ -135,7 +137,7 @@ final class TransactionSteps {
   record BeginOrderedTransaction(List<Draft> drafts) implements Step {
     @Override
     public boolean apply(SimulatedBroker broker) {
-      if (!maySend(broker, drafts)) {
+      if (!mustAccept(broker, drafts)) {
         return false;
       }
       ApplicationClient client = broker.client();
@@ -259,7 +261,14 @@ final class TransactionSteps {
       SimulatedBroker broker, Transaction transaction, boolean commit, Decider by) {
     boolean decided = request(broker, transaction, commit, by, Response.DECIDED);
     if (decided) {
-      broker.model().held().decide(transaction, commit, broker.nowMs());
+      BrokerModel model = broker.model();
+      boolean resizing = model.topics().stream().anyMatch(it -> model.isResizing(it.name()));
+      model.held().decide(transaction, commit, broker.nowMs());
+      if (resizing) {
+        broker.inspector().inspect();
+        broker.deployment().advance(RESIZE_DELAY);
+        broker.deployment().inspect();
+      }
     }
     return decided;
   }
@@ -343,8 +352,8 @@ final class TransactionSteps {
     };
   }
 
-  private static boolean maySend(SimulatedBroker broker, List<Draft> drafts) {
-    return drafts.stream().allMatch(it -> broker.model().maySend(it.topic()));
+  private static boolean mustAccept(SimulatedBroker broker, List<Draft> drafts) {
+    return drafts.stream().allMatch(it -> broker.model().mustAccept(it.topic()));
   }
 
   private static String keyOf(List<SentMessage> messages) {
