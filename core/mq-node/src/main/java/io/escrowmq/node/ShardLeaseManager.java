@@ -134,13 +134,20 @@ final class ShardLeaseManager {
   }
 
   /**
-   * Acquires the first leases and waits until their shards are open, then starts the background
-   * thread.
+   * Acquires the first leases and renews them until their shards are open, then starts the
+   * background thread.
    */
   void start(String address) {
     self = new ServerState(settings.serverName(), address, "", true);
     List<Thread> opening = runRound();
-    opening.forEach(thread -> background.join(thread, OPEN_TIMEOUT));
+    long roundsLeft = OPEN_TIMEOUT.dividedBy(roundInterval());
+    for (Thread thread : opening) {
+      while (!background.join(thread, roundInterval())
+          && !Thread.currentThread().isInterrupted()
+          && roundsLeft-- > 0) {
+        runRoundSafely();
+      }
+    }
     runRoundSafely();
     background.startThread("shard-keeper", this::runLoop);
   }
@@ -183,11 +190,14 @@ final class ShardLeaseManager {
     }
   }
 
+  private Duration roundInterval() {
+    return Duration.ofMillis(Math.max(100, settings.lease().toMillis() / ROUNDS_PER_LEASE));
+  }
+
   private void runLoop() {
-    long pauseMs = Math.max(100, settings.lease().toMillis() / ROUNDS_PER_LEASE);
     try {
       while (phase != Phase.STOPPED && !Thread.currentThread().isInterrupted()) {
-        boolean _ = background.await(wakeUp::tryAcquire, Duration.ofMillis(pauseMs));
+        boolean _ = background.await(wakeUp::tryAcquire, roundInterval());
         wakeUp.drainPermits();
         runRoundSafely();
       }

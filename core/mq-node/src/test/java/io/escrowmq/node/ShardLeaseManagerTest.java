@@ -67,6 +67,27 @@ final class ShardLeaseManagerTest {
   }
 
   @Test
+  void leasesAreRenewedWhileTheFirstShardsOpen() {
+    ShardLeaseManager manager =
+        keeper(
+            "a",
+            shard -> {
+              if (shard.shard() == SHARDS - 1) {
+                time.advance(LEASE.dividedBy(2));
+                long firstExpiryNanos = time.nanos() + LEASE.toNanos() / 2;
+                Awaitility.await()
+                    .atMost(AWAIT_TIMEOUT)
+                    .until(() -> shard.isLeaseValid(firstExpiryNanos));
+              }
+              return open(shard);
+            });
+
+    manager.start("a:9876");
+
+    assertThat(shares()).containsExactly(Map.entry("a", SHARDS));
+  }
+
+  @Test
   void anOutageAfterTheShardsHaveOpenedDoesNotAbortTheStart() {
     AtomicInteger opened = new AtomicInteger();
     ShardLeaseManager manager =
