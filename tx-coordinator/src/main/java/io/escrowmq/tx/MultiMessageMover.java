@@ -45,6 +45,17 @@ final class MultiMessageMover implements TransactionMoves {
   }
 
   @Override
+  public CompletionStage<KeyLookup> find(String producerGroup, String key) {
+    TxHandle handle = handleGenerator.multiMessage(producerGroup, key);
+    return loop.read(() ->
+        new KeyLookup(
+            handle.toString(),
+            storage.escrow().status(handle.holdId()).state() == HoldStatus.State.UNKNOWN
+                ? Optional.empty()
+                : Optional.of(locationOf(handle, producerGroup, stateOf(handle)))));
+  }
+
+  @Override
   public CompletionStage<Location> locate(String transactionId, String producerGroup) {
     TxHandle handle = MultiMessageCoordinator.handle(transactionId);
     return loop.read(() -> locationOf(handle, producerGroup, stateOf(handle)));

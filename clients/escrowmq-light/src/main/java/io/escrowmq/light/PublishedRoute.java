@@ -211,6 +211,13 @@ record PublishedRoute(
     return stated.subList(0, Math.max(0, stated.size() - 1));
   }
 
+  /** Returns this route as senders saw it under a former layout. */
+  PublishedRoute withLayout(KeyLayout former) {
+    List<ServerChannel> writable = former.shares().stream().map(KeyLayout.Share::broker).toList();
+    return new PublishedRoute(
+        brokerQueues, writable, brokerNames, cluster, exists, List.of(former), former);
+  }
+
   /** Returns the broker of a transaction key, or another one if that broker refuses the topic. */
   ServerChannel writableBrokerOf(String key) {
     ServerChannel preferred = layout.shareOf(key).broker();

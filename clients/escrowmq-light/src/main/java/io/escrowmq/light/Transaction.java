@@ -6,6 +6,7 @@ import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -199,6 +200,10 @@ public final class Transaction {
       Outgoing message = addition.message();
       PublishedRoute route =
           routes.computeIfAbsent(message.topic(), topic -> routeOf(topic, deadline));
+      if (broker == null && transactions.mayRepeatKeys()) {
+        route = routeOfFirstAttempt(message, route, deadline);
+        routes.put(message.topic(), route);
+      }
       targetQueues.add(selectQueue(message, route));
     }
     // Only a request with the key can be ordered.
@@ -237,6 +242,48 @@ public final class Transaction {
     }
   }
 
+  /**
+   * Returns the route by which this key was used before a resize, or else the given route.
+   *
+   * @throws ClientException if a former broker has decided the key's transaction
+   */
+  private PublishedRoute routeOfFirstAttempt(Outgoing first, PublishedRoute route, long deadline) {
+    if (route.earlierLayouts().isEmpty()) {
+      return route;
+    }
+    Map<ServerChannel, KeyLayout> former = new LinkedHashMap<>();
+    route.earlierLayouts().forEach(layout -> former.put(brokerIn(layout, first), layout));
+    former.remove(brokerIn(route.layout(), first));
+    for (Map.Entry<ServerChannel, KeyLayout> each : former.entrySet()) {
+      InboundFrame found =
+          ClientFutures.await(
+              transactions.send(
+                  each.getKey(),
+                  opening().with("existingOnly", true),
+                  describeAdding(),
+                  deadline,
+                  true),
+              this::describeAdding);
+      if (!found.field("transactionId").isEmpty()) {
+        return route.withLayout(each.getValue());
+      }
+    }
+    return route;
+  }
+
+  private ServerChannel brokerIn(KeyLayout layout, Outgoing first) {
+    String orderingKey = first.orderingKey();
+    return orderingKey == null
+        ? layout.shareOf(key).broker()
+        : layout.selectQueue(orderingKey).broker();
+  }
+
+  private OutboundRequest opening() {
+    return new OutboundRequest(ProtocolCodes.OPEN_TRANSACTION)
+        .with("producerGroup", transactions.group())
+        .with("transactionKey", key);
+  }
+
   private PublishedRoute routeOf(String topic, long deadline) {
     return ClientFutures.await(
         transactions.clientContext().topicRouteCache().forSending(topic, deadline),
@@ -256,7 +303,7 @@ public final class Transaction {
   /**
    * Chooses a message's queue and, for the first message, the transaction's broker. The message's
    * ordering key, or else the transaction key, determines the broker, so a transaction that is
-   * repeated after a crash reaches the same broker, unless the topic was resized.
+   * repeated after a crash reaches the same broker.
    */
   private KeyLayout.TargetQueue selectQueue(Outgoing message, PublishedRoute route) {
     Optional<KeyLayout.TargetQueue> ordered = message.selectQueue(route.layout());
@@ -391,12 +438,9 @@ public final class Transaction {
     }
     // No message was acknowledged, so the transaction id is unknown. Open the transaction to get
     // the id and then decide it, because a message may still reach the broker.
-    OutboundRequest opening =
-        new OutboundRequest(ProtocolCodes.OPEN_TRANSACTION)
-            .with("producerGroup", transactions.group())
-            .with("transactionKey", key);
+
     return transactions
-        .send(holder, opening, describe(outcome), deadline, mayBlock)
+        .send(holder, opening(), describe(outcome), deadline, mayBlock)
         .thenCompose(opened ->
             transactions.send(
                 holder,

@@ -25,18 +25,21 @@ public final class Transactions {
   private final String group;
   private final Duration timeout;
   private final boolean ordered;
+  private final boolean uniqueKeys;
   private final Map<ServerChannel, DecisionLinger> lingers = new ConcurrentHashMap<>();
   private final AtomicBoolean warnedUnordered = new AtomicBoolean();
 
   Transactions(EscrowClient client, String group, Duration timeout) {
-    this(client, group, timeout, false);
+    this(client, group, timeout, false, false);
   }
 
-  private Transactions(EscrowClient client, String group, Duration timeout, boolean ordered) {
+  private Transactions(
+      EscrowClient client, String group, Duration timeout, boolean ordered, boolean uniqueKeys) {
     this.client = client;
     this.group = group;
     this.timeout = timeout;
     this.ordered = ordered;
+    this.uniqueKeys = uniqueKeys;
   }
 
   /**
@@ -45,7 +48,7 @@ public final class Transactions {
    */
   public Transactions timeout(Duration time) {
     return new Transactions(
-        client, group, EscrowClient.checkDuration("the timeout", time), ordered);
+        client, group, EscrowClient.checkDuration("the timeout", time), ordered, uniqueKeys);
   }
 
   /**
@@ -58,7 +61,16 @@ public final class Transactions {
    * warning.
    */
   public Transactions ordered() {
-    return new Transactions(client, group, timeout, true);
+    return new Transactions(client, group, timeout, true, uniqueKeys);
+  }
+
+  /**
+   * Returns a copy for an application that never begins two transactions with one key, not even
+   * after a crash. Otherwise the first message for a resized topic waits until the key's former
+   * brokers have been asked for the key.
+   */
+  public Transactions uniqueKeys() {
+    return new Transactions(client, group, timeout, ordered, true);
   }
 
   /** See {@link EscrowClient#begin}. */
@@ -114,6 +126,10 @@ public final class Transactions {
             new RetryingRequest.FixedOperation(
                 broker, request, LISTING, Set.of(), () -> true, true)),
         () -> LISTING);
+  }
+
+  boolean mayRepeatKeys() {
+    return !uniqueKeys;
   }
 
   boolean isOrdered() {

@@ -100,12 +100,35 @@ final class ReroutingTest {
     CompletableFuture<Void> moved =
         CompletableFuture.runAsync(() -> transactions.begin("new").send(keyed("2")));
     expect(former, "2", 1).answer(ProtocolCodes.STALE_LAYOUT);
+    former.next(ProtocolCodes.OPEN_TRANSACTION).answer(ProtocolCodes.SUCCESS);
     expect(next, "2", 2).answer(ProtocolCodes.SUCCESS, "transactionId", "B");
     moved.join();
 
     open.sendAllAsync(List.of(keyed("3")));
     expect(former, "3", 1).answer(ProtocolCodes.SUCCESS, "transactionId", "A");
     open.awaitHeld();
+  }
+
+  @Test
+  void aRepeatedTransactionKeyIsFoundAtItsFormerBroker() throws Exception {
+    Transactions transactions = client.transactions("bank", key -> Outcome.UNKNOWN);
+    former.addLayout("b", next);
+
+    CompletableFuture<Void> open =
+        CompletableFuture.runAsync(() -> transactions.begin("open").send(keyed("1")));
+    ReceivedRequest lookup = former.next(ProtocolCodes.OPEN_TRANSACTION);
+    assertThat(lookup.field("existingOnly")).isEqualTo("true");
+    lookup.answer(ProtocolCodes.SUCCESS, "transactionId", "A");
+    expect(former, "1", 1).answer(ProtocolCodes.SUCCESS, "transactionId", "A");
+    open.join();
+
+    CompletableFuture<Void> decided =
+        CompletableFuture.runAsync(() -> transactions.begin("decided").send(keyed("2")));
+    former.next(ProtocolCodes.OPEN_TRANSACTION).answer(ProtocolCodes.TRANSACTION_DECIDED);
+    assertThatThrownBy(decided::join).hasCauseInstanceOf(ClientException.class);
+
+    transactions.uniqueKeys().begin("new").sendAllAsync(List.of(keyed("3")));
+    expect(next, "3", 2).answer(ProtocolCodes.SUCCESS, "transactionId", "B");
   }
 
   @Test

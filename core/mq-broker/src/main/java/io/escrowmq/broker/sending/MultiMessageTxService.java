@@ -109,6 +109,11 @@ public final class MultiMessageTxService implements JointServices, TransactionMo
   }
 
   @Override
+  public CompletionStage<KeyLookup> find(String producerGroup, String key) {
+    return admissionControl.serve(() -> transactions.moves().find(producerGroup, key));
+  }
+
+  @Override
   public CompletionStage<Location> locate(String transactionId, String producerGroup) {
     return admissionControl.serve(() -> transactions.moves().locate(transactionId, producerGroup));
   }

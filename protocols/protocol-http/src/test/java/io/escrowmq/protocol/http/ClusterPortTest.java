@@ -21,9 +21,11 @@ import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.quotas.QuotaEntity;
 import io.escrowmq.spi.protocol.quotas.QuotaKind;
 import io.escrowmq.spi.protocol.quotas.QuotaLimits;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves;
 import io.netty.pkitesting.X509Bundle;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -321,6 +323,56 @@ final class ClusterPortTest {
         .hasMessageContaining("OTHER_BROKER");
     second.done(path + "/commit", Map.of("group", "resized", "messages", List.of(0, 1)));
     assertThat(all(receive(first, "resized", 32), "body")).containsExactly("ü0", "ü1");
+  }
+
+  @Test
+  void aCommittedKeyIsRefusedAfterAResize() throws Exception {
+    cluster.topic("reused", 1);
+    Map<String, String> opening = Map.of("group", "reused", "key", "k");
+    String path = "transactions/" + first.done("transactions", opening).path("id").asString();
+    first.done(path + "/messages", message("reused", "c", 0));
+    first.done(path + "/commit", Map.of("group", "reused", "messages", List.of(0)));
+
+    cluster.topic("reused", 0, 2);
+
+    assertThatThrownBy(() -> second.done("transactions", opening))
+        .hasMessageContaining("already committed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2})
+  void aKeyFromAShardsOwnPortIsFound(int shard) throws Exception {
+    String group = "direct" + shard;
+    Map<String, String> opening = Map.of("group", group, "key", "k");
+    String id =
+        cluster.shards.get(shard).client().done("transactions", opening).path("id").asString();
+
+    assertThat(second.done("transactions", opening).path("id").asString()).isEqualTo(id);
+
+    second.done("transactions/" + id + "/rollback", Map.of("group", group));
+    assertThatThrownBy(() -> first.done("transactions", opening))
+        .hasMessageContaining("already rolled back");
+  }
+
+  @Test
+  void aTransactionWhoseMoveIsForgottenGetsNoTwin() throws Exception {
+    int home = cluster.readPlacement(SagaDesk.TOPIC).layout().shardOf("k").shard();
+    int target = (home + 1) % 3;
+    String id = movesOf(home).find("aged", "k").toCompletableFuture().join().transactionId();
+    movesOf(target)
+        .adopt(new TransactionMoves.Move(id, target, "aged", "k", "client", 0))
+        .toCompletableFuture()
+        .join();
+
+    JsonNode opened = first.done("transactions", Map.of("group", "aged", "key", "k"));
+
+    assertThat(opened.path("repeated").asBoolean()).isTrue();
+    assertThat(all(first.get("checks/aged").json().path("transactions"), "handle"))
+        .containsExactly(id);
+  }
+
+  private TransactionMoves movesOf(int shard) {
+    return cluster.shards.get(shard).broker.sending().multiMessageTransactions().moves();
   }
 
   @Test

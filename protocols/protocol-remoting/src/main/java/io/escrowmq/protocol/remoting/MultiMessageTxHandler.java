@@ -77,13 +77,27 @@ final class MultiMessageTxHandler {
   /** Opens a transaction, or returns the transaction that was already opened with the same key. */
   private CompletionStage<RemotingResponse> open(RequestFields request, RemotingConnection from) {
     int immunity = request.numberOr("checkImmunitySeconds", -1);
+    var opening =
+        new JointServices.OpenRequest(
+            request.text("producerGroup"),
+            request.text("transactionKey"),
+            from.clientIdOrAddress(),
+            immunity < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(immunity)));
+    if (!request.flag("existingOnly", false)) {
+      return open(opening);
+    }
     return multiMessage()
-        .open(
-            new JointServices.OpenRequest(
-                request.text("producerGroup"),
-                request.text("transactionKey"),
-                from.clientIdOrAddress(),
-                immunity < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(immunity))))
+        .moves()
+        .find(opening.producerGroup(), opening.key())
+        .thenCompose(found ->
+            found.location().isPresent()
+                ? open(opening)
+                : CompletableFuture.completedFuture(RemotingResponse.success(CAPABILITIES)));
+  }
+
+  private CompletionStage<RemotingResponse> open(JointServices.OpenRequest opening) {
+    return multiMessage()
+        .open(opening)
         .thenApply(opened -> {
           Map<String, String> fields = new HashMap<>(CAPABILITIES);
           fields.put("transactionId", opened.transactionId());

@@ -72,6 +72,12 @@ record CheckedMultiMessageTx(
   }
 
   @Override
+  public CompletionStage<KeyLookup> find(String producerGroup, String key) {
+    return PermissionChecker.checkThenCall(
+        () -> requireProducer(producerGroup), () -> joint.moves().find(producerGroup, key));
+  }
+
+  @Override
   public CompletionStage<Location> locate(String transactionId, String producerGroup) {
     return PermissionChecker.checkThenCall(
         () -> requireProducer(producerGroup),

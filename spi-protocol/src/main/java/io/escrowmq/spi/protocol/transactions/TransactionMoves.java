@@ -13,6 +13,9 @@ import java.util.concurrent.CompletionStage;
  */
 public interface TransactionMoves {
 
+  /** Looks a key up among the transactions that this shard has opened. Opens nothing. */
+  CompletionStage<KeyLookup> find(String producerGroup, String key);
+
   /** Finds a transaction that this shard has or had. */
   CompletionStage<Location> locate(String transactionId, String producerGroup);
 
@@ -48,4 +51,12 @@ public interface TransactionMoves {
       String key,
       String clientId,
       long firstCheckAtMs) {}
+
+  /**
+   * The result of {@link #find}.
+   *
+   * @param transactionId the id that this shard gives the key's transaction
+   * @param location empty if the shard does not remember that transaction
+   */
+  record KeyLookup(String transactionId, Optional<Location> location) {}
 }

@@ -191,6 +191,12 @@ final class KeyedProducers {
       journal.put(handle.wire(), Decision.UNKNOWN);
       if (home != target.shard()) {
         move(client(key), id, home, target.shard());
+        var found = callMoves(client(key), home, it -> it.find(PRODUCER_GROUP, open.key()));
+        Invariant.IDEMPOTENCE.require(
+            found.transactionId().equals(id) && found.location().isPresent(),
+            "the key of %s was later found as %s",
+            id,
+            found);
       }
       var add = new JointServices.AddRequest(id, 0, entry.request(target, Map.of()));
       prepare(entry, target, it -> it.multiMessageTransactions().add(add).thenApply(_ -> handle))
@@ -207,10 +213,8 @@ final class KeyedProducers {
     callMoves(client, to, it -> it.adopt(moved.move().orElseThrow()));
   }
 
-  private static TransactionMoves.Location callMoves(
-      ClusterClient client,
-      int shard,
-      Function<TransactionMoves, CompletionStage<TransactionMoves.Location>> request) {
+  private static <T> T callMoves(
+      ClusterClient client, int shard, Function<TransactionMoves, CompletionStage<T>> request) {
     return client.retry(() ->
         client.call(shard, it -> request.apply(it.sending().multiMessageTransactions().moves())));
   }

@@ -44,7 +44,7 @@ final class HalfProducer {
   HalfProducer(SharedClient client, String group, Duration timeout, JournalDirectory journals) {
     this.wire = client.wire();
     this.transactions =
-        client.get().transactions(group, journals::outcome).timeout(timeout).ordered();
+        client.get().transactions(group, journals::outcome).timeout(timeout).ordered().uniqueKeys();
     this.journals = journals;
     this.keys = new JournalKeys(group, client.address().servers(), journals.hasSinglePool());
     this.cleaner = new JournalCleaner(journals, keys, this::undecidedKeys);

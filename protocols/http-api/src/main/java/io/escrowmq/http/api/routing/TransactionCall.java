@@ -117,6 +117,19 @@ public sealed interface TransactionCall<R> {
     }
   }
 
+  /** See {@link TransactionMoves#find}. */
+  record Find(String group, String key) implements TransactionCall<TransactionMoves.KeyLookup> {
+    @Override
+    public CompletionStage<TransactionMoves.KeyLookup> run(TransactionHandlers handlers) {
+      return handlers.moves().find(group, key);
+    }
+
+    @Override
+    public Class<TransactionMoves.KeyLookup> resultType() {
+      return TransactionMoves.KeyLookup.class;
+    }
+  }
+
   /** See {@link TransactionMoves#locate}. */
   record Locate(String id, String group) implements TransactionCall<TransactionMoves.Location> {
     @Override

@@ -16,6 +16,7 @@ import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.cluster.TopicPlacement;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.protocol.transactions.TransactionMoves.KeyLookup;
 import io.escrowmq.spi.protocol.transactions.TransactionMoves.Location;
 import io.escrowmq.spi.storage.TimeSource;
 import java.net.InetSocketAddress;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntPredicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +95,10 @@ public final class TransactionRouter {
       case TransactionCall.End it -> atHolder(it, it.id(), it.request().group());
       case TransactionCall.AnswerCheck it -> atHolder(it, it.handle(), it.group());
       case TransactionCall.OpenChecks it -> openChecks(it);
-      case TransactionCall.Locate _, TransactionCall.Move _, TransactionCall.Adopt _ ->
+      case TransactionCall.Find _,
+          TransactionCall.Locate _,
+          TransactionCall.Move _,
+          TransactionCall.Adopt _ ->
           throw new IllegalArgumentException("not a client's request: " + call);
     };
   }
@@ -103,14 +108,62 @@ public final class TransactionRouter {
     String key = JsonRequests.required("key", call.request().key());
     // The saga topic keeps its shards when the cluster grows, so a repeated key reaches the same
     // shard.
-    int home = placementOf(SagaDesk.TOPIC).layout().shardOf(key).shard();
-    TransactionHandlers.OpenResponse opened = await(transport.call(home, call));
-    if (opened.repeated()) {
-      int _ =
-          follow(home, await(transport.call(home, new TransactionCall.Locate(opened.id(), group))))
-              .requireOpen(key);
+    TopicLayout homes = placementOf(SagaDesk.TOPIC).layout();
+    int home = homes.shardOf(key).shard();
+    TransactionCall.Find find = new TransactionCall.Find(group, key);
+    KeyLookup atHome = await(transport.call(home, find));
+    Optional<Map.Entry<Integer, KeyLookup>> known =
+        atHome.location().isPresent()
+            ? Optional.of(Map.entry(home, atHome))
+            : findElsewhere(find, atHome.transactionId(), homes);
+    if (known.isEmpty()) {
+      return await(transport.call(home, call));
     }
-    return opened;
+    KeyLookup found = known.get().getValue();
+    int _ = follow(known.get().getKey(), found.location().orElseThrow()).requireOpen(key);
+    return new TransactionHandlers.OpenResponse(found.transactionId(), true);
+  }
+
+  /**
+   * Finds a transaction that another shard has opened for a direct client, or whose move the key's
+   * shard has forgotten.
+   */
+  private Optional<Map.Entry<Integer, KeyLookup>> findElsewhere(
+      TransactionCall.Find find, String homeId, TopicLayout homes) {
+    int home = homes.shardOf(find.key()).shard();
+    List<Map.Entry<Integer, CompletionStage<KeyLookup>>> lookups = new ArrayList<>();
+    IntStream.range(0, directory.brokers().size())
+        .filter(shard -> shard != home)
+        .forEach(shard -> {
+          lookups.add(
+              Map.entry(
+                  shard,
+                  transport
+                      .call(shard, new TransactionCall.Locate(homeId, find.group()))
+                      .thenApply(it -> new KeyLookup(homeId, Optional.of(it)))));
+          lookups.add(Map.entry(shard, transport.call(shard, find)));
+        });
+    for (var lookup : lookups) {
+      try {
+        KeyLookup found = await(lookup.getValue());
+        if (found.location().isPresent()) {
+          return Optional.of(Map.entry(lookup.getKey(), found));
+        }
+      } catch (BrokerException | HttpProblemException e) {
+        // An added shard that fails to start must not stop all transactions.
+        boolean optional =
+            homes.queuesOf(lookup.getKey()) == 0 && ShardResults.has(e, ErrorCode.NOT_SERVING);
+        if (!optional && !isUnknownToCaller(e)) {
+          throw e;
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isUnknownToCaller(RuntimeException failure) {
+    return ShardResults.has(failure, ErrorCode.TRANSACTION_NOT_FOUND)
+        || ShardResults.has(failure, ErrorCode.NO_PERMISSION);
   }
 
   private TopicPlacement placementOf(String topic) {
@@ -246,8 +299,7 @@ public final class TransactionRouter {
     try {
       return Optional.of(locate(id, group));
     } catch (BrokerException | HttpProblemException e) {
-      if (ShardResults.has(e, ErrorCode.TRANSACTION_NOT_FOUND)
-          || ShardResults.has(e, ErrorCode.NO_PERMISSION)) {
+      if (isUnknownToCaller(e)) {
         return Optional.empty();
       }
       throw e;
