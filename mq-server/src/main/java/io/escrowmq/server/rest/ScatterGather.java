@@ -86,6 +86,10 @@ public record ScatterGather(
     return Optional.ofNullable(parameters.apply(name)).filter(it -> !it.isBlank());
   }
 
+  public boolean isPreview() {
+    return Boolean.parseBoolean(parameters.apply("preview"));
+  }
+
   /** Returns the parameter {@code limit}. The brokers check its range. */
   public int limit(int defaultLimit) {
     try {

@@ -132,6 +132,17 @@ final class ClusterConfigurationIT {
   }
 
   @Test
+  void aNewSecretEnablesADisabledUserNowhere() throws Exception {
+    rest(201, "PUT", "users/left?broker=escrowmq-0", "{'secret':'first-secret','enabled':false}");
+    awaitDifference("left");
+
+    rest(200, "PUT", "users/left", "{'secret':'second-secret'}");
+
+    assertThat(get("users/left?broker=escrowmq-2")).contains("'enabled':false");
+    rest(204, "DELETE", "users/left", "");
+  }
+
+  @Test
   void aCreationReachesTheBrokersThatLackTheObject() throws Exception {
     run("topic create partial --queues 1 --brokers escrowmq-1");
     assertThat(run("topic create partial --queues 2")).contains("Ordering keys move");

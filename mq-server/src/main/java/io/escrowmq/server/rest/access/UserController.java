@@ -6,6 +6,7 @@ import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
@@ -178,7 +179,9 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
                 name,
                 current -> {
                   if (current.isEmpty()) {
-                    return creates ? Optional.of(newUser(name, request)) : current;
+                    return creates
+                        ? Optional.of(newUser(name, request, statusOf(stored)))
+                        : current;
                   }
                   User after = request.applied(current.get());
                   if (!after.equals(current.get())) {
@@ -208,13 +211,14 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
   @PostMapping("/{name}")
   @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.CREATED)
+  @MergedBy(UserCreationMerge.class)
   UserView create(@PathVariable String name, @RequestBody UserRequest request) {
     if (request.version() != null) {
       throw ApiException.invalid("A new user has no version", "Omit 'version'.");
     }
     caller.recordReason(request.reason());
     ConfigurationScope scope = scopes.current();
-    User user = newUser(name, request);
+    User user = newUser(name, request, User.Status.ENABLED);
     requireAbsent(scope.find(CatalogKind.USER, name), name);
     scope.update(
         CatalogKind.USER,
@@ -226,8 +230,17 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
     return UserView.of(user);
   }
 
-  private static User newUser(String name, UserRequest request) {
-    return request.applied(new User(name, new Secret(""), User.Type.NORMAL, User.Status.ENABLED));
+  /** A user that any broker has disabled reaches further brokers disabled. */
+  private static User.Status statusOf(Optional<CatalogObject<User>> stored) {
+    return stored.stream()
+            .flatMap(it -> it.byShard().values().stream())
+            .allMatch(it -> it.status() == User.Status.ENABLED)
+        ? User.Status.ENABLED
+        : User.Status.DISABLED;
+  }
+
+  private static User newUser(String name, UserRequest request, User.Status status) {
+    return request.applied(new User(name, new Secret(""), User.Type.NORMAL, status));
   }
 
   private static void requireAbsent(Optional<User> user, String name) {

@@ -89,6 +89,7 @@ final class ConfigurationController {
    */
   @PutMapping
   @RequiresRole(Role.OPERATE)
+  @MergedBy(ApplyMerge.class)
   ConfigurationDiff apply(
       @RequestParam(defaultValue = "false") boolean preview,
       @RequestBody ConfigurationRequest request) {

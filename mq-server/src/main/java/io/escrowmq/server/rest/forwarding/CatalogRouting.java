@@ -73,17 +73,6 @@ public final class CatalogRouting {
         response);
   }
 
-  static void requirePossibleWithoutCatalog(ClusterServer cluster, HttpServletRequest request) {
-    if (!isRead(request) && cluster.brokers().size() > 1) {
-      throw ApiException.unavailable(
-          "CATALOG_INACTIVE",
-          "Nothing was changed: the cluster's catalog is not active, because a server of an earlier release is running, or the brokers are starting",
-          "Finish the rolling update. Until then, change each of "
-              + cluster.brokers()
-              + " with ?broker= (command line: --broker).");
-    }
-  }
-
   public static boolean isRead(HttpServletRequest request) {
     return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
   }

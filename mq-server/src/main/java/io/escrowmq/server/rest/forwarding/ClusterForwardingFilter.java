@@ -104,13 +104,13 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
     } else if (CatalogRouting.isActive(cluster)) {
       CatalogRouting.route(cluster, client, request, response, chain);
     } else {
-      CatalogRouting.requirePossibleWithoutCatalog(cluster, request);
+      // During a rolling update, each broker still owns its configuration.
       write(
           response,
-          route.merge().isPresent()
-              ? scatter(cluster, route.merge().get(), request)
-              : forward(
-                  cluster, cluster.brokerOf(0), request, request.getInputStream().readAllBytes()));
+          route.merge().isEmpty() && CatalogRouting.isRead(request)
+              ? forward(cluster, cluster.brokerOf(0), request, new byte[0])
+              : scatter(
+                  cluster, route.merge().orElse(MergeFunction.ShardDataChange.class), request));
     }
   }
 

@@ -25,6 +25,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -189,6 +190,7 @@ record GroupWriteController(
   /** Changes a group's settings. A retry limit or delay that a client sends takes precedence. */
   @PutMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
+  @MergedBy(GroupMerges.ChangeMerge.class)
   GroupSettingsView update(
       @PathVariable String name, GroupCreation options, @RequestBody GroupUpdate request) {
     requireGroup(name, options);
@@ -241,6 +243,7 @@ record GroupWriteController(
   /** Pauses or resumes a group. Its consumers stay connected, and wait without errors. */
   @PutMapping("/paused")
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
+  @MergedBy(GroupMerges.ChangeMerge.class)
   GroupPause setPaused(
       @PathVariable String name, GroupCreation options, @RequestBody GroupPause request) {
     requireGroup(name, options);
@@ -279,6 +282,15 @@ record GroupWriteController(
   record GroupLoss(
       long messages, long deadLetters, long waitingForRetry, long unread, List<String> members) {
 
+    static GroupLoss ofAll(Collection<GroupLoss> parts) {
+      return new GroupLoss(
+          parts.stream().mapToLong(GroupLoss::messages).sum(),
+          parts.stream().mapToLong(GroupLoss::deadLetters).sum(),
+          parts.stream().mapToLong(GroupLoss::waitingForRetry).sum(),
+          parts.stream().mapToLong(GroupLoss::unread).sum(),
+          parts.stream().flatMap(it -> it.members().stream()).distinct().sorted().toList());
+    }
+
     void requireAccepted(@Nullable Long expected) {
       MessageLossGuard.requireNoMembers(members);
       MessageLossGuard.require(expected, messages, "failed messages of the group");
@@ -291,6 +303,7 @@ record GroupWriteController(
    */
   @DeleteMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
+  @MergedBy(GroupMerges.DeleteMerge.class)
   ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion request) {
     requireGroup(name, new GroupCreation(false));
     GroupAdmin.DeletionEffect effect =

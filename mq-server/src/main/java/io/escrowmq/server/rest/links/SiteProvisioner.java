@@ -39,7 +39,12 @@ record SiteProvisioner(ConfigurationScope scope, String site) {
     scope.broker().links().admin().register(site);
     List<ConfigurationEdit> edits = new ArrayList<>();
     if (secret != null) {
-      User user = new User(site, new Secret(secret), User.Type.NORMAL, User.Status.ENABLED);
+      User user =
+          scope.byShard(CatalogKind.USER, site).values().stream()
+              .filter(it -> it.status() == User.Status.DISABLED)
+              .findFirst()
+              .orElseGet(
+                  () -> new User(site, new Secret(secret), User.Type.NORMAL, User.Status.ENABLED));
       edits.add(
           new ConfigurationEdit.Update<>(
               CatalogKind.USER, site, it -> Optional.of(it.orElse(user))));
