@@ -125,10 +125,12 @@ final class BrokerComponents {
         new SenderRewindReporter(core.storage(), core.runtime(), relays, core.recovery());
     outboxes = outboxes(relays);
     operations = operations();
+    var readers =
+        new ClusterReaders(core.runtime().peers(), time, ClusterReaders.MAX_AGE_FOR_CHANGES);
     core.topicManager()
         .changes()
         .setReports(
-            new ClusterReaders(operations.groups().progress(), core.runtime().peers())::offsetsIn,
+            topic -> readers.withOthers(topic, operations.groups().progress().ofTopic(topic)),
             core.unread(),
             core.storage()::countFrom);
     periodicTaskRunner = new PeriodicTaskRunner(core.runtime(), core.counters());
@@ -227,7 +229,8 @@ final class BrokerComponents {
             sending.encoder,
             core.audit(),
             core.counters());
-    core.catalog().beforeApply(next -> receiver.beforeCatalogChange(core.catalog().image(), next));
+    core.catalog()
+        .beforeApply(next -> receiver.beforeCatalogChange(core.catalog().lastApplied(), next));
     return new ShardForwarder(core.storage(), core.runtime(), receiver);
   }
 
@@ -358,8 +361,7 @@ final class BrokerComponents {
     features.forEach(BrokerFeature::loadState);
     var addedQueues =
         new AddedQueueInitializer(core.runtime().peers(), core.storage().log(), core.offsets());
-    core.catalog()
-        .beforeApply(next -> addedQueues.beforeCatalogChange(core.catalog().image(), next));
+    core.catalog().beforeTopicsArrive(addedQueues::onArrival);
     // Retention starts afterwards, because the catalog may have lengthened it.
     core.catalog().open();
     core.admissionControl().serveOnceCaughtUp(core.catalog()::isCaughtUp);
@@ -404,6 +406,10 @@ final class BrokerComponents {
         SenderRegistry.EXPIRY_INTERVAL_MS, "deleting old outbox batches", senders::deleteExpired);
     periodicTaskRunner.every(
         SenderRewindReporter.UPDATE_INTERVAL_MS, "reporting senders", senderRewinds::update);
+    periodicTaskRunner.every(
+        AddedQueueInitializer.RETRY_INTERVAL_MS,
+        "starting groups in added queues",
+        () -> addedQueues.retry(core.catalog().image()));
     core.clock().start(core.storage());
     LOG.info(
         "broker {} of cluster {} serves {} topics and {} consumer groups",

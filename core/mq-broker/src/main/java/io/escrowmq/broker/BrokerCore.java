@@ -135,7 +135,7 @@ public record BrokerCore(
             deviceAdmin::readUntil,
             settings,
             counters,
-            time,
+            runtime,
             new TopicSizes(storage)),
         recovery,
         new StoreRewinds(storage, audit, recovery, offsets, registry.consumers(), runtime, random),

@@ -43,6 +43,9 @@ public final class CatalogCluster implements AutoCloseable {
 
   public boolean upgraded;
 
+  /** Interrupts each shard after it has applied a version, and before it records that. */
+  public boolean failsBeforeRecording;
+
   private final TimeSource time =
       new TimeSource() {
         @Override
@@ -186,6 +189,13 @@ public final class CatalogCluster implements AutoCloseable {
 
       @Override
       public void signal(String subject) {}
+
+      @Override
+      public void refreshServerCatalog() {
+        if (failsBeforeRecording) {
+          throw StorageException.retriable("the store is away", "Wait.");
+        }
+      }
 
       @Override
       public Registration onSignal(String subject, Runnable listener) {

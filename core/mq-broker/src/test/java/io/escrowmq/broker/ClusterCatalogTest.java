@@ -17,12 +17,17 @@ import io.escrowmq.broker.catalog.CatalogResult;
 import io.escrowmq.broker.catalog.ClusterCatalog;
 import io.escrowmq.broker.encryption.KeyRing;
 import io.escrowmq.broker.encryption.KeyRingSource;
+import io.escrowmq.broker.retention.UnreadMessageTracker;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.SendServices;
+import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.quotas.QuotaKind;
 import io.escrowmq.spi.protocol.quotas.QuotaLimits;
@@ -33,6 +38,7 @@ import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
@@ -55,6 +61,7 @@ final class ClusterCatalogTest {
   private static final User ANN =
       new User("ann", new Secret("ann-secret"), User.Type.NORMAL, User.Status.ENABLED);
   private static final TopicConfig PAYMENTS = TopicConfig.of("payments", 2);
+  private static final QueueId QUEUE = new QueueId("payments", 0);
 
   private CatalogCluster cluster = new CatalogCluster(3);
 
@@ -378,15 +385,143 @@ final class ClusterCatalogTest {
 
   @Test
   void aStoppedGroupIsNotNewOnAShardThatJoinsItsTopic() {
-    QueueId queue = new QueueId("payments", 0);
-    change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0)));
-    change(it -> it.put(GROUP, "ledger", GroupConfig.of("ledger", 3)));
-    cluster.broker(0).offsets().commit("ledger", queue, 0);
+    stopGroupOnFirstShard();
 
     change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0, 1)));
 
-    assertThat(cluster.broker(1).operations().groups().progress().of("ledger"))
-        .containsEntry(queue, 0L);
+    assertGroupStartedOn(1);
+  }
+
+  @Test
+  void aStoppedGroupIsNotNewOnABrokerThatAToolAdds() {
+    stopGroupOnFirstShard();
+    cluster.broker(1).topics().createOrUpdate(PAYMENTS);
+    assertGroupStartedOn(1);
+
+    change(it -> it.put(GROUP, "late", GroupConfig.of("late", 3)));
+    cluster.broker(1).offsets().commit("late", QUEUE, 0);
+    cluster.unreadable.add(1);
+    cluster.broker(2).topics().createOrUpdate(PAYMENTS);
+    cluster.unreadable.clear();
+    cluster.pass(Duration.ofSeconds(6));
+
+    assertThat(cluster.broker(2).operations().groups().progress().ofTopic("payments"))
+        .containsOnlyKeys("ledger", "late");
+  }
+
+  @Test
+  void aStoppedGroupIsNotNewOnAShardThatRestartsDuringTheResize() {
+    stopGroupOnFirstShard();
+    cluster
+        .catalog()
+        .beforeApply(next -> {
+          if (next.rowOn(1, TOPIC, "payments").isPresent()) {
+            cluster.stop(1);
+          }
+        });
+    change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0, 1)));
+
+    cluster.start(1);
+
+    assertGroupStartedOn(1);
+  }
+
+  @Test
+  void retentionCountsAGroupWhoseOffsetsAreOnAnotherShard() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    for (String group : List.of("stopped", "running")) {
+      change(it -> it.put(GROUP, group, GroupConfig.of(group, 3)));
+    }
+    send(1, "payments");
+    cluster.broker(0).offsets().commit("stopped", QUEUE, 0);
+    cluster.broker(1).offsets().commit("running", QUEUE, 1);
+    var retention = (UnreadMessageTracker) cluster.broker(1).operations().retention();
+
+    assertThat(retention.readUntil(Set.of(QUEUE))).containsEntry(QUEUE, 0L);
+    retention.forgotten(Map.of(QUEUE, new QueueBounds(0, 1)));
+    assertThat(retention.deleted()).extracting("consumerGroup").containsExactly("stopped");
+  }
+
+  @Test
+  void aReturningShardTakesARevocationFromAnotherCopy() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    change(it -> it.put(USER, "ann", ANN));
+    cluster.stop(2);
+    change(it -> it.remove(USER, "ann"));
+    cluster.unreadable.add(0);
+
+    cluster.start(2);
+
+    assertThat(cluster.broker(2).authority().principal("ann")).isEmpty();
+    send(2, "payments");
+    cluster.pass(Duration.ofSeconds(11));
+    assertThat(cluster.broker(2).statistics().get("catalog-failing-ms")).isGreaterThan(10_000);
+    cluster.unreadable.clear();
+    cluster.settle();
+    assertThat(cluster.broker(2).statistics()).containsEntry("catalog-failing-ms", 0L);
+  }
+
+  @Test
+  void anInterruptedVersionDoesNotEraseARecreatedTopicAgain() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    Storage backup = cluster.backUp(1);
+    change(it -> it.remove(TOPIC, "payments"));
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    cluster.failsBeforeRecording = true;
+    cluster.restore(1, backup);
+    send(1, "payments");
+    cluster.stop(1);
+    cluster.failsBeforeRecording = false;
+
+    cluster.start(1);
+
+    assertThat(cluster.storage(1).log().bounds(QUEUE).size()).isOne();
+  }
+
+  @Test
+  void mqadminReturnsABrokerToThePlacement() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0)));
+
+    cluster.broker(1).topics().createOrUpdate(PAYMENTS);
+    cluster.broker(2).topics().changes().update(PAYMENTS, TopicChanges.RemovedQueues.DRAIN, 0);
+    cluster.settle();
+    assertThat(queues("payments")).containsExactly(2, 2);
+
+    change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0)));
+    cluster.settle();
+    assertThat(queues("payments")).containsExactly(2);
+  }
+
+  @Test
+  void aTopicStaysOnOneBrokerIfItsSenderKnowsNoLayouts() {
+    SendServices sending = cluster.broker(1).sending();
+    BrokerFixture.get(
+        sending.send(
+            Requests.to("plain").build().toBuilder()
+                .newTopic(SendRequest.ONE_BROKER_TEMPLATE, 4)
+                .build()));
+    BrokerFixture.get(
+        sending
+            .multiMessageTransactions()
+            .addByKey(
+                new JointServices.KeyedAddRequest(
+                    "k", "client", 0, false, Requests.to("held").queue(1).build())));
+
+    cluster.settle();
+
+    assertThat(List.of(queues("plain"), queues("held"))).containsOnly(List.of(0, 4));
+  }
+
+  private void stopGroupOnFirstShard() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0)));
+    change(it -> it.put(GROUP, "ledger", GroupConfig.of("ledger", 3)));
+    cluster.broker(0).offsets().commit("ledger", QUEUE, 0);
+  }
+
+  private void assertGroupStartedOn(int shard) {
+    assertThat(cluster.broker(shard).operations().groups().progress().of("ledger"))
+        .containsEntry(QUEUE, 0L);
   }
 
   private CatalogResult change(Consumer<CatalogDraft> edits) {

@@ -185,6 +185,20 @@ final class ShardForwardingTest {
   }
 
   @Test
+  void anEditedTopicStillGetsANewLayoutBeforeItsFirstKeyedRow() {
+    open(NO_AUTO_CREATION, false);
+    shards().forEach(it -> cluster.broker(it).topics().createOrUpdate(TopicConfig.of("orders", 2)));
+    cluster.upgraded = true;
+    place("orders", 2, 0, 1, 2);
+
+    enqueue("1");
+    settle();
+
+    assertInQueuesOf(layout(), "1");
+    assertThat(layout().version()).isEqualTo(2);
+  }
+
+  @Test
   void theFirstKeyedRowStopsNoOtherSenderWhileAShardIsStopped() {
     open(NO_AUTO_CREATION, false);
     shards().forEach(it -> cluster.broker(it).topics().createOrUpdate(TopicConfig.of("orders", 2)));

@@ -97,7 +97,7 @@ public final class BrokerInspection {
     long deadLetters = inspection.deadLetters();
     new DeviceInspection(broker, inspection).run();
     new LinkInspection(broker, inspection).run();
-    CatalogInspection.run(broker, inspection);
+    CatalogInspection.run(broker, statistics, inspection);
     OutboxInspection.run(broker, inspection);
     losses.retention();
     losses.clockJump(statistics);

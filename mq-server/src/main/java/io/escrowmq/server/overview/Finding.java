@@ -79,6 +79,8 @@ public record Finding(
     PERMISSION_WITHOUT_EFFECT(Severity.ACT),
     /** The settings of a user, topic, group or other object differ between brokers. */
     BROKERS_DIFFER(Severity.LOOK),
+    /** A broker cannot follow the catalog, and may miss changes such as revocations. */
+    CATALOG_FAILING(Severity.ACT),
     /** The last call to the LDAP directory or the OpenID provider failed. */
     LOGIN_PROVIDER_DOWN(Severity.ACT),
     /** Transactions are parked: their check-backs are used up, and an operator must decide them. */

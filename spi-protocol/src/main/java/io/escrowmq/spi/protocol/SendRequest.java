@@ -43,6 +43,12 @@ public record SendRequest(
     OptionalInt maxReconsumeTimes,
     int layoutVersion) {
 
+  /**
+   * The default template, for a sender that maps keys to queues without a layout version. A cluster
+   * keeps the new topic on the broker that creates it, so that no key moves.
+   */
+  public static final String ONE_BROKER_TEMPLATE = "@one-broker";
+
   /** Creates a request that names no layout version. */
   public SendRequest(
       String producerGroup,

@@ -1,7 +1,6 @@
 package io.escrowmq.broker.admin;
 
 import io.escrowmq.broker.catalog.CatalogImage;
-import io.escrowmq.broker.catalog.PlacedTopic;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.streams.StreamEngine;
@@ -10,24 +9,32 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.spi.storage.Tables;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a topic's groups at the first message when a resize brings the topic to this shard. A
- * stopped group would otherwise show no lag here, and could start at the end like a new group.
+ * Starts a topic's groups at the first message when the topic comes to this shard. A stopped group
+ * would otherwise show no lag here, and could start at the end like a new group.
  */
 public final class AddedQueueInitializer {
+  /** The interval at which {@link #retry} must be called. */
+  public static final long RETRY_INTERVAL_MS = 5_000;
+
   private static final Logger LOG = LoggerFactory.getLogger(AddedQueueInitializer.class);
 
   private final PeerShards peers;
   private final MessageLog log;
   private final OffsetTable offsets;
+
+  /** The topics whose groups have not been read yet, by the shard that has their offsets. */
+  private final Map<Integer, Set<String>> pending = new TreeMap<>();
 
   public AddedQueueInitializer(PeerShards peers, MessageLog log, OffsetTable offsets) {
     this.peers = peers;
@@ -36,42 +43,50 @@ public final class AddedQueueInitializer {
   }
 
   /** Stores the offsets. Idempotent; blocks. */
-  public void beforeCatalogChange(CatalogImage applied, CatalogImage next) {
-    for (String topic : applied.topicsComingTo(peers.self())) {
-      next.topic(topic).ifPresent(it -> initialize(it, next));
+  public synchronized void onArrival(CatalogImage next, List<String> topics) {
+    for (String topic : topics) {
+      next.topic(topic).orElseThrow().configs().keySet().stream()
+          .filter(shard -> shard != peers.self())
+          .forEach(shard -> pending.computeIfAbsent(shard, _ -> new TreeSet<>()).add(topic));
     }
+    retry(next);
   }
 
-  private void initialize(PlacedTopic placed, CatalogImage catalog) {
-    TopicConfig topic = placed.configs().get(peers.self());
-    if (topic == null) {
-      return;
-    }
-    Map<QueueId, Long> first = new HashMap<>();
-    for (int number = 0; number < topic.readQueues(); number++) {
-      QueueId queue = new QueueId(topic.name(), number);
-      first.put(queue, log.bounds(queue).min());
-    }
-    placed.configs().keySet().stream()
-        .filter(shard -> shard != peers.self())
-        .flatMap(shard -> groupsOn(shard, topic.name()).stream())
-        .distinct()
-        .filter(group -> catalog.group(group).isPresent())
-        .forEach(group -> offsets.initialize(group, topic.name(), first));
+  /** Stores the offsets of the groups of shards that were unreadable. Blocks. */
+  public synchronized void retry(CatalogImage catalog) {
+    pending.entrySet().removeIf(it -> initialize(it.getKey(), it.getValue(), catalog));
   }
 
   /** Omits streams and links, which set their own offsets. */
-  private Set<String> groupsOn(int shard, String topic) {
+  private boolean initialize(int shard, Set<String> topics, CatalogImage catalog) {
+    Map<String, Set<String>> groups;
+    Set<String> streams;
     try {
-      Tables tables = peers.tables(shard);
-      Set<String> groups = new TreeSet<>(OffsetTable.groupsIn(tables, topic));
-      groups.removeAll(StreamEngine.applicationsIn(tables));
-      groups.removeIf(it -> it.startsWith(LinkServices.GROUP_PREFIX));
-      return groups;
+      groups = OffsetTable.groupsIn(peers.tables(shard));
+      streams = Set.copyOf(StreamEngine.applicationsIn(peers.tables(shard)));
     } catch (StorageException e) {
       // Waiting for that shard would also hold back every later revocation.
-      LOG.warn("cannot read the groups of topic {} on shard {}: {}", topic, shard, e.getMessage());
-      return Set.of();
+      LOG.debug("cannot read the groups of shard {}: {}", shard, e.getMessage());
+      return false;
     }
+    for (String topic : topics) {
+      groups.getOrDefault(topic, Set.of()).stream()
+          .filter(it -> !streams.contains(it) && !it.startsWith(LinkServices.GROUP_PREFIX))
+          .filter(it -> catalog.group(it).isPresent())
+          .forEach(it -> offsets.initialize(it, topic, firstOffsets(topic, catalog)));
+    }
+    return true;
+  }
+
+  private Map<QueueId, Long> firstOffsets(String topic, CatalogImage catalog) {
+    int queues =
+        catalog
+            .topic(topic)
+            .map(it -> it.configs().get(peers.self()))
+            .map(TopicConfig::readQueues)
+            .orElse(0);
+    return IntStream.range(0, queues)
+        .mapToObj(it -> new QueueId(topic, it))
+        .collect(Collectors.toMap(it -> it, it -> log.bounds(it).min()));
   }
 }

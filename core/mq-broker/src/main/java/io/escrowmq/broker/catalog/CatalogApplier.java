@@ -1,5 +1,11 @@
 package io.escrowmq.broker.catalog;
 
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.Tables;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +16,10 @@ import java.util.stream.Collectors;
 
 /** Applies the changes of a catalog version to this shard's rows. Blocking; not thread-safe. */
 final class CatalogApplier {
+  /** Has the version of the last finished deletion, which a restart must not repeat. */
+  private static final Bytes ERASED_KEY = Bytes.utf8("erased");
+
+  private final Storage storage;
   private final Tables own;
   private final CatalogTables tables;
   private final int shard;
@@ -19,8 +29,9 @@ final class CatalogApplier {
    */
   private final Map<CatalogKey, Long> erased = new HashMap<>();
 
-  CatalogApplier(Tables own, CatalogTables tables, int shard) {
-    this.own = own;
+  CatalogApplier(Storage storage, CatalogTables tables, int shard) {
+    this.storage = storage;
+    this.own = storage.tables();
     this.tables = tables;
     this.shard = shard;
   }
@@ -49,6 +60,7 @@ final class CatalogApplier {
         store(entry);
       }
     }
+    erased.values().stream().max(Long::compare).ifPresent(this::recordErased);
     storePresent(changed, replaces, status);
   }
 
@@ -83,7 +95,7 @@ final class CatalogApplier {
   private void erase(CatalogEntry entry, long applied) {
     CatalogKey key = entry.key();
     long version = entry.directive().deletedVersion();
-    if (version > erased.getOrDefault(key, applied)) {
+    if (version > erased.getOrDefault(key, applied) && version > erasedVersion()) {
       tables.of(key).erase(key.name(), entry.directive().withOffsets());
       erased.put(key, version);
     }
@@ -94,5 +106,16 @@ final class CatalogApplier {
     if (!tables.isSame(key, key.rowIn(own), entry.rowOn(shard))) {
       tables.of(key).apply(key.name(), entry.rowOn(shard));
     }
+  }
+
+  private long erasedVersion() {
+    return own.get(CatalogStore.STATE_TABLE, ERASED_KEY)
+        .map(row -> ByteReader.ofRow("the catalog's last deletion", row.value().toArray()).int64())
+        .orElse(0L);
+  }
+
+  private void recordErased(long version) {
+    Bytes value = Bytes.wrap(new ByteWriter().int64(version).toArray());
+    StoreWrites.atomic(storage, new Mutation.Put(CatalogStore.STATE_TABLE, ERASED_KEY, value));
   }
 }

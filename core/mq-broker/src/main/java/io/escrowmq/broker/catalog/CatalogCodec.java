@@ -44,7 +44,9 @@ final class CatalogCodec {
     out.list32(
         entry.overrides().entrySet(), (it, _) -> write(it.getValue(), out.int32(it.getKey())));
     out.optional(entry.layout(), LayoutCodec::write);
-    return out.list32(entry.unplaced(), (shard, _) -> out.int32(shard)).toArray();
+    return out.list32(entry.unplaced(), (shard, _) -> out.int32(shard))
+        .bool(entry.migrated())
+        .toArray();
   }
 
   static CatalogHead head(Bytes row) {
@@ -84,7 +86,8 @@ final class CatalogCodec {
         common,
         overrides,
         in.optional(LayoutCodec::read),
-        new TreeSet<>(in.list32(ByteReader::int32)));
+        new TreeSet<>(in.list32(ByteReader::int32)),
+        in.hasMore() && in.bool());
   }
 
   private static void writeAnswer(TopicCheck.Answer answer, ByteWriter out) {

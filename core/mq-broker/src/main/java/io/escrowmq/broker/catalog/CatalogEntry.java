@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param overrides the rows that differ from the common row; all rows of a topic
  * @param layout present for a topic that exists
  * @param unplaced the shards whose queues of a topic are not part of the layout
+ * @param migrated whether the object is older than the catalog
  */
 record CatalogEntry(
     CatalogKey key,
@@ -28,7 +29,8 @@ record CatalogEntry(
     Optional<Bytes> common,
     SortedMap<Integer, Optional<Bytes>> overrides,
     Optional<TopicLayout> layout,
-    SortedSet<Integer> unplaced) {
+    SortedSet<Integer> unplaced,
+    boolean migrated) {
 
   /**
    * The last change for the whole cluster. That change replaces the row of each shard that has not
@@ -44,6 +46,10 @@ record CatalogEntry(
   }
 
   static CatalogEntry absent(CatalogKey key) {
+    return withoutRows(key, false);
+  }
+
+  static CatalogEntry withoutRows(CatalogKey key, boolean migrated) {
     return new CatalogEntry(
         key,
         0,
@@ -51,7 +57,8 @@ record CatalogEntry(
         Optional.empty(),
         new TreeMap<>(),
         Optional.empty(),
-        new TreeSet<>());
+        new TreeSet<>(),
+        migrated);
   }
 
   Optional<Bytes> rowOn(int shard) {

@@ -4,10 +4,12 @@ import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Tables;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,11 +42,15 @@ final class CatalogFollower {
     this.ownChanges = ownChanges;
     this.beforeApply = beforeApply;
     this.shard = shards.peers().self();
-    this.applier = new CatalogApplier(shards.tables(shard), tables, shard);
+    this.applier = new CatalogApplier(shards.storage(), tables, shard);
   }
 
   CatalogImage applied() {
     return applied;
+  }
+
+  CatalogImage lastApplied() {
+    return applied.isActive() || shard == 0 ? applied : copy.image();
   }
 
   /** Whether the shard has applied the newest version that it could read at its start. */
@@ -59,7 +65,8 @@ final class CatalogFollower {
    */
   void follow(CatalogImage newest) {
     ShardStatus status = status();
-    CatalogImage next = shard == 0 ? newest : mergedWithCopy(newest);
+    CatalogImage next =
+        shard == 0 ? newest : mergedWithCopy(newest.isActive() ? newest : newestCopy());
     if (!next.isActive()) {
       awaitCatalog(status);
       return;
@@ -93,13 +100,25 @@ final class CatalogFollower {
     tables.topics().releaseExcept(answers);
   }
 
-  private ShardStatus status() {
+  ShardStatus status() {
     if (stored == null) {
       Tables own = shards.tables(shard);
       copy.read();
       stored = ShardStatus.read(own).orElse(null);
     }
     return stored != null ? stored : ShardStatus.of(shard, 0, 0, true);
+  }
+
+  /** Another shard may have a revocation that this shard has missed. */
+  private CatalogImage newestCopy() {
+    CatalogImage own = copy.image();
+    return IntStream.range(1, own.isActive() ? shards.peers().count() : 0)
+        .boxed()
+        .flatMap(it -> shards.status(it, own).stream())
+        .filter(it -> it.appliedVersion() > own.version())
+        .max(Comparator.comparingLong(ShardStatus::appliedVersion))
+        .flatMap(it -> shards.copy(it.shard()))
+        .orElse(own);
   }
 
   /** A restored owner, or a lagging replica, must not take this shard back. */

@@ -5,6 +5,7 @@ import io.escrowmq.broker.topics.TopicCodec;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
 import java.util.Collection;
@@ -137,12 +138,20 @@ public final class CatalogImage {
     return head.checks().stream().anyMatch(it -> it.topic().equals(topic));
   }
 
-  /** Returns the topics that a shard lacks, and gets if the pending checks succeed. */
-  public List<String> topicsComingTo(int shard) {
-    return head.checks().stream()
-        .filter(it -> it.shard() == shard)
-        .map(TopicCheck::topic)
-        .filter(it -> rowOn(shard, CatalogKind.TOPIC, it).isEmpty())
+  /**
+   * Returns the topics that other shards had first, and that a shard has got since a version.
+   *
+   * @param earlier that version; if inactive, the result may include topics that the shard had
+   */
+  List<String> topicsAddedTo(int shard, long version, CatalogImage earlier) {
+    return changedAfter(version).stream()
+        .filter(it -> it.rowOn(shard).isPresent() && earlier.entry(it.key()).rowOn(shard).isEmpty())
+        .filter(it ->
+            it.unplaced().contains(shard)
+                || earlier.entry(it.key()).layout().isPresent()
+                || it.layout().filter(layout -> !layout.earlier().isEmpty()).isPresent())
+        .map(it -> it.key().name())
+        .filter(it -> !MessageOrigin.isRetryOrDeadLetter(it))
         .toList();
   }
 
@@ -156,11 +165,14 @@ public final class CatalogImage {
                     && !it.layout().equals(earlier.entry(it.key()).layout()));
   }
 
-  /** Whether a topic of several shards is older than the catalog, and has not changed since. */
+  /** Whether a topic of several shards is older than the catalog, and has its first layout. */
   public boolean hasMigratedLayout(String topic) {
     CatalogEntry entry = entry(CatalogKind.TOPIC.key(topic));
-    return entry.version() == head.firstVersion()
-        && entry.layout().filter(it -> it.shards().size() > 1).isPresent();
+    return entry.migrated()
+        && entry
+            .layout()
+            .filter(it -> it.version() == TopicLayout.FIRST_VERSION && it.shards().size() > 1)
+            .isPresent();
   }
 
   CatalogHead head() {

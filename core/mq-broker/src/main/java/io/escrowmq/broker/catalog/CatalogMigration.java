@@ -41,7 +41,8 @@ final class CatalogMigration {
     used.forEach((shard, rows) ->
         rows.forEach((key, row) ->
             editors
-                .computeIfAbsent(key, _ -> new EntryEditor(CatalogEntry.absent(key), tables, count))
+                .computeIfAbsent(
+                    key, _ -> new EntryEditor(CatalogEntry.withoutRows(key, true), tables, count))
                 .set(shard, Optional.of(row))));
     editors.values().forEach(it -> it.extendFrom(used.keySet()));
     return editors.values().stream().map(it -> it.build(version)).toList();
@@ -58,6 +59,7 @@ final class CatalogMigration {
         Optional.empty(),
         new TreeMap<>(),
         Optional.of(TopicLayout.first(queues)),
-        new TreeSet<>());
+        new TreeSet<>(),
+        true);
   }
 }

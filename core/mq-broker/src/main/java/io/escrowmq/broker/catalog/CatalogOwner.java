@@ -210,7 +210,8 @@ final class CatalogOwner {
                     shard,
                     its -> {
                       Optional<Bytes> row = key.rowIn(its);
-                      if (row.isPresent() && entry.rowOn(shard).isEmpty()) {
+                      if (row.isPresent()
+                          && (entry.rowOn(shard).isEmpty() || entry.unplaced().contains(shard))) {
                         CreationMarker.read(its, key.table(), key.name())
                             .ifPresent(it -> created.put(shard, it));
                       }
@@ -218,7 +219,7 @@ final class CatalogOwner {
                     })
                 .ifPresent(row -> editor.set(shard, row)));
     if (entry.layout().isPresent()) {
-      created.keySet().forEach(shard -> editor.setPlaced(shard, false));
+      created.forEach((shard, marker) -> editor.setPlaced(shard, marker == CreationMarker.PLACED));
     } else if (entry.rows().findAny().isEmpty()
         && created.containsValue(CreationMarker.ALL_SHARDS)) {
       editor.spread();

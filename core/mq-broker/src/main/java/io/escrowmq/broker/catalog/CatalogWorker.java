@@ -28,6 +28,7 @@ final class CatalogWorker {
   private volatile boolean started;
   private volatile boolean closed;
   private volatile boolean failing;
+  private volatile long failingSinceMs;
   private volatile Registration signals = () -> {};
   private boolean stepping;
 
@@ -104,6 +105,7 @@ final class CatalogWorker {
       return true;
     } catch (RuntimeException e) {
       if (!failing && !closed) {
+        failingSinceMs = runtime.time().steadyMs();
         BrokerExceptions.logRetry(LOG, "following the catalog", e);
       }
       failing = true;
@@ -113,6 +115,11 @@ final class CatalogWorker {
 
   boolean isFailing() {
     return failing;
+  }
+
+  /** Returns for how long every step has failed. */
+  long failingMs() {
+    return failing && !closed ? runtime.time().steadyMs() - failingSinceMs : 0;
   }
 
   boolean isRunning() {

@@ -11,6 +11,7 @@ import io.escrowmq.broker.topics.TopicCodec;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.broker.writes.BrokerWrites;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -82,7 +84,11 @@ public final class ClusterCatalog implements BrokerFeature {
         });
     topics.setPlacement(
         new PlacementLookup(
-            () -> peers.count() > 1, this::placedElsewhere, this::awaitAdoption, this::refresh));
+            () -> peers.count() > 1,
+            this::placedElsewhere,
+            topic -> image().entry(CatalogKind.TOPIC.key(topic)).unplaced().contains(peers.self()),
+            this::awaitAdoption,
+            this::refresh));
   }
 
   private Optional<TopicConfig> placedElsewhere(String topic) {
@@ -170,6 +176,28 @@ public final class ClusterCatalog implements BrokerFeature {
         listener.accept(shards.tables(0));
       }
     });
+  }
+
+  /**
+   * Adds a blocking step that precedes a version in which this shard joins other shards' topics.
+   */
+  public void beforeTopicsArrive(BiConsumer<CatalogImage, List<String>> listener) {
+    beforeApply(next -> {
+      List<String> added =
+          next.topicsAddedTo(
+              shards.peers().self(), follower.status().appliedVersion(), lastApplied());
+      if (!added.isEmpty()) {
+        listener.accept(next, added);
+      }
+    });
+  }
+
+  /**
+   * Like {@link #image}, for a step of {@link #beforeApply}. After a start, returns the shard's
+   * copy; shard 0 has none.
+   */
+  public CatalogImage lastApplied() {
+    return follower.lastApplied();
   }
 
   /** Adds a blocking step that precedes each newer version. After an exception, it is repeated. */
@@ -277,6 +305,7 @@ public final class ClusterCatalog implements BrokerFeature {
   @Override
   public void addTo(Map<String, Long> statistics) {
     statistics.put("catalog-failing", worker.isFailing() ? 1L : 0L);
+    statistics.put(BrokerStatistics.CATALOG_FAILING_MS, worker.failingMs());
   }
 
   @Override

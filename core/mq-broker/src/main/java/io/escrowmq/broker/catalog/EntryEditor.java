@@ -123,6 +123,7 @@ final class EntryEditor {
 
   boolean isChanged() {
     return directed
+        || !unplaced.equals(base.unplaced())
         || !common.equals(base.common())
         || IntStream.range(0, rows.size()).anyMatch(shard -> !row(shard).equals(base.rowOn(shard)));
   }
@@ -154,7 +155,8 @@ final class EntryEditor {
         shared,
         overrides,
         topic ? layout(outside) : Optional.empty(),
-        outside);
+        outside,
+        base.migrated() && firstRow().isPresent());
   }
 
   private Optional<Bytes> commonOfRows() {

@@ -53,9 +53,13 @@ final class OwnChangeTracker {
       if (differing.size() == MAX_REPORTED) {
         break;
       }
-      boolean marked = CreationMarker.read(storage.tables(), key.table(), key.name()).isPresent();
-      if (tables.isSame(key, key.rowIn(storage.tables()), image.entry(key).rowOn(shard))) {
-        if (marked) {
+      Optional<CreationMarker> marker =
+          CreationMarker.read(storage.tables(), key.table(), key.name());
+      CatalogEntry entry = image.entry(key);
+      boolean joins =
+          marker.equals(Optional.of(CreationMarker.PLACED)) && entry.unplaced().contains(shard);
+      if (!joins && tables.isSame(key, key.rowIn(storage.tables()), entry.rowOn(shard))) {
+        if (marker.isPresent()) {
           StoreWrites.atomic(storage, CreationMarker.delete(key.table(), key.name()));
         }
         candidates.remove(key);

@@ -2,6 +2,7 @@ package io.escrowmq.broker.forwarding;
 
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.PeerPoller;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.storage.Durability;

@@ -4,17 +4,18 @@ import io.escrowmq.broker.layouts.LayoutRow.Epoch;
 import io.escrowmq.broker.layouts.ResizeWait.Reason;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.PeerPoller;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +28,7 @@ public final class ResizeGate implements BrokerFeature {
   /** The limit of a group that may read the whole queue. */
   public static final long NO_LIMIT = Long.MAX_VALUE;
 
-  private static final long POLL_INTERVAL_MS = 200;
+  private static final ExponentialBackoff POLL_PAUSES = ExponentialBackoff.ofMillis(200, 200);
 
   /** A group is polled for this long after its last request, which exceeds any long poll. */
   private static final long IDLE_TIMEOUT_MS = 120_000;
@@ -44,9 +45,8 @@ public final class ResizeGate implements BrokerFeature {
   private final Map<GroupTopic, Progress> known = new ConcurrentHashMap<>();
   private final Map<GroupTopic, Long> heldAtMs = new ConcurrentHashMap<>();
   private final List<GroupTopic> recentResets = new CopyOnWriteArrayList<>();
-  private final AtomicBoolean pollScheduled = new AtomicBoolean();
+  private final PeerPoller poller;
   private volatile Consumer<String> listener = _ -> {};
-  private volatile boolean closed;
 
   /** Reads a group's offsets in a topic from the tables of any shard. */
   public interface OffsetReader {
@@ -79,6 +79,13 @@ public final class ResizeGate implements BrokerFeature {
     this.tables = tables;
     this.runtime = runtime;
     this.offsets = offsets;
+    this.poller =
+        new PeerPoller(
+            "reading the progress of ordered groups",
+            runtime,
+            POLL_PAUSES,
+            this::poll,
+            () -> !heldAtMs.isEmpty());
   }
 
   /** Sets the receiver of the topics whose waiting requests must read again; must not block. */
@@ -121,9 +128,8 @@ public final class ResizeGate implements BrokerFeature {
     if (progress == null || isOutdated(key, progress, queue, position)) {
       progress = refresh(key);
     }
-    if (!progress.isComplete()) {
-      heldAtMs.put(key, runtime.time().steadyMs());
-      schedulePoll();
+    if (!progress.isComplete() && heldAtMs.put(key, runtime.time().steadyMs()) == null) {
+      poller.wake();
     }
     return progress.limit(queue.queue());
   }
@@ -238,27 +244,13 @@ public final class ResizeGate implements BrokerFeature {
     return new Unfinished(row.currentEpoch(), shard, Reason.SHARD, 0);
   }
 
-  private void schedulePoll() {
-    if (!closed && pollScheduled.compareAndSet(false, true)) {
-      runtime.blockingAfter(POLL_INTERVAL_MS, this::poll);
-    }
-  }
-
-  private void poll() {
-    try {
-      heldAtMs.forEach((key, atMs) -> {
-        if (closed
-            || runtime.time().steadyMs() - atMs > IDLE_TIMEOUT_MS
-            || refresh(key).isComplete()) {
-          heldAtMs.remove(key, atMs);
-        }
-      });
-    } finally {
-      pollScheduled.set(false);
-      if (!heldAtMs.isEmpty()) {
-        schedulePoll();
+  private boolean poll() {
+    heldAtMs.forEach((key, atMs) -> {
+      if (runtime.time().steadyMs() - atMs > IDLE_TIMEOUT_MS || refresh(key).isComplete()) {
+        heldAtMs.remove(key, atMs);
       }
-    }
+    });
+    return false;
   }
 
   @Override
@@ -268,6 +260,6 @@ public final class ResizeGate implements BrokerFeature {
 
   @Override
   public void close() {
-    closed = true;
+    poller.close();
   }
 }

@@ -4,6 +4,7 @@ import io.escrowmq.broker.layouts.LateMessages.LateMessage;
 import io.escrowmq.broker.layouts.LayoutRow.Epoch;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.PeerPoller;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -64,9 +64,8 @@ public final class TopicLayouts implements BrokerFeature {
   private final LockingGroups lockingGroups;
   private final Map<String, LayoutState> states = new ConcurrentHashMap<>();
 
-  private final AtomicBoolean pollScheduled = new AtomicBoolean();
+  private final PeerPoller poller;
   private volatile Consumer<String> listener = _ -> {};
-  private volatile boolean closed;
 
   /**
    * The topics of this shard.
@@ -89,6 +88,13 @@ public final class TopicLayouts implements BrokerFeature {
     this.topics = topics;
     this.fence = new LayoutFence(this::state, runtime.peers().self());
     this.lockingGroups = new LockingGroups(storage);
+    this.poller =
+        new PeerPoller(
+            "completing a resize",
+            runtime,
+            POLL_BACKOFF,
+            this::poll,
+            () -> !unsettledTopics().isEmpty());
     for (TableRow row : TableScan.all(storage.tables(), LayoutRow.TABLE)) {
       if (!lockingGroups.load(row)) {
         load(row.key().asUtf8(), LayoutRow.decode(row));
@@ -166,7 +172,7 @@ public final class TopicLayouts implements BrokerFeature {
         layout.version(),
         layout.queues());
     listener.accept(topic);
-    poll(0);
+    start();
   }
 
   /**
@@ -304,11 +310,11 @@ public final class TopicLayouts implements BrokerFeature {
   }
 
   private List<String> unsettledTopics() {
-    return states.keySet().stream().filter(it -> !closed && !state(it).isSettled()).toList();
+    return states.keySet().stream().filter(it -> !state(it).isSettled()).toList();
   }
 
   /** Updates the unsettled topics at short intervals, because sends or groups may wait for them. */
-  private void poll(int polls) {
+  private boolean poll() {
     for (String topic : unsettledTopics()) {
       try {
         update(topic);
@@ -317,19 +323,16 @@ public final class TopicLayouts implements BrokerFeature {
         LOG.debug("the resize of topic {} cannot proceed: {}", topic, e.getMessage());
       }
     }
-    if (!unsettledTopics().isEmpty() && pollScheduled.compareAndSet(false, true)) {
-      runtime.blockingAfter(
-          POLL_BACKOFF.delay(polls + 1, runtime.time().nanos()).toMillis(),
-          () -> {
-            pollScheduled.set(false);
-            poll(polls + 1);
-          });
-    }
+    return false;
   }
 
   @Override
   public void start() {
-    poll(0);
+    // A single server settles here, so that its next keyed send does not wait.
+    boolean _ = poll();
+    if (!unsettledTopics().isEmpty()) {
+      poller.wake();
+    }
   }
 
   @Override
@@ -339,6 +342,6 @@ public final class TopicLayouts implements BrokerFeature {
 
   @Override
   public void close() {
-    closed = true;
+    poller.close();
   }
 }

@@ -1,47 +1,79 @@
 package io.escrowmq.broker.offsets;
 
 import io.escrowmq.broker.runtime.PeerShards;
-import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 
-/** Finds the groups that read a topic on any shard of the cluster. Thread-safe; blocks. */
+/**
+ * Finds the groups that read a topic on the other shards. One scan of each shard's offsets serves
+ * all topics for a while. Thread-safe; blocks.
+ */
 public final class ClusterReaders {
-  private final GroupProgress progress;
-  private final PeerShards peers;
+  /** The age of a scan by which an operator's change counts unread messages. */
+  public static final Duration MAX_AGE_FOR_CHANGES = Duration.ofMillis(200);
 
-  public ClusterReaders(GroupProgress progress, PeerShards peers) {
-    this.progress = progress;
+  public static final Duration MAX_AGE_FOR_RETENTION = Duration.ofSeconds(30);
+
+  private final PeerShards peers;
+  private final TimeSource time;
+  private final Duration maxAge;
+
+  /** The groups by shard and topic. An unreadable shard keeps its last result. */
+  private final Map<Integer, Map<String, Set<String>>> scanned = new HashMap<>();
+
+  private long expiryNanos;
+  private boolean complete;
+
+  public ClusterReaders(PeerShards peers, TimeSource time, Duration maxAge) {
     this.peers = peers;
+    this.time = time;
+    this.maxAge = maxAge;
+    this.expiryNanos = time.nanos();
+  }
+
+  /** Returns the groups that are known to have offsets in the topic on another shard. */
+  public synchronized Set<String> groupsOf(String topic) {
+    if (time.nanos() - expiryNanos >= 0) {
+      scan();
+    }
+    Set<String> groups = new HashSet<>();
+    scanned.values().forEach(it -> groups.addAll(it.getOrDefault(topic, Set.of())));
+    return groups;
   }
 
   /**
-   * Returns each group's offsets on this shard. An empty map stands for the groups with offsets
-   * only on other shards, such as a group that was stopped before the topic came to this shard.
+   * Returns the offsets of this shard's groups, and an empty map if further groups may have offsets
+   * only on other shards.
    */
-  public Collection<Map<QueueId, Long>> offsetsIn(String topic) {
-    Map<String, Map<QueueId, Long>> local = progress.ofTopic(topic);
+  public synchronized Collection<Map<QueueId, Long>> withOthers(
+      String topic, Map<String, Map<QueueId, Long>> local) {
     List<Map<QueueId, Long>> all = new ArrayList<>(local.values());
-    if (!local.isEmpty()
-        && IntStream.range(0, peers.count())
-            .anyMatch(it -> it != peers.self() && mayHaveOthers(it, topic, local.keySet()))) {
+    if (!local.isEmpty() && !(local.keySet().containsAll(groupsOf(topic)) && complete)) {
       all.add(Map.of());
     }
     return all;
   }
 
-  private boolean mayHaveOthers(int shard, String topic, Set<String> known) {
-    try {
-      return !known.containsAll(OffsetTable.groupsIn(peers.tables(shard), topic));
-    } catch (StorageException _) {
-      // Counting the messages as unread keeps them.
-      return true;
+  private void scan() {
+    complete = true;
+    for (int shard = 0; shard < peers.count(); shard++) {
+      try {
+        if (shard != peers.self()) {
+          scanned.put(shard, OffsetTable.groupsIn(peers.tables(shard)));
+        }
+      } catch (StorageException _) {
+        complete = false;
+      }
     }
+    expiryNanos = time.nanos() + maxAge.toNanos();
   }
 }

@@ -325,13 +325,13 @@ public final class OffsetTable implements AutoCloseable {
     return byGroup(rows.stream(), Map.of()).getOrDefault(group, Map.of());
   }
 
-  /** Returns the groups with a stored offset in the topic, from one scan of any shard's table. */
-  public static Set<String> groupsIn(Tables tables, String topic) {
+  /** Returns the groups with a stored offset by topic, from one scan of any shard's table. */
+  public static Map<String, Set<String>> groupsIn(Tables tables) {
     return TableScan.rows(tables, TABLE, Bytes.EMPTY, Optional.empty(), PAGE_SIZE)
         .map(Key::of)
-        .filter(it -> it.queue().topic().equals(topic))
-        .map(Key::group)
-        .collect(Collectors.toSet());
+        .collect(
+            Collectors.groupingBy(
+                it -> it.queue().topic(), Collectors.mapping(Key::group, Collectors.toSet())));
   }
 
   /** Must be called before the scan, or an offset that is written in between would be missed. */

@@ -1,10 +1,12 @@
 package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Collection;
@@ -16,9 +18,9 @@ import java.util.Set;
 
 /**
  * A snapshot of the groups that read each topic, and of their offsets. A group reads a topic if it
- * has an offset there or a member that subscribes to it. A group without an offset in a queue
- * counts as having read nothing there. The offsets of broadcasting members are known only to those
- * members.
+ * has an offset there, on any shard, or a member that subscribes to it. A group without an offset
+ * in a queue counts as having read nothing there. The offsets of broadcasting members are known
+ * only to those members.
  */
 final class TopicReaders {
 
@@ -32,8 +34,15 @@ final class TopicReaders {
   static TopicReaders of(
       Set<String> topics,
       MembershipService.Registry registry,
-      Map<String, Map<QueueId, Long>> all) {
+      Map<String, Map<QueueId, Long>> all,
+      ClusterReaders cluster) {
     TopicReaders readers = new TopicReaders();
+    for (String topic : topics) {
+      // A link protects its own messages, on the shards that it reads.
+      cluster.groupsOf(topic).stream()
+          .filter(it -> registry.table().contains(it) && !it.startsWith(LinkServices.GROUP_PREFIX))
+          .forEach(group -> readers.offsets(topic, group));
+    }
 
     for (GroupConfig group : registry.table().list()) {
       String name = group.name();

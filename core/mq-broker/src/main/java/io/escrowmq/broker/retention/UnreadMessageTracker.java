@@ -4,9 +4,11 @@ import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.compaction.SplitKeyDetector;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.sagas.SagaEngine;
@@ -69,6 +71,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
   private final TopicManager topics;
   private final MembershipService.Registry registry;
   private final OffsetTable offsets;
+  private final ClusterReaders cluster;
   private final Function<Set<QueueId>, Map<QueueId, Long>> readByDevices;
   private final BrokerSettings settings;
   private final BrokerCounters counters;
@@ -88,7 +91,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
       Function<Set<QueueId>, Map<QueueId, Long>> readByDevices,
       BrokerSettings settings,
       BrokerCounters counters,
-      TimeSource time,
+      BrokerRuntime runtime,
       TopicSizes sizes) {
     this.storage = storage;
     this.clock = clock;
@@ -98,7 +101,8 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     this.readByDevices = readByDevices;
     this.settings = settings;
     this.counters = counters;
-    this.time = time;
+    this.time = runtime.time();
+    this.cluster = new ClusterReaders(runtime.peers(), time, ClusterReaders.MAX_AGE_FOR_RETENTION);
     this.sizes = sizes;
     this.splitKeys = new SplitKeyDetector(storage, topics, time);
   }
@@ -149,7 +153,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
 
   private TopicReaders readersOf(Set<QueueId> queues) {
     Set<String> names = queues.stream().map(QueueId::topic).collect(Collectors.toSet());
-    return TopicReaders.of(names, registry, offsets.inTopics(names));
+    return TopicReaders.of(names, registry, offsets.inTopics(names), cluster);
   }
 
   @Override
@@ -327,7 +331,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     return BrokerExceptions.translate(() -> {
       Map<String, TopicConfig> byName =
           topics.list().stream().collect(Collectors.toMap(TopicConfig::name, it -> it));
-      TopicReaders readers = TopicReaders.of(byName.keySet(), registry, offsets.all());
+      TopicReaders readers = TopicReaders.of(byName.keySet(), registry, offsets.all(), cluster);
       boolean storeTooLarge = isNearlyTooLarge();
       List<Unread> found = new ArrayList<>();
       for (TopicConfig topic : byName.values()) {
@@ -461,7 +465,8 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
       topics.readQueues(topic).stream().skip(changed.readQueues()).forEach(previewer::omit);
       return Optional.of(
           previewer.result(
-              TopicReaders.of(Set.of(topic), registry, offsets.inTopics(Set.of(topic))).of(topic)));
+              TopicReaders.of(Set.of(topic), registry, offsets.inTopics(Set.of(topic)), cluster)
+                  .of(topic)));
     });
   }
 

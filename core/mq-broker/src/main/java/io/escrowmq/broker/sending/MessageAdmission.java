@@ -10,6 +10,7 @@ import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.CompactionKeys;
 import io.escrowmq.broker.topics.MessagePriority;
 import io.escrowmq.broker.topics.TopicAttributes;
@@ -117,7 +118,7 @@ public final class MessageAdmission {
     fence().check(request);
     PropertyScan _ = checkRequest(request, origin);
     SendRequest owned = SendRequestEncoder.withCopiedBody(request);
-    return withNewTopic(owned, made -> fenced(owned, origin, made, then));
+    return withNewTopic(withTemplate(owned, origin), made -> fenced(owned, origin, made, then));
   }
 
   /** Reads the topic again inside the fence, because a resize may have ended since the lookup. */
@@ -156,7 +157,21 @@ public final class MessageAdmission {
       return BrokerExceptions.await(topicManager.ensure(request.topic()));
     }
     PropertyScan _ = checkRequest(request, origin);
-    return BrokerExceptions.await(create(request));
+    return BrokerExceptions.await(create(withTemplate(request, origin)));
+  }
+
+  /** Transactions and outbox relays of earlier releases name a key's queue, but no layout. */
+  private static SendRequest withTemplate(SendRequest request, SendOrigin origin) {
+    boolean fixed =
+        (origin == SendOrigin.TRANSACTION || origin == SendOrigin.INTAKE)
+            && request.queue() >= 0
+            && !LayoutFence.isKeyed(request)
+            && List.of("", TopicNames.TEMPLATE).contains(request.defaultTopic());
+    return fixed
+        ? request.toBuilder()
+            .newTopic(SendRequest.ONE_BROKER_TEMPLATE, request.defaultTopicQueues())
+            .build()
+        : request;
   }
 
   private CompletionStage<TopicConfig> create(SendRequest request) {

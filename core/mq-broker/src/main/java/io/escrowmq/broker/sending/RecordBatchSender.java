@@ -165,7 +165,14 @@ public final class RecordBatchSender {
     }
     admission.fence().check(shared);
     batches.forEach(RecordBatchSender::requireReadable);
-    return admission.withNewTopic(shared, made -> store(shared, made, batches, firstId));
+    return admission.withNewTopic(
+        shared,
+        made ->
+            admission.fenced(
+                shared,
+                SendOrigin.BATCH,
+                made,
+                (_, current) -> store(shared, current, batches, firstId)));
   }
 
   /** Rejects a malformed batch, so that such a batch cannot auto-create a topic. */
@@ -286,7 +293,11 @@ public final class RecordBatchSender {
     BatchSendRequest owned =
         new BatchSendRequest(
             shared, request.entries().stream().map(SendRequestEncoder::withCopiedBody).toList());
-    return admission.withNewTopic(shared, made -> store(owned, made));
+    return admission.withNewTopic(
+        shared,
+        made ->
+            admission.fenced(
+                shared, SendOrigin.BATCH, made, (_, current) -> store(owned, current)));
   }
 
   private CompletionStage<SendReceipt> store(BatchSendRequest request, TopicConfig topic) {

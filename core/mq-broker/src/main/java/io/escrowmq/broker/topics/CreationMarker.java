@@ -9,14 +9,16 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Tells the catalog that a shard has created a topic or group automatically, and not for an
- * operator. The marker is a row in the batch of the creation.
+ * Tells the catalog where a topic or group that a shard has created belongs. The marker is a row in
+ * the batch of the creation.
  */
 public enum CreationMarker {
   /** A new object belongs on all shards. */
   ALL_SHARDS,
-  /** A new topic stays on this shard, because devices read no other. */
-  THIS_SHARD;
+  /** A new topic stays on this shard, because its clients use no other. */
+  THIS_SHARD,
+  /** A tool has created the topic again on a shard outside its placement, which the shard joins. */
+  PLACED;
 
   private static final String TABLE = "catalog-state";
   private static final String PREFIX = "created/";

@@ -128,6 +128,22 @@ public final class TopicChangeService implements TopicChanges {
         });
   }
 
+  /** Offers this broker's write queues to senders again. A compacted topic keeps its brokers. */
+  synchronized void joinPlacement(String name) {
+    if (topics.placement().isUnplaced().test(name)) {
+      topics
+          .configured(name)
+          .filter(it -> it.writable() && !TopicAttributes.isCompacted(it))
+          .ifPresent(it ->
+              reopening(
+                  name,
+                  () -> {
+                    store(it, List.of(CreationMarker.PLACED.put(TopicCodec.TABLE, name)));
+                    return it;
+                  }));
+    }
+  }
+
   /** Runs a change of this broker alone. */
   private <T> T changeOwn(String topic, Supplier<T> change) {
     T result;

@@ -10,6 +10,7 @@ import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.writes.QueueFence;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TopicServices;
@@ -208,6 +209,7 @@ public final class TopicManager implements TopicServices {
   @Override
   public void createOrUpdate(TopicConfig topic) {
     changes.update(topic, TopicChanges.RemovedQueues.DRAIN, TopicChanges.NO_LIMIT);
+    changes.joinPlacement(topic.name());
   }
 
   @Override
@@ -273,7 +275,11 @@ public final class TopicManager implements TopicServices {
     int maxQueues = Math.max(1, templateConfig.writeQueues());
     int queues = requestedQueues > 0 ? Math.min(requestedQueues, maxQueues) : maxQueues;
     int permission = templateConfig.permission() & ~TopicConfig.INHERIT;
-    return create(new TopicConfig(topic, queues, queues, permission, 0, false, Map.of()));
+    return create(
+        new TopicConfig(topic, queues, queues, permission, 0, false, Map.of()),
+        template.equals(SendRequest.ONE_BROKER_TEMPLATE)
+            ? CreationMarker.THIS_SHARD
+            : CreationMarker.ALL_SHARDS);
   }
 
   /**
@@ -395,7 +401,7 @@ public final class TopicManager implements TopicServices {
           "Send to an application topic.");
     }
     Optional<TopicConfig> templateConfig =
-        template.isEmpty() || template.equals(TopicNames.TEMPLATE)
+        List.of("", TopicNames.TEMPLATE, SendRequest.ONE_BROKER_TEMPLATE).contains(template)
             ? names.route(TopicNames.TEMPLATE)
             : Optional.ofNullable(topics.find(template))
                 .filter(found -> (found.permission() & TopicConfig.INHERIT) != 0);

@@ -19,6 +19,7 @@ import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
+import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.messages.IdempotencyKey;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
@@ -30,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Handles send, end-transaction, recall and send-back requests. Never blocks. */
 final class SendRequestHandler {
+  private static final String DEFAULT_TEMPLATE = "TBW102";
   private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
 
   private final BrokerServices services;
@@ -113,13 +115,23 @@ final class SendRequestHandler {
       Send send, String properties, ByteBuffer body, RemotingConnection from) {
     return new SendRequestBuilder(send.topic())
         .sender(send.producerGroup(), from.clientId(), from.remoteAddress(), send.bornTimeMs())
-        .newTopic(send.defaultTopic(), send.defaultTopicQueues())
+        .newTopic(
+            routesKeysWithoutLayout(send) ? SendRequest.ONE_BROKER_TEMPLATE : send.defaultTopic(),
+            send.defaultTopicQueues())
         .queue(send.queue())
         .layoutVersion(send.layoutVersion())
         .flags(send.flag(), send.systemFlag())
         .contents(properties, body)
         .reconsumed(send.reconsumeTimes(), limit(send.maxReconsumeTimes()))
         .build();
+  }
+
+  /** Only light clients mark their attempts, and they name a queue only for a key. */
+  private static boolean routesKeysWithoutLayout(Send send) {
+    return send.attempt() != Send.Attempt.UNSPECIFIED
+        && send.layoutVersion() == TopicLayout.NO_VERSION
+        && (send.queue() >= 0 || send.properties().contains(PropertyNames.IDEMPOTENCY_KEY))
+        && send.defaultTopic().equals(DEFAULT_TEMPLATE);
   }
 
   private static OptionalInt limit(int maxReconsumeTimes) {

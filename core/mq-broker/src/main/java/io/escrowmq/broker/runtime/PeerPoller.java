@@ -1,7 +1,5 @@
-package io.escrowmq.broker.forwarding;
+package io.escrowmq.broker.runtime;
 
-import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.time.Duration;
@@ -14,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * Repeats a blocking task that reads another shard, with pauses that grow while the task finds no
  * work. Thread-safe.
  */
-final class PeerPoller {
+public final class PeerPoller {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerPoller.class);
 
@@ -22,6 +20,7 @@ final class PeerPoller {
   private final BrokerRuntime runtime;
   private final ExponentialBackoff pauses;
   private final BooleanSupplier task;
+  private final BooleanSupplier needed;
 
   /** The wake-ups that have not been handled. The task runs while the number is positive. */
   private final AtomicInteger wakes = new AtomicInteger();
@@ -36,16 +35,27 @@ final class PeerPoller {
    *
    * @param task returns whether it found work
    */
-  PeerPoller(
+  public PeerPoller(
       String description, BrokerRuntime runtime, ExponentialBackoff pauses, BooleanSupplier task) {
+    this(description, runtime, pauses, task, () -> true);
+  }
+
+  /** Creates a poller that waits for the next {@link #wake} once it is no longer needed. */
+  public PeerPoller(
+      String description,
+      BrokerRuntime runtime,
+      ExponentialBackoff pauses,
+      BooleanSupplier task,
+      BooleanSupplier needed) {
     this.description = description;
     this.runtime = runtime;
     this.pauses = pauses;
     this.task = task;
+    this.needed = needed;
   }
 
   /** Ends the current pause. Does not block. */
-  void wake() {
+  public void wake() {
     if (!closed && wakes.getAndIncrement() == 0) {
       runtime.workers().execute(this::run);
     }
@@ -60,8 +70,12 @@ final class PeerPoller {
       if (closed) {
         return;
       }
-      Duration pause = pauses.delay(idlePolls + 1, runtime.time().nanos());
-      timer = runtime.scheduler().after(pause.toMillis(), this::wake);
+      if (needed.getAsBoolean()) {
+        Duration pause = pauses.delay(idlePolls + 1, runtime.time().nanos());
+        timer = runtime.scheduler().after(pause.toMillis(), this::wake);
+      } else {
+        idlePolls = 0;
+      }
     } while (wakes.addAndGet(-handled) > 0);
   }
 
@@ -82,7 +96,7 @@ final class PeerPoller {
     }
   }
 
-  void close() {
+  public void close() {
     closed = true;
     timer.close();
   }
