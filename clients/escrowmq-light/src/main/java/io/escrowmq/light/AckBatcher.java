@@ -5,6 +5,7 @@ import io.escrowmq.light.internal.FailureSummary;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.LeaseReceipt;
 import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProgressGate;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ final class AckBatcher {
   private final String topic;
   private final ServerChannel channel;
   private final AtomicInteger unsettled;
+  private final ProgressGate gate;
   private final Queue<LeaseReceipt> pendingAcks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean flushing = new AtomicBoolean();
 
@@ -49,12 +51,14 @@ final class AckBatcher {
       Listening listening,
       String topic,
       ServerChannel channel,
-      AtomicInteger unsettled) {
+      AtomicInteger unsettled,
+      ProgressGate gate) {
     this.clientContext = clientContext;
     this.listening = listening;
     this.topic = topic;
     this.channel = channel;
     this.unsettled = unsettled;
+    this.gate = gate;
   }
 
   Listening listening() {
@@ -70,6 +74,22 @@ final class AckBatcher {
   }
 
   void acknowledge(LeaseReceipt receipt) {
+    if (gate.equals(ProgressGate.NONE)) {
+      enqueue(receipt);
+      return;
+    }
+    ClientFutures.whenComplete(
+        gate.nextCheckpoint(channel.name(), false),
+        (covered, failure) -> {
+          if (Boolean.TRUE.equals(covered)) {
+            enqueue(receipt);
+          } else {
+            dropped();
+          }
+        });
+  }
+
+  private void enqueue(LeaseReceipt receipt) {
     pendingAcks.add(receipt);
     flushAcks();
   }

@@ -10,6 +10,7 @@ import io.escrowmq.light.internal.MessageView;
 import io.escrowmq.light.internal.MixedModeWarning;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PrefetchLimiter;
+import io.escrowmq.light.internal.ProgressGate;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.StoredMessage;
@@ -127,6 +128,10 @@ final class ListenerPool {
 
   MixedModeWarning mixedModeWarning() {
     return mixedModeWarning;
+  }
+
+  ProgressGate gate() {
+    return batchListener.options().gate();
   }
 
   int batchSize() {

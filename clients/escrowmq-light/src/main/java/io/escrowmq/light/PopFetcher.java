@@ -66,7 +66,8 @@ final class PopFetcher {
             listening,
             subscriptionFilter.topic(),
             serverChannel,
-            listenerPool.unsettled());
+            listenerPool.unsettled(),
+            listenerPool.gate());
   }
 
   /** Sets whether the topic's route lists this broker. */

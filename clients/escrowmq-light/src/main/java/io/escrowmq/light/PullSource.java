@@ -87,7 +87,8 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
 
   private void startReading(QueueName queue) {
     QueueOwnership ownership =
-        new QueueOwnership(clientContext, listenerPool.listening(), queue, owner);
+        new QueueOwnership(
+            clientContext, listenerPool.listening(), queue, owner, listenerPool.gate());
     QueueReader reader =
         new QueueReader(
             clientContext,

@@ -3,6 +3,7 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProgressGate;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.QueueOffsetTracker;
@@ -40,6 +41,7 @@ final class QueueOwnership {
   private final ConsumerGroupSpec consumerGroupSpec;
   private final QueueName queue;
   private final ServerChannel broker;
+  private final ProgressGate gate;
 
   /** The id under which the queue is locked, or empty if no lock is needed. */
   private final String lockOwner;
@@ -80,10 +82,16 @@ final class QueueOwnership {
    * @param owner the id of the lock owner. This is not the client id, because the client's previous
    *     subscription may still be processing a message
    */
-  QueueOwnership(ClientContext clientContext, Listening listening, QueueName queue, String owner) {
+  QueueOwnership(
+      ClientContext clientContext,
+      Listening listening,
+      QueueName queue,
+      String owner,
+      ProgressGate gate) {
     this.clientContext = clientContext;
     this.consumerGroupSpec = listening.consumerGroupSpec();
     this.queue = queue;
+    this.gate = gate;
     this.committedNanos = clientContext.clock().nanos();
     this.lockedNanos = committedNanos - LOCK_VALIDITY_NANOS;
     this.broker = clientContext.brokerRegistry().named(queue.broker());
@@ -130,7 +138,7 @@ final class QueueOwnership {
       CompletableFuture<Boolean> locked = needsLock() ? lock() : ClientFutures.DONE;
       return locked.thenCompose(acquired ->
           acquired
-              ? offset(consumerGroupSpec.request(ProtocolCodes.COMMITTED_OFFSET, queue))
+              ? committedOffset()
               : CompletableFuture.completedFuture(ConsumerGroupSpec.NO_OFFSET));
     }
     if (startPosition.offset() != ConsumerGroupSpec.NO_OFFSET) {
@@ -143,6 +151,33 @@ final class QueueOwnership {
             : consumerGroupSpec
                 .request(ProtocolCodes.OFFSET_AT_TIME, queue)
                 .with("timestamp", startPosition.sinceMs()));
+  }
+
+  /**
+   * The first checkpoint may return the group. The second shows that the database has the effects
+   * of the messages before the offset.
+   */
+  private CompletableFuture<Long> committedOffset() {
+    return checkpoint(true)
+        .thenCompose(
+            before -> offset(consumerGroupSpec.request(ProtocolCodes.COMMITTED_OFFSET, queue)))
+        .thenCompose(offset -> checkpoint(true).thenApply(after -> offset));
+  }
+
+  private CompletableFuture<?> checkpoint(boolean urgent) {
+    return gate.nextCheckpoint(queue.broker(), urgent)
+        .thenAccept(accepted -> {
+          if (!accepted) {
+            throw new ClientException(
+                ClientException.Kind.BUSY,
+                "group " + consumerGroupSpec.name() + " has no current checkpoint for " + queue);
+          }
+        });
+  }
+
+  private CompletableFuture<?> commitAfter(CompletableFuture<?> precondition, long offset) {
+    OutboundRequest request = withIncarnation(consumerGroupSpec.commit(queue, offset));
+    return precondition.thenCompose(met -> clientContext.sendIfConnected(broker, request));
   }
 
   private boolean needsLock() {
@@ -225,7 +260,7 @@ final class QueueOwnership {
                 queue,
                 queueOffsetTracker.next(),
                 count,
-                isBroadcast()
+                isBroadcast() || !gate.equals(ProgressGate.NONE)
                     ? ConsumerGroupSpec.NO_OFFSET
                     : queueOffsetTracker.committableOffset(),
                 longPoll)
@@ -239,7 +274,7 @@ final class QueueOwnership {
 
   /**
    * Commits the offset when due. Called on the timer thread. A failed commit is retried at the next
-   * interval, and every pull also carries the offset.
+   * interval, and every pull without a gate also carries the offset.
    */
   void commitIfDue(long offset, long nowNanos) {
     if (!isBroadcast()
@@ -247,10 +282,7 @@ final class QueueOwnership {
         && nowNanos - committedNanos >= COMMIT_INTERVAL_NANOS
         && commit.isDone()) {
       committedNanos = nowNanos;
-      commit =
-          clientContext
-              .sendIfConnected(broker, withIncarnation(consumerGroupSpec.commit(queue, offset)))
-              .thenRun(() -> committed = offset);
+      commit = commitAfter(checkpoint(false), offset).thenRun(() -> committed = offset);
     }
   }
 
@@ -267,10 +299,7 @@ final class QueueOwnership {
     CompletableFuture<?> pending = ClientFutures.allCompleted(List.of(commit, renewal));
     if (!isBroadcast() && offset != ConsumerGroupSpec.NO_OFFSET) {
       pending =
-          pending
-              .thenCompose(before ->
-                  clientContext.sendIfConnected(
-                      broker, withIncarnation(consumerGroupSpec.commit(queue, offset))))
+          commitAfter(CompletableFuture.allOf(pending, checkpoint(true)), offset)
               .handle((response, failure) -> {
                 if (failure != null && offset != committed) {
                   log.warn(

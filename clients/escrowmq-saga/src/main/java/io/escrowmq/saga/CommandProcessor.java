@@ -30,12 +30,12 @@ record CommandProcessor(
   }
 
   /**
-   * Processes a command.
+   * Processes a command, and returns false if the attempt has failed.
    *
    * @param replies receives the reply; if the attempt times out, first receives a failure reply as
    *     soon as the timeout expires
    */
-  void process(Received message, JsonMembers command, Consumer<StepReply> replies) {
+  boolean process(Received message, JsonMembers command, Consumer<StepReply> replies) {
     StepInterceptor.Command call =
         new StepInterceptor.Command(
             message,
@@ -59,6 +59,7 @@ record CommandProcessor(
     // count the attempt.
     boolean unused = Thread.interrupted();
     replies.accept(reply);
+    return !reply.isFailure();
   }
 
   /**

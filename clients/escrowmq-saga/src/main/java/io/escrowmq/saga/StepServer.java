@@ -4,6 +4,7 @@ import io.escrowmq.inbox.Fence;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
@@ -78,6 +79,7 @@ final class StepServer {
             StepRetryPolicy.DEFAULT,
             interceptors,
             this::schedule),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -96,23 +98,42 @@ final class StepServer {
     return listen(
         Listening.to(step.name(), step.name()).concurrency(step.threads()),
         new CommandProcessor(participant::answer, step.retryPolicy(), interceptors, this::schedule),
-        Optional.of(new ServiceIdentity(database)));
+        Optional.of(new ServiceIdentity(database)),
+        database);
   }
 
   private Subscription listen(
-      Listening listening, CommandProcessor processor, Optional<ServiceIdentity> identity) {
+      Listening listening,
+      CommandProcessor processor,
+      Optional<ServiceIdentity> identity,
+      Optional<LocalTransactions> database) {
+    Listening byQueue = listening.byQueue().retryAfter(RETRY_DELAYS);
+    if (database.orElse(null) instanceof CheckpointedTransactions checkpointed) {
+      return checkpointed.listen(
+          client,
+          byQueue,
+          message -> {
+            JsonMembers command = JsonMembers.of(message.text());
+            checkpointed.process(
+                message, command.text("id"), () -> process(message, command, processor, identity));
+          });
+    }
     return client.listen(
-        listening.byQueue().retryAfter(RETRY_DELAYS),
-        message -> {
-          JsonMembers command = JsonMembers.of(message.text());
-          identity.ifPresent(ServiceIdentity::resolve);
-          processor.process(
-              message,
-              command,
-              reply -> {
-                StepReply signed = identity.map(it -> it.sign(reply, application)).orElse(reply);
-                Wire.sendBeside(message, Outgoing.to(Saga.TOPIC, signed.to(command)));
-              });
+        byQueue, message -> process(message, JsonMembers.of(message.text()), processor, identity));
+  }
+
+  private boolean process(
+      Received message,
+      JsonMembers command,
+      CommandProcessor processor,
+      Optional<ServiceIdentity> identity) {
+    identity.ifPresent(ServiceIdentity::resolve);
+    return processor.process(
+        message,
+        command,
+        reply -> {
+          StepReply signed = identity.map(it -> it.sign(reply, application)).orElse(reply);
+          Wire.sendBeside(message, Outgoing.to(Saga.TOPIC, signed.to(command)));
         });
   }
 

@@ -4,11 +4,13 @@ import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.saga.EscrowSagas;
+import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
@@ -108,8 +110,14 @@ public interface Implementation {
   interface Steps {
     boolean isEmpty();
 
-    /** Validates and serves the steps, and reports the name and subscription of each. */
-    void serve(
+    /**
+     * Validates and serves the steps, and reports the name and subscription of each.
+     *
+     * @return the supervisors by step, if the database has checkpoints; they subscribe later, and
+     *     again after a restore
+     */
+    Map<String, CheckpointSupervisor> serve(
+        SharedClient client,
         EscrowSagas sagas,
         @Nullable OnceInDatabase database,
         BiConsumer<String, Subscription> onServed);

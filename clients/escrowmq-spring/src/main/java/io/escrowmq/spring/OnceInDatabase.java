@@ -1,12 +1,17 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
+import io.escrowmq.tables.ApplicationTable;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -17,7 +22,10 @@ import org.springframework.transaction.TransactionDefinition;
  */
 public final class OnceInDatabase {
 
+  private static final Logger log = LoggerFactory.getLogger(OnceInDatabase.class);
+
   private final BusinessDatabase database;
+  private final boolean checkpoints;
   private final MethodTransaction transaction;
 
   /**
@@ -26,7 +34,13 @@ public final class OnceInDatabase {
    * @param manager the transaction manager of that database
    */
   public OnceInDatabase(BusinessDatabase database, PlatformTransactionManager manager) {
+    this(database, manager, false);
+  }
+
+  private OnceInDatabase(
+      BusinessDatabase database, PlatformTransactionManager manager, boolean checkpoints) {
     this.database = database;
+    this.checkpoints = checkpoints;
     this.transaction =
         new MethodTransaction(
             database.access(), manager, TransactionDefinition.withDefaults(), false);
@@ -61,6 +75,39 @@ public final class OnceInDatabase {
       new WatchedTransactions().postProcessBeforeInitialization(found, "");
     }
     return new OnceInDatabase(database, found);
+  }
+
+  /**
+   * Returns a copy whose listeners and saga steps store checkpoints, and read messages again if the
+   * database loses their effects.
+   *
+   * @throws SetupException if the table {@code escrow_inbox_checkpoint} is missing, or the tenants
+   *     are unknown
+   */
+  public OnceInDatabase withCheckpoints() {
+    if (!database.listsTenants() && database.tenants().isEmpty()) {
+      throw new SetupException(
+          "Checkpoints cannot be stored, because the DataSource needs a tenant",
+          "List the tenants in an EscrowTenants bean, or remove escrowmq.client.recovery.checkpoints.");
+    }
+    String table = ApplicationTable.INBOX_CHECKPOINT.tableName();
+    try {
+      if (!database.access().hasTable(table)) {
+        throw new SetupException(
+            "Checkpoints are enabled, but the table "
+                + database.access().qualified(table)
+                + " is missing",
+            CheckpointSupervisor.CREATE_TABLE);
+      }
+    } catch (SQLException e) {
+      log.warn("Listeners wait until they can read the table {}: {}", table, e.getMessage());
+    }
+    return new OnceInDatabase(database, transaction.manager(), true);
+  }
+
+  /** Returns whether this instance comes from {@link #withCheckpoints}. */
+  public boolean hasCheckpoints() {
+    return checkpoints;
   }
 
   /** Returns the transaction for work that declares none. Not part of the API. */

@@ -5,8 +5,10 @@ import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
+import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +29,7 @@ import org.springframework.context.SmartLifecycle;
  */
 public final class SagaServices implements SmartLifecycle {
   private static final Logger log = LoggerFactory.getLogger(SagaServices.class);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
 
   private final ConfigurableListableBeanFactory beans;
   private final TablePolicy createsTables;
@@ -35,6 +39,7 @@ public final class SagaServices implements SmartLifecycle {
   private final Map<String, io.escrowmq.light.Subscription> running = new ConcurrentSkipListMap<>();
 
   private volatile @Nullable EscrowSagas serving;
+  private volatile Map<String, CheckpointSupervisor> checkpoints = Map.of();
 
   /** Decides whether the application may create tables in a database. */
   @FunctionalInterface
@@ -93,9 +98,19 @@ public final class SagaServices implements SmartLifecycle {
     if (database != null) {
       prepare(database.database());
     }
-    methods.serve(sagas, database, (name, served) -> running.put("step " + name, served));
+    checkpoints =
+        methods.serve(
+            beans.getBean(Outbox.class).client(),
+            sagas,
+            database,
+            (name, served) -> running.put("step " + name, served));
     composing.forEach(saga -> running.put("saga " + saga.name(), sagas.serve(saga)));
     serving = sagas;
+    for (CheckpointSupervisor step : checkpoints.values()) {
+      if (!step.awaitStart(START_TIMEOUT)) {
+        break;
+      }
+    }
   }
 
   private EscrowSagas newSagas() {
@@ -144,7 +159,7 @@ public final class SagaServices implements SmartLifecycle {
 
   /** Returns whether a {@link SagaStep} method of this application handles the step's commands. */
   public boolean serves(String step) {
-    return running.containsKey("step " + step);
+    return running.containsKey("step " + step) || checkpoints.containsKey(step);
   }
 
   /**
@@ -152,14 +167,19 @@ public final class SagaServices implements SmartLifecycle {
    * healthy.
    */
   public List<String> problems() {
-    return running.entrySet().stream()
-        .flatMap(one ->
-            one
-                .getValue()
-                .lastError()
-                .map(failure -> one.getKey() + ": " + failure.getMessage())
-                .stream())
-        .toList();
+    Stream<String> ofCheckpoints =
+        checkpoints.entrySet().stream()
+            .flatMap(one ->
+                one.getValue().problem().map(it -> "step " + one.getKey() + ": " + it).stream());
+    Stream<String> ofSubscriptions =
+        running.entrySet().stream()
+            .flatMap(one ->
+                one
+                    .getValue()
+                    .lastError()
+                    .map(failure -> one.getKey() + ": " + failure.getMessage())
+                    .stream());
+    return Stream.concat(ofCheckpoints, ofSubscriptions).toList();
   }
 
   /**
@@ -174,6 +194,12 @@ public final class SagaServices implements SmartLifecycle {
   @Override
   public synchronized void stop() {
     running.values().forEach(Wire::beginToClose);
+    checkpoints.values().stream()
+        .map(CheckpointSupervisor::stop)
+        .toList()
+        .forEach(CompletableFuture::join);
+    checkpoints.keySet().forEach(step -> running.remove("step " + step));
+    checkpoints = Map.of();
     List<CompletableFuture<Void>> closing =
         running.values().stream()
             .map(it ->
@@ -199,6 +225,6 @@ public final class SagaServices implements SmartLifecycle {
 
   @Override
   public synchronized boolean isRunning() {
-    return !running.isEmpty();
+    return !running.isEmpty() || !checkpoints.isEmpty();
   }
 }

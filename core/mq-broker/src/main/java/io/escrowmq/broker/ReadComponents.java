@@ -1,5 +1,8 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.checkpoints.CheckpointService;
+import io.escrowmq.broker.checkpoints.GroupRewinder;
+import io.escrowmq.broker.checkpoints.ReplayTracker;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.consuming.ResentMessageMover;
 import io.escrowmq.broker.filter.FilterCompiler;
@@ -35,6 +38,7 @@ public final class ReadComponents {
       BrokerCore core, RedeliveryService redelivery, BiPredicate<String, String> readsAsStream) {
     this.core = core;
     TimeSource time = core.runtime().time();
+    ReplayTracker replays = new ReplayTracker(core.storage(), core.offsets(), core.recovery());
     checks =
         new ReadChecks(
             core.registry().table(),
@@ -47,7 +51,8 @@ public final class ReadComponents {
                 core.topicManager().layouts(),
                 core.storage().tables(),
                 core.runtime(),
-                OffsetTable::storedIn));
+                OffsetTable::storedIn),
+            replays::filter);
     startOffsets =
         new StartOffsets(core.storage(), checks, core.offsets(), core.rewinds().guard(), time);
     deliveries = new DeliveryTracker(time);
@@ -58,7 +63,7 @@ public final class ReadComponents {
         .setListener(topic -> core.topicManager().readQueues(topic).forEach(pullService::appended));
     membershipService =
         new MembershipService(core.registry(), core.topicManager(), filters, startOffsets);
-    offsetService = createOffsetService();
+    offsetService = createOffsetService(createCheckpointService(replays, redelivery));
     resentMessageMover =
         new ResentMessageMover(
             core.storage(),
@@ -100,7 +105,30 @@ public final class ReadComponents {
         core.rewinds().guard());
   }
 
-  private BrokerOffsetService createOffsetService() {
+  private CheckpointService createCheckpointService(
+      ReplayTracker replays, RedeliveryService redelivery) {
+    TimeSource time = core.runtime().time();
+    GroupRewinder rewinder =
+        new GroupRewinder(
+            core.storage().log(),
+            time,
+            core.topicManager(),
+            core.offsets(),
+            core.shardHistory(),
+            core.recovery(),
+            replays,
+            (group, offsets) -> {
+              redelivery.sendBacks().forget(group);
+              pullService.changes().afterReset(group, offsets);
+            });
+    CheckpointService service =
+        new CheckpointService(
+            core.storage(), time, core.idGenerator(), checks, core.recovery(), replays, rewinder);
+    core.offsets().setResetRecorder(service);
+    return service;
+  }
+
+  private BrokerOffsetService createOffsetService(CheckpointService checkpoints) {
     DeliveryHorizon horizon =
         new DeliveryHorizon(
             core.storage(), core.topicManager(), core.offsets(), core.runtime().time());
@@ -112,6 +140,7 @@ public final class ReadComponents {
         checks,
         core.rewinds().guard(),
         startOffsets,
-        horizon);
+        horizon,
+        checkpoints::exchange);
   }
 }

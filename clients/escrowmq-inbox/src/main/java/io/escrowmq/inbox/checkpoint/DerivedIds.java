@@ -38,4 +38,8 @@ public final class DerivedIds {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }
   }
+
+  public static boolean isDerived(String id) {
+    return id.startsWith(PREFIX);
+  }
 }

@@ -10,7 +10,8 @@ import java.util.concurrent.ThreadFactory;
  *     and therefore of several queues and topics
  * @param threads creates unstarted threads, which may be virtual
  */
-public record ListenerOptions(int batchSize, boolean mergesFetches, ThreadFactory threads) {
+public record ListenerOptions(
+    int batchSize, boolean mergesFetches, ThreadFactory threads, ProgressGate gate) {
 
   /** Creates threads that keep the JVM running. */
   public static final ThreadFactory PLATFORM_THREADS =
@@ -19,4 +20,12 @@ public record ListenerOptions(int batchSize, boolean mergesFetches, ThreadFactor
         thread.setDaemon(false);
         return thread;
       };
+
+  public ListenerOptions(int batchSize, boolean mergesFetches, ThreadFactory threads) {
+    this(batchSize, mergesFetches, threads, ProgressGate.NONE);
+  }
+
+  public ListenerOptions withGate(ProgressGate changed) {
+    return new ListenerOptions(batchSize, mergesFetches, threads, changed);
+  }
 }

@@ -85,6 +85,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Import({
   IntegrationsConfiguration.class,
   InboxCleanerConfiguration.class,
+  CheckpointConfiguration.class,
   RequiredPrimitivesConfiguration.class,
   SendMonitoringConfiguration.class
 })
@@ -417,10 +418,11 @@ public class EscrowAutoConfiguration {
         DataSource source,
         EscrowClientProperties properties,
         EscrowTableProperties tables,
+        EscrowRecoveryProperties recovery,
         ObjectProvider<EscrowTenants> tenants) {
       BusinessDatabase database =
           TableSettings.apply(new BusinessDatabase(source), tables, tenants);
-      TableCreator.create(database, properties.createTables(), properties.transactions());
+      TableCreator.create(database, properties.createTables(), properties.transactions(), recovery);
       return database;
     }
 
@@ -442,7 +444,8 @@ public class EscrowAutoConfiguration {
     OnceInDatabase escrowOnceInDatabase(
         ObjectProvider<BusinessDatabase> database,
         ListableBeanFactory beans,
-        ObjectProvider<PlatformTransactionManager> managers) {
+        ObjectProvider<PlatformTransactionManager> managers,
+        EscrowRecoveryProperties recovery) {
       BusinessDatabase target = database.getIfAvailable();
       if (target == null) {
         throw new SetupException(
@@ -451,8 +454,12 @@ public class EscrowAutoConfiguration {
             "Mark one DataSource as @Primary, or declare a BusinessDatabase bean that uses"
                 + " it. Listeners with once = false need neither.");
       }
-      return OnceInDatabase.among(
-          target, beans.getBeansOfType(PlatformTransactionManager.class), managers.getIfUnique());
+      OnceInDatabase once =
+          OnceInDatabase.among(
+              target,
+              beans.getBeansOfType(PlatformTransactionManager.class),
+              managers.getIfUnique());
+      return recovery.checkpoints() ? once.withCheckpoints() : once;
     }
   }
 

@@ -16,12 +16,22 @@ final class TableCreator {
         || (when == TableCreation.EMBEDDED && database.isEmbedded());
   }
 
-  static void create(BusinessDatabase database, TableCreation when, TransactionMode mode) {
+  static void create(
+      BusinessDatabase database,
+      TableCreation when,
+      TransactionMode mode,
+      EscrowRecoveryProperties recovery) {
     try {
       if (isWanted(database, when)) {
         database.createTables();
+        if (recovery.checkpoints()) {
+          database.create(ApplicationTable.INBOX_CHECKPOINT);
+        }
         if (mode == TransactionMode.OUTBOX) {
           database.create(ApplicationTable.OUTBOX);
+          if (recovery.keepSent() != null) {
+            database.create(ApplicationTable.OUTBOX_SENT);
+          }
         }
       }
     } catch (SQLException e) {

@@ -4,7 +4,7 @@ import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.offsets.CommitSource;
-import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.OffsetListener;
 import io.escrowmq.broker.pop.PopService;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupDirectory;
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /**
  * Passes commits, offset resets and the end of a pause to pull and POP consumption. Thread-safe.
  */
-public final class GroupChangeDispatcher implements OffsetTable.OffsetListener {
+public final class GroupChangeDispatcher implements OffsetListener {
 
   /** The time that a push consumer gets to act on the notification of a reset. */
   private static final long NOTIFICATION_TIMEOUT_MS = 1_000;

@@ -390,9 +390,11 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   /** Performs one read and returns the queue's bounds, or null if the pull was completed. */
   private @Nullable QueueBounds readOnce(PendingPull pull, long stopNanos) {
     long offset = pull.nextOffset;
+    MessageFilter filter =
+        checks.replays().filter(pull.request.consumerGroup(), pull.request.queue(), pull.filter);
     MessageBatch batch =
         // A filter needs each message, so only an unfiltered pull gets the batches as stored.
-        pull.recordBatches && pull.filter.matchesAll()
+        pull.recordBatches && filter.matchesAll()
             ? storage
                 .log()
                 .readRecordBatches(pull.request.queue(), offset, pullLimits.readLimits(pull))
@@ -411,7 +413,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         changes.served(pull.request, offset);
         return bounds;
       }
-      FilterResult filterResult = applyFilter(pull, readable, stopNanos);
+      FilterResult filterResult = applyFilter(pull, filter, readable, stopNanos);
       changes.served(pull.request, filterResult.nextOffset());
       fences.served(pull.request, filterResult.nextOffset());
       rewindGuard.served(
@@ -440,15 +442,16 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
 
   private record FilterResult(List<Message> matching, long nextOffset) {}
 
-  private FilterResult applyFilter(PendingPull pull, List<Message> messages, long stopNanos) {
+  private FilterResult applyFilter(
+      PendingPull pull, MessageFilter filter, List<Message> messages, long stopNanos) {
     long end = messages.getLast().queueOffset() + RecordBatch.messageCount(messages.getLast());
-    if (pull.filter.matchesAll()) {
+    if (filter.matchesAll()) {
       return new FilterResult(messages, end);
     }
     int max = pullLimits.maxMessages(pull);
     List<Message> matching = new ArrayList<>();
     for (Message message : messages) {
-      if (pull.filter.matches(message)) {
+      if (filter.matches(message)) {
         matching.add(message);
       }
       if (matching.size() == max || !isBefore(stopNanos)) {

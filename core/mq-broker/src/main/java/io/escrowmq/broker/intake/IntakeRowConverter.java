@@ -1,6 +1,7 @@
 package io.escrowmq.broker.intake;
 
 import io.escrowmq.broker.forwarding.ForwardedMessage;
+import io.escrowmq.broker.messages.DerivedMessageIds;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.sending.AdmittedMessage;
@@ -126,7 +127,11 @@ public final class IntakeRowConverter {
       all.put(MessageProperties.DELIVER_AT_MS, Long.toString(row.deliverAtMs()));
     }
     checkDeliveryTime(all.getOrDefault(MessageProperties.DELIVER_AT_MS, "").strip());
-    all.put(MessageProperties.UNIQUE_KEY, key);
+    boolean derived =
+        DerivedMessageIds.isDerived(all.getOrDefault(DerivedMessageIds.INTAKE_PROPERTY, ""));
+    all.put(
+        MessageProperties.UNIQUE_KEY,
+        derived ? all.remove(DerivedMessageIds.INTAKE_PROPERTY) : key);
     all.forEach((name, value) -> {
       if (name.isEmpty() || containsSeparator(name) || containsSeparator(value)) {
         throw illegal(

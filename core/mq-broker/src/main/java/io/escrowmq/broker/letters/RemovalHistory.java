@@ -19,8 +19,12 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +32,7 @@ import java.util.stream.Stream;
  * so that the message does not appear as consumed. The rows are grouped by topic and day; see
  * {@code docs/formats/broker-tables.md}. Stateless; blocks.
  */
-final class RemovalHistory {
+public final class RemovalHistory {
   private static final String TABLE = "dead-letter-history";
   private static final int VERSION = 1;
   private static final long DAY_MS = Duration.ofDays(1).toMillis();
@@ -110,8 +114,29 @@ final class RemovalHistory {
   /** Returns the step at which the message became a dead letter that has since been removed. */
   static Optional<Step> find(Tables tables, String group, Message message) {
     String topic = MessageOrigin.of(message).orElse(message.topic());
-    return days(tables, topic + "@")
-        .flatMap(day -> tables.get(TABLE, day.key(group, message)).stream())
+    return find(tables, group, message, days(tables, topic + "@"));
+  }
+
+  /** Returns a test of whether a message's dead letter was removed. For one read by one thread. */
+  public static Predicate<Message> removedFrom(Tables tables, String group) {
+    Map<String, List<TopicDay>> byTopic = new HashMap<>();
+    return message -> {
+      List<TopicDay> days =
+          byTopic.computeIfAbsent(
+              MessageOrigin.of(message).orElse(message.topic()),
+              topic -> days(tables, topic + "@").toList());
+      return find(
+              tables,
+              group,
+              message,
+              days.stream().filter(it -> it.day() >= message.storeTimeMs() / DAY_MS))
+          .isPresent();
+    };
+  }
+
+  private static Optional<Step> find(
+      Tables tables, String group, Message message, Stream<TopicDay> days) {
+    return days.flatMap(day -> tables.get(TABLE, day.key(group, message)).stream())
         .map(row -> decode(row).step())
         .filter(step -> step.atMs() >= message.storeTimeMs())
         .findFirst();

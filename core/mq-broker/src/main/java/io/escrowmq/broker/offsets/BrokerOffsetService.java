@@ -10,6 +10,8 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
 import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
@@ -24,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Serves clients' requests for consumer offsets, queue bounds and message lookups. */
 public final class BrokerOffsetService implements OffsetServices {
@@ -38,6 +41,7 @@ public final class BrokerOffsetService implements OffsetServices {
   private final RewindGuard rewindGuard;
   private final StartOffsets startOffsets;
   private final DeliveryHorizon horizon;
+  private final Function<CheckpointRequest, CheckpointResponse> checkpoints;
 
   public BrokerOffsetService(
       BlockStorage storage,
@@ -46,7 +50,8 @@ public final class BrokerOffsetService implements OffsetServices {
       ReadChecks checks,
       RewindGuard rewindGuard,
       StartOffsets startOffsets,
-      DeliveryHorizon horizon) {
+      DeliveryHorizon horizon,
+      Function<CheckpointRequest, CheckpointResponse> checkpoints) {
     this.storage = storage;
     this.topics = topics;
     this.table = table;
@@ -54,6 +59,7 @@ public final class BrokerOffsetService implements OffsetServices {
     this.rewindGuard = rewindGuard;
     this.startOffsets = startOffsets;
     this.horizon = horizon;
+    this.checkpoints = checkpoints;
   }
 
   @Override
@@ -206,5 +212,10 @@ public final class BrokerOffsetService implements OffsetServices {
   @Override
   public PositionServices positions() {
     return rewindGuard;
+  }
+
+  @Override
+  public CheckpointResponse checkpoint(CheckpointRequest request) {
+    return BrokerExceptions.translate(() -> checkpoints.apply(request));
   }
 }

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -76,6 +77,7 @@ public final class OffsetTable implements AutoCloseable {
   private volatile boolean failing;
 
   private volatile OffsetListener offsetListener = new OffsetListener() {};
+  private volatile ResetRecorder resetRecorder = new ResetRecorder() {};
 
   /** Held while rows are written, so that an older value never overwrites a newer one. */
   private final Object writeLock = new Object();
@@ -94,22 +96,8 @@ public final class OffsetTable implements AutoCloseable {
     this.flushAfterMs = flushAfterMs;
   }
 
-  /** Receives every offset that is committed through this table. */
-  public interface OffsetListener {
-
-    /** Whether a commit takes effect. Called under the table's lock, and must not block. */
-    default boolean acceptsCommit(String group, QueueId queue, long offset, CommitSource source) {
-      return true;
-    }
-
-    /** Called under the table's lock when an operator's reset is written. Must not block. */
-    default void onReset(String group, Map<QueueId, Long> offsets) {}
-
-    /** Called when the group's offset in the queue has changed. Must not block. */
-    default void onOffsetChanged(String group, QueueId queue, long offset) {}
-
-    /** Called when all offsets of the group have been deleted. May block. */
-    default void onOffsetsDeleted(String group) {}
+  public void setResetRecorder(ResetRecorder recorder) {
+    resetRecorder = recorder;
   }
 
   public void setListener(OffsetListener listener) {
@@ -146,11 +134,16 @@ public final class OffsetTable implements AutoCloseable {
    * audit record. If the store rejects the write, no offset changes.
    */
   public void reset(String group, Map<QueueId, Long> offsets) {
+    reset(group, offsets, () -> resetRecorder.rowsOfReset(group, offsets));
+  }
+
+  /** Resets a group's offsets with other rows than those of the {@link ResetRecorder}. */
+  public void reset(String group, Map<QueueId, Long> offsets, Supplier<List<Mutation>> otherRows) {
     if (offsets.isEmpty()) {
       return;
     }
     synchronized (writeLock) {
-      List<Mutation> changes = new ArrayList<>();
+      List<Mutation> changes = new ArrayList<>(otherRows.get());
       Map<String, Long> before = new TreeMap<>();
       Map<String, Long> after = new TreeMap<>();
       offsets.forEach((queue, offset) -> {
@@ -374,7 +367,11 @@ public final class OffsetTable implements AutoCloseable {
   /** Deletes all offsets of the group for an operator. Blocks. */
   public void delete(String group) {
     StoreWrites.thenFinish(
-        () -> delete(group, _ -> true), () -> offsetListener.onOffsetsDeleted(group));
+        () -> delete(group, _ -> true),
+        () -> {
+          offsetListener.onOffsetsDeleted(group);
+          resetRecorder.onOffsetsDeleted(group);
+        });
   }
 
   /**

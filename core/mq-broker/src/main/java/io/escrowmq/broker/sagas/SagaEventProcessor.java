@@ -1,6 +1,7 @@
 package io.escrowmq.broker.sagas;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.messages.DerivedMessageIds;
 import io.escrowmq.saga.coordinator.SagaDigests;
 import io.escrowmq.saga.coordinator.SagaInputMessage;
 import io.escrowmq.saga.coordinator.SagaInstance;
@@ -127,9 +128,10 @@ final class SagaEventProcessor {
     String id = SagaDigests.sagaId(storeSecret, start.saga(), start.key());
     // The saga's secret is deterministic, so that services recognize their steps if a restored
     // store processes the start message again.
-    String sagaSecret =
-        SagaDigests.of(
-            storeSecret, id, message.uniqueKey().orElse(""), Long.toString(message.bornTimeMs()));
+    // A replayed listener sends its start with the same id, but at a later time.
+    String startId = message.uniqueKey().orElse("");
+    long bornMs = DerivedMessageIds.isDerived(startId) ? 0 : message.bornTimeMs();
+    String sagaSecret = SagaDigests.of(storeSecret, id, startId, Long.toString(bornMs));
     SagaStarter starter =
         new SagaStarter(start, StartProperties.of(message.propertiesText()), sagaSecret);
     Optional<SagaInstance> existing = batch.saga(id);

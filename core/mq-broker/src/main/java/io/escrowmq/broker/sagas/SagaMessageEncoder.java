@@ -50,6 +50,9 @@ public final class SagaMessageEncoder {
             MessageProperties.append(message.headers(), MessageProperties.TAGS, message.tag()),
             MessageProperties.KEYS,
             message.keys());
+    if (message.id().isPresent()) {
+      text = MessageProperties.set(text, MessageProperties.UNIQUE_KEY, message.id().get());
+    }
     SendRequest request =
         new SendRequestBuilder(message.topic())
             .sender(PRODUCER_GROUP, "", encoder.storeHost(), time.nowMs())

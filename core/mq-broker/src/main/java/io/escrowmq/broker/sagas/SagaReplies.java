@@ -2,6 +2,7 @@ package io.escrowmq.broker.sagas;
 
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.saga.coordinator.CommandReplay;
 import io.escrowmq.saga.coordinator.SagaInputMessage;
 import io.escrowmq.saga.coordinator.SagaInstance;
 import io.escrowmq.saga.coordinator.SagaMessageParser;
@@ -31,5 +32,10 @@ public final class SagaReplies {
       }
     }
     return saga.filter(reply.token()::isOf).map(reply.token()::commandTopic);
+  }
+
+  /** Decides whether a restored service may receive a message of its step's topic again. */
+  public static CommandReplay replayOf(Message message, Tables tables) {
+    return CommandReplay.of(message.body(), new SagaTables(tables)::saga);
   }
 }

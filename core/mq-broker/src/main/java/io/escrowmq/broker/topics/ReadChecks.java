@@ -1,5 +1,6 @@
 package io.escrowmq.broker.topics;
 
+import io.escrowmq.broker.filter.ReplayFilter;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
@@ -23,6 +24,7 @@ public final class ReadChecks {
   private final BrokerAdmissionControl admissionControl;
   private final BrokerCounters counters;
   private final ResizeGate resizeGate;
+  private final ReplayFilter.Source replays;
 
   public ReadChecks(
       GroupTable groups,
@@ -31,7 +33,8 @@ public final class ReadChecks {
       BiPredicate<String, String> readsAsStream,
       BrokerAdmissionControl admissionControl,
       BrokerCounters counters,
-      ResizeGate resizeGate) {
+      ResizeGate resizeGate,
+      ReplayFilter.Source replays) {
     this.groups = groups;
     this.topics = topics;
     this.throttle = throttle;
@@ -39,10 +42,15 @@ public final class ReadChecks {
     this.admissionControl = admissionControl;
     this.counters = counters;
     this.resizeGate = resizeGate;
+    this.replays = replays;
   }
 
   public ResizeGate resizeGate() {
     return resizeGate;
+  }
+
+  public ReplayFilter.Source replays() {
+    return replays;
   }
 
   public GroupTable groups() {

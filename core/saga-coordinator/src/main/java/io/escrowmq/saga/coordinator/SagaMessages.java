@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.sagas.StepState;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
@@ -19,6 +20,10 @@ public final class SagaMessages {
               .replace("TEXT", "'(?:[^'\\\\]++|\\\\.)*+'")
               .replace('\'', '"'));
 
+  /** Quotes within a key are escaped, so the first match is the command's own field. */
+  private static final Pattern TOKEN =
+      Pattern.compile(",\"place\":\"[a-z-]+\",\"token\":\"([^\"]+)\"");
+
   /** The maximum total size of the step replies in a compose request or an end message. */
   private static final int MAX_ANSWER_BYTES = 512 << 10;
 
@@ -30,9 +35,15 @@ public final class SagaMessages {
    * @param tag the action, or the way in which the saga ended
    * @param keys the keys by which operators find the message, separated by spaces
    * @param headers the headers of the saga's start, as a properties text
+   * @param id empty if the broker generates the id
    */
   public record OutgoingMessage(
-      String topic, String tag, String keys, String headers, String body) {}
+      String topic, String tag, String keys, String headers, String body, Optional<String> id) {
+
+    OutgoingMessage withId(String fixed) {
+      return new OutgoingMessage(topic, tag, keys, headers, body, Optional.of(fixed));
+    }
+  }
 
   static String endTopic(String saga) {
     return saga + "-ended";
@@ -108,7 +119,12 @@ public final class SagaMessages {
     if (repeated) {
       add(body, "repeated", "true");
     }
-    return message(saga, endTopic(saga.origin.name()), wireName(saga.phase), body, payloads);
+    OutgoingMessage end =
+        message(saga, endTopic(saga.origin.name()), wireName(saga.phase), body, payloads);
+    // A restored store ends the saga again, and inboxes must recognize that message.
+    return repeated
+        ? end
+        : end.withId(SagaDigests.of(saga.origin.secret(), "end").toUpperCase(Locale.ROOT));
   }
 
   private static StringBuilder outcome(SagaInstance saga) {
@@ -173,6 +189,17 @@ public final class SagaMessages {
     return COMMAND_OR_END.matcher(UTF_8.decode(body.duplicate())).lookingAt();
   }
 
+  /** Returns the token of a command; empty for any other body. */
+  static Optional<CommandToken> tokenOf(ByteBuffer body) {
+    return isCommandOrEnd(body)
+        ? TOKEN
+            .matcher(UTF_8.decode(body.duplicate()))
+            .results()
+            .findFirst()
+            .flatMap(it -> CommandToken.parse(it.group(1)))
+        : Optional.empty();
+  }
+
   private static String wireName(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -192,7 +219,12 @@ public final class SagaMessages {
     String key = saga.origin.key();
     String headers = saga.hasHeaders ? required(payloads, PayloadStore.headers(saga.id())) : "";
     return new OutgoingMessage(
-        topic, tag, key.contains(" ") ? saga.id() : key, headers, body.append('}').toString());
+        topic,
+        tag,
+        key.contains(" ") ? saga.id() : key,
+        headers,
+        body.append('}').toString(),
+        Optional.empty());
   }
 
   private static String required(PayloadStore payloads, String key) {

@@ -133,7 +133,7 @@ public final class SagaStateMachine {
     boolean contradicts =
         switch (step.state) {
           case REFUSED -> done;
-          case DONE -> assumed && (!done || wantsConfirmation);
+          case DONE -> !done || (assumed && wantsConfirmation);
           case UNDONE -> assumed && done;
           default -> false;
         };

@@ -12,9 +12,14 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.Routes;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
+import io.escrowmq.spi.protocol.checkpoints.InboxCheckpoint;
 import io.escrowmq.spi.protocol.positions.StoreIdentity;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -40,6 +45,7 @@ final class OffsetRequestHandler {
       case RequestCodes.VIEW_MESSAGE_BY_ID ->
           from.runConcurrently(() -> view(request.longNumber("offset")));
       case RequestCodes.QUERY_MESSAGE -> from.runConcurrently(() -> query(request));
+      case RequestCodes.EXCHANGE_CHECKPOINT -> from.runConcurrently(() -> checkpoint(request));
       case RequestCodes.GET_DELIVERY_HORIZON -> from.runConcurrently(() -> horizon(request));
       case RequestCodes.GET_STORE_IDENTITY -> from.runConcurrently(this::identity);
       default -> from.runConcurrently(() -> handleQueueQuery(request, from));
@@ -155,6 +161,48 @@ final class OffsetRequestHandler {
         services.offsets().oldestDeliverableAge(request.text("consumerGroup"), topics).toMillis();
     return RemotingResponse.success(
         Map.of("ageMs", Long.toString(ageMs), "shards", Integer.toString(routes.shardCount())));
+  }
+
+  private RemotingResponse checkpoint(RequestFields request) {
+    String action = request.textOr("action", "POLL");
+    CheckpointResponse response =
+        services
+            .offsets()
+            .checkpoint(
+                new CheckpointRequest(
+                    request.text("consumerGroup"),
+                    Set.copyOf(List.of(request.text("topic").split(",", -1))),
+                    request.textOr("brokerName", ""),
+                    request.textOr("tenant", ""),
+                    request.textOr("database", ""),
+                    request.text("member"),
+                    Arrays.stream(CheckpointRequest.Action.values())
+                        .filter(it -> it.name().equals(action))
+                        .findFirst()
+                        .orElseThrow(() ->
+                            new BrokerException(
+                                ErrorCode.INVALID_PARAMETER,
+                                "the checkpoint request has an unknown action",
+                                "Use one of " + List.of(CheckpointRequest.Action.values()) + ".")),
+                    new InboxCheckpoint(
+                        request.longOr("epoch", 0),
+                        request.longOr("sequence", 0),
+                        request.longOr("checkpointId", 0),
+                        request.textOr("positions", "")),
+                    request.flag("inboxCleaned", false),
+                    request.longOr("lastProcessedMs", 0)));
+    Map<String, String> fields = new HashMap<>();
+    fields.put("status", response.status().name());
+    fields.put("epoch", Long.toString(response.epoch()));
+    fields.put("returnedAtMs", Long.toString(response.returnedAtMs()));
+    response
+        .next()
+        .ifPresent(next -> {
+          fields.put("sequence", Long.toString(next.sequence()));
+          fields.put("checkpointId", Long.toString(next.id()));
+          fields.put("positions", next.positions());
+        });
+    return RemotingResponse.success(fields);
   }
 
   private static RemotingResponse number(String name, long value) {

@@ -2,8 +2,11 @@ package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.inbox.InboxBatch;
+import io.escrowmq.light.Wire;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.OnceInDatabase;
+import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
+import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import java.sql.Connection;
@@ -16,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,10 +79,65 @@ public final class InboxTransactions {
       List<IncomingMessage> messages,
       ListenerAttempt attempt)
       throws Exception {
+    GroupSession session = attempt.session();
+    if (session == null) {
+      return run(
+          transaction,
+          group,
+          messages,
+          attempt,
+          connection -> callUnprocessed(connection, method, group, messages, attempt));
+    }
+    Map<String, List<String>> keys =
+        messages.stream()
+            .collect(
+                Collectors.groupingBy(
+                    it -> Wire.broker(it.content().received()).orElseThrow(),
+                    Collectors.mapping(IncomingMessage::id, Collectors.toList())));
+    CheckpointedTransaction checkpointed = new CheckpointedTransaction(session);
+    ListenerMethod deriving =
+        some -> {
+          checkpointed.beforeCall(some.stream().map(IncomingMessage::id).toList());
+          return method.call(some);
+        };
+    try (checkpointed) {
+      Object answer =
+          run(
+              transaction,
+              group,
+              messages,
+              attempt,
+              connection -> {
+                checkpointed.begin(connection, keys.keySet());
+                Optional<Object> result =
+                    callUnprocessed(connection, deriving, group, messages, attempt);
+                checkpointed.verify(connection, keys);
+                return result;
+              });
+      if (attempt.isInDoubt()) { // the transaction manager has no callbacks
+        checkpointed.afterCommit();
+      }
+      return answer;
+    } catch (Exception e) { // any exception of the application
+      if (attempt.isCommitted()) {
+        checkpointed.afterCommit();
+      }
+      checkpointed.verifyAfter(e);
+      throw e;
+    }
+  }
+
+  private @Nullable Object run(
+      MethodTransaction transaction,
+      String group,
+      List<IncomingMessage> messages,
+      ListenerAttempt attempt,
+      MethodTransaction.Work<Optional<Object>> work)
+      throws Exception {
     try {
       return transaction
           .run(connection -> {
-            Optional<Object> result = callUnprocessed(connection, method, group, messages, attempt);
+            Optional<Object> result = work.on(connection);
             attempt.watchCommit();
             return result;
           })
@@ -109,7 +168,7 @@ public final class InboxTransactions {
     if (unprocessed.size() < messages.size()) {
       log.debug(
           "{} has already processed {} of these messages: {}",
-          method,
+          group,
           messages.size() - unprocessed.size(),
           messages);
     }

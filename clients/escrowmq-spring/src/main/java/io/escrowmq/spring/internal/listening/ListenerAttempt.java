@@ -1,6 +1,7 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -21,6 +22,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class ListenerAttempt implements TransactionSynchronization {
 
   private final @Nullable SharedCalls sharedCalls;
+  private final @Nullable GroupSession session;
   private volatile boolean committed;
   private boolean called;
   private boolean committing;
@@ -44,9 +46,15 @@ final class ListenerAttempt implements TransactionSynchronization {
    * Creates an attempt.
    *
    * @param sharedCalls null if the method is called once, with one message or a batch
+   * @param session null without checkpoints
    */
-  ListenerAttempt(@Nullable SharedCalls sharedCalls) {
+  ListenerAttempt(@Nullable SharedCalls sharedCalls, @Nullable GroupSession session) {
     this.sharedCalls = sharedCalls;
+    this.session = session;
+  }
+
+  @Nullable GroupSession session() {
+    return session;
   }
 
   /** Calls the method within its transaction. Calls that share a transaction have no result. */

@@ -5,11 +5,14 @@ import io.escrowmq.light.Listening;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.light.internal.ProgressGate;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.spring.ListenerState;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.ServerCertificates;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.client.SharedClient;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,21 +26,27 @@ import org.slf4j.LoggerFactory;
  * Manages the subscription of one listener method: starts, pauses, resumes and stops it.
  * Thread-safe.
  */
-public final class ListenerContainer {
+public final class ListenerContainer implements CheckpointSupervisor.Subscriber {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerContainer.class);
 
   private final SharedClient client;
   private final ListenerInvoker listenerInvoker;
   private volatile io.escrowmq.light.@Nullable Subscription receiving;
+  private final @Nullable CheckpointSupervisor checkpoints;
+  private @Nullable GroupSession session;
   private volatile boolean enabled;
   private boolean stopped;
 
   /** Completes when all earlier subscriptions are closed; each may take 20 s. */
   private CompletableFuture<?> closing = CompletableFuture.completedFuture(true);
 
-  ListenerContainer(SharedClient client, ListenerInvoker listenerInvoker) {
+  ListenerContainer(
+      SharedClient client,
+      ListenerInvoker listenerInvoker,
+      @Nullable CheckpointSupervisor checkpoints) {
     this.client = client;
+    this.checkpoints = checkpoints;
     this.listenerInvoker = listenerInvoker;
     this.enabled = listenerInvoker.listenerConfig().autoStartup();
   }
@@ -60,11 +69,38 @@ public final class ListenerContainer {
    * immediately.
    */
   public synchronized void start() {
-    if (!stopped && enabled && receiving == null) {
+    GroupSession current = session;
+    if (checkpoints != null && current == null) {
+      checkpoints.start(this);
+    } else if (!stopped && enabled && receiving == null) {
       Listening listening = listenerConfig().listening().onFailure(listenerInvoker::onFailure);
       receiving =
-          client.wire().listen(listening, listenerConfig().options(), listenerInvoker::call);
+          client
+              .wire()
+              .listen(
+                  listening,
+                  listenerConfig()
+                      .options()
+                      .withGate(current == null ? ProgressGate.NONE : current),
+                  messages -> listenerInvoker.call(messages, current));
     }
+  }
+
+  @Override
+  public synchronized void subscribe(GroupSession opened) {
+    session = opened;
+    start();
+  }
+
+  @Override
+  public void unsubscribe() {
+    CompletableFuture<?> closed;
+    synchronized (this) {
+      session = null;
+      closeSubscription();
+      closed = closing;
+    }
+    closed.join();
   }
 
   /**
@@ -74,6 +110,13 @@ public final class ListenerContainer {
    * @throws SetupException if the server rejects the listener's filter as invalid
    */
   public boolean awaitStart(Duration timeout) {
+    if (checkpoints != null && !checkpoints.awaitStart(timeout)) {
+      log.warn(
+          "{} does not receive messages yet: {}",
+          this,
+          checkpoints.problem().orElse("no broker has accepted its checkpoint"));
+      return false;
+    }
     io.escrowmq.light.Subscription current = receiving;
     if (current == null) {
       return true;
@@ -123,7 +166,7 @@ public final class ListenerContainer {
   public synchronized CompletableFuture<?> stop() {
     stopped = true;
     closeSubscription();
-    return closing;
+    return checkpoints == null ? closing : checkpoints.stop();
   }
 
   private void closeSubscription() {
@@ -145,7 +188,9 @@ public final class ListenerContainer {
    */
   public Optional<String> trouble() {
     io.escrowmq.light.Subscription current = receiving;
-    return current == null ? Optional.empty() : current.lastError().map(this::describe);
+    return Optional.ofNullable(checkpoints)
+        .flatMap(CheckpointSupervisor::problem)
+        .or(() -> current == null ? Optional.empty() : current.lastError().map(this::describe));
   }
 
   private String describe(ClientException failure) {

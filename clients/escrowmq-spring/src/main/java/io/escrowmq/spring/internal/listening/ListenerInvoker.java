@@ -1,13 +1,16 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.NextStep;
 import io.escrowmq.spring.ReceiveError;
 import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.ReceiveInterceptor;
+import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageObservations;
@@ -28,6 +31,7 @@ final class ListenerInvoker {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerInvoker.class);
   private static final Duration OUTAGE_PAUSE = Duration.ofSeconds(5);
+  private static final Duration CHECKPOINT_PAUSE = Duration.ofSeconds(1);
 
   private final ListenerConfig listenerConfig;
   private final ListenerMethod method;
@@ -80,13 +84,29 @@ final class ListenerInvoker {
 
   /** Processes messages, and throws if the application fails. */
   void call(List<Received> received) throws Exception {
+    call(received, null);
+  }
+
+  /** Like {@link #call(List)}, within a session if the listener has checkpoints. */
+  void call(List<Received> received, @Nullable GroupSession session) throws Exception {
+    if (session != null && session.sendsFromBatch()) {
+      for (Received message : received) {
+        callTogether(List.of(message), session);
+      }
+    } else {
+      callTogether(received, session);
+    }
+  }
+
+  private void callTogether(List<Received> received, @Nullable GroupSession session)
+      throws Exception {
     List<IncomingMessage> messages =
         received.stream().map(MessageContent::new).map(IncomingMessage::new).toList();
     if (sharing != null && messages.size() > 1) {
-      sharing.process(messages, shared -> processShared(sharing, shared));
+      sharing.process(messages, shared -> processShared(sharing, shared, session));
       return;
     }
-    ListenerAttempt attempt = new ListenerAttempt(null);
+    ListenerAttempt attempt = new ListenerAttempt(null, session);
     try {
       process(messages, attempt);
     } catch (Exception | Error e) { // any exception of the application
@@ -101,14 +121,15 @@ final class ListenerInvoker {
    * Throws only if the transaction has not committed. The repetition that follows an exception
    * would hide a failure after the commit from the error handler.
    */
-  private void processShared(TransactionSharing sharing, List<IncomingMessage> messages)
+  private void processShared(
+      TransactionSharing sharing, List<IncomingMessage> messages, @Nullable GroupSession session)
       throws Exception {
     MessageObservations observations = collaborators.observations();
     try (SharedCalls calls =
         new SharedCalls(sharing, it -> observations.startReceiving(it, listenerConfig.group()))) {
       boolean request = messages.get(0).content().received().isRequest();
       boolean plain = messages.size() == 1 && (request || !sharing.isUnverified());
-      ListenerAttempt attempt = new ListenerAttempt(plain ? null : calls);
+      ListenerAttempt attempt = new ListenerAttempt(plain ? null : calls, session);
       try {
         if (plain) {
           process(messages, attempt);
@@ -153,6 +174,10 @@ final class ListenerInvoker {
 
   /** Returns the verdict for a message on which {@link #call} has failed. */
   Verdict onFailure(Received message, Throwable thrown) {
+    if (CauseChain.of(thrown).anyMatch(CheckpointPendingException.class::isInstance)) {
+      log.warn("{} postpones message {}: {}", method, message.id(), thrown.getMessage());
+      return Verdict.postpone(CHECKPOINT_PAUSE);
+    }
     if (thrown instanceof ListenerAttempt.Failure failure) {
       ListenerAttempt attempt = failure.attempt;
       Throwable cause = Objects.requireNonNull(failure.getCause());

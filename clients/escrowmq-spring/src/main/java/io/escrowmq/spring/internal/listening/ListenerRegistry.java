@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowTemplate;
@@ -8,6 +9,7 @@ import io.escrowmq.spring.ListenerDefaults;
 import io.escrowmq.spring.ListenerState;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.listening.ListenerScanner.AnnotatedMethod;
 import io.escrowmq.spring.internal.messages.MessageObservations;
@@ -104,8 +106,10 @@ public final class ListenerRegistry implements Implementation.Listeners {
     SharedClient shared = client.apply(application);
     ListenerMethodBinder binder = new ListenerMethodBinder(application, methods.get(), template);
     for (AnnotatedMethod one : scanner.listeners()) {
+      ListenerInvoker invoker = invokerOf(application, binder, one, defaults);
       ListenerContainer container =
-          new ListenerContainer(shared, invokerOf(application, binder, one, defaults));
+          new ListenerContainer(
+              shared, invoker, checkpointsOf(shared, one, invoker.listenerConfig()));
       String group = container.listenerConfig().group();
       ListenerContainer other = all.putIfAbsent(group, container);
       if (other != null) {
@@ -120,6 +124,19 @@ public final class ListenerRegistry implements Implementation.Listeners {
       }
     }
     return all;
+  }
+
+  private @Nullable CheckpointSupervisor checkpointsOf(
+      SharedClient client, AnnotatedMethod one, ListenerConfig config) {
+    OnceInDatabase once = one.once() ? database.getIfAvailable() : null;
+    return once == null || !once.hasCheckpoints() || config.deliveryMode().broadcast()
+        ? null
+        : new CheckpointSupervisor(
+            client,
+            once.transaction().database(),
+            ProcessedRows.INBOX,
+            config.group(),
+            config.topics());
   }
 
   private ListenerInvoker invokerOf(

@@ -35,7 +35,7 @@ public record MessageDraft(
     }
   }
 
-  MessageDraft withHeaders(Map<String, String> others) {
+  public MessageDraft withHeaders(Map<String, String> others) {
     return new MessageDraft(
         topic, body, tag, keys, orderingKey, deliverAt, priority, Map.copyOf(others), id);
   }
@@ -48,6 +48,11 @@ public record MessageDraft(
   public MessageDraft withId(String newId) {
     return new MessageDraft(
         topic, body, tag, keys, orderingKey, deliverAt, priority, headers, newId);
+  }
+
+  /** Returns the preset id, or else a new one. */
+  public String idOrNew() {
+    return id == null ? newId() : id;
   }
 
   /** Returns an id of 32 hexadecimal digits, in the format that clients use. */

@@ -1,7 +1,9 @@
 package io.escrowmq.spring.internal.sagas;
 
+import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.saga.EscrowSagas;
+import io.escrowmq.saga.LocalTransactions;
 import io.escrowmq.saga.LocalTransactions.Purpose;
 import io.escrowmq.saga.Step;
 import io.escrowmq.spring.Confirm;
@@ -10,6 +12,8 @@ import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.Undo;
+import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.listening.ListenerBeanResolver;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.micrometer.observation.ObservationRegistry;
@@ -23,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -128,7 +133,8 @@ public final class StepMethods implements Implementation.Steps {
   }
 
   @Override
-  public void serve(
+  public Map<String, CheckpointSupervisor> serve(
+      SharedClient client,
       EscrowSagas sagas,
       @Nullable OnceInDatabase database,
       BiConsumer<String, Subscription> onServed) {
@@ -141,13 +147,37 @@ public final class StepMethods implements Implementation.Steps {
             new ListenerBeanResolver(beans).interceptors()));
     if (database == null) {
       steps.forEach(it -> onServed.accept(it.step().name(), sagas.serve(it.step())));
-      return;
+      return Map.of();
     }
     StepConnectionLimit limit =
         StepConnectionLimit.of(database.transaction().database().source(), steps);
+    Map<String, CheckpointSupervisor> supervisors = new TreeMap<>();
     for (DeclaredStep it : steps) {
-      onServed.accept(it.step().name(), sagas.serve(it.step(), it.transactionsIn(database, limit)));
+      String name = it.step().name();
+      LocalTransactions plain = it.transactionsIn(database, limit);
+      Function<LocalTransactions, Subscription> serve =
+          transactions -> {
+            Subscription served = sagas.serve(it.step(), transactions);
+            onServed.accept(name, served);
+            return served;
+          };
+      if (database.hasCheckpoints()) {
+        CheckpointSupervisor supervisor =
+            new CheckpointSupervisor(
+                client,
+                database.transaction().database(),
+                ProcessedRows.STEPS,
+                name,
+                List.of(name));
+        supervisor.start(
+            new StepSubscriber(
+                session -> serve.apply(new CheckpointedStepTransactions(plain, session))));
+        supervisors.put(name, supervisor);
+      } else {
+        Subscription unused = serve.apply(plain);
+      }
     }
+    return supervisors;
   }
 
   private DeclaredStep declared(String name, Optional<OnceInDatabase> database) {

@@ -35,7 +35,7 @@ public interface CommitPath {
 
     /** Like {@link #add}, and returns the id of the message. */
     default String addForId(MessageDraft message) {
-      String id = message.id() == null ? MessageDraft.newId() : message.id();
+      String id = message.idOrNew();
       add(message.withId(id));
       return id;
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.sending;
 
+import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.internal.messages.MessageDraft;
@@ -7,7 +8,9 @@ import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Timestamp;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,18 @@ public record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table
   }
 
   private String write(MessageDraft message, boolean needsId) {
+    String id = message.id();
+    if (id == null || !DerivedIds.isDerived(id)) {
+      return insert(message, needsId);
+    }
+    // The table has no column for an id, so the server takes a derived id from this property.
+    Map<String, String> headers = new HashMap<>(message.headers());
+    headers.put("EMQ_DERIVED_ID", id);
+    insert(message.withHeaders(headers), false);
+    return id;
+  }
+
+  private String insert(MessageDraft message, boolean needsId) {
     if (message.priority() != null) {
       // The application cannot know whether the server that reads the row has priorities.
       throw new IllegalStateException(

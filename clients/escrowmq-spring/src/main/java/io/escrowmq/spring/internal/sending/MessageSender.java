@@ -10,6 +10,7 @@ import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SendReceipt;
 import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
@@ -52,7 +53,8 @@ public final class MessageSender implements Implementation.Sender {
   }
 
   @Override
-  public SendReceipt send(MessageDraft message, boolean forReceipt) {
+  public SendReceipt send(MessageDraft draft, boolean forReceipt) {
+    MessageDraft message = withDerivedId(draft);
     Phase phase = permittedPhase(message);
     validate(message);
     if (phase == Phase.OPEN) {
@@ -73,14 +75,21 @@ public final class MessageSender implements Implementation.Sender {
             });
   }
 
+  private static MessageDraft withDerivedId(MessageDraft message) {
+    return CheckpointedTransaction.nextMessageId(message.topic())
+        .map(message::withId)
+        .orElse(message);
+  }
+
   private SendReceipt sendOnReturn(MessageDraft message) {
-    String id = MessageDraft.newId();
+    String id = message.idOrNew();
     MethodReturnCallback.register(() -> plain.send(message.withId(id)));
     return new SendReceipt(id, Optional.empty());
   }
 
   @Override
-  public CompletableFuture<SendReceipt> sendAsync(MessageDraft message, boolean forReceipt) {
+  public CompletableFuture<SendReceipt> sendAsync(MessageDraft draft, boolean forReceipt) {
+    MessageDraft message = withDerivedId(draft);
     Phase phase = permittedPhase(message);
     if (phase == Phase.OPEN) {
       throw new IllegalStateException(
@@ -167,7 +176,7 @@ public final class MessageSender implements Implementation.Sender {
     if (!needsOwnRow(phase, forReceipt)) {
       return Optional.empty();
     }
-    String id = MessageDraft.newId();
+    String id = message.idOrNew();
     try {
       CommitPath.Participant row = path.join();
       id = row.addForId(message.withId(id));

@@ -74,6 +74,7 @@ public final class RequestParser {
           RequestCodes.GET_MIN_OFFSET,
           RequestCodes.GET_EARLIEST_MSG_STORETIME,
           RequestCodes.GET_DELIVERY_HORIZON,
+          RequestCodes.EXCHANGE_CHECKPOINT,
           RequestCodes.GET_STORE_IDENTITY,
           RequestCodes.VIEW_MESSAGE_BY_ID,
           RequestCodes.QUERY_MESSAGE ->

@@ -141,6 +141,9 @@ public final class RequestCodes {
   public static final int LIST_UNDECIDED_TRANSACTIONS = 30_050;
   public static final int GET_DELIVERY_HORIZON = 30_060;
 
+  /** Presents the checkpoint of a consumer's database. */
+  public static final int EXCHANGE_CHECKPOINT = 30_130;
+
   /** EscrowMQ only: the ids of a broker's cluster and shard, and its incarnation. */
   public static final int GET_STORE_IDENTITY = 30_100;
 

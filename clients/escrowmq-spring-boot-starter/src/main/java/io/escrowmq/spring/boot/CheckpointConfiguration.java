@@ -1,0 +1,25 @@
+package io.escrowmq.spring.boot;
+
+import io.escrowmq.spring.OnceInDatabase;
+import io.escrowmq.spring.SetupException;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Refuses the setting {@code escrowmq.client.recovery.checkpoints} if it would have no effect. */
+@Configuration(proxyBeanMethods = false)
+class CheckpointConfiguration {
+
+  @Bean
+  SmartInitializingSingleton escrowCheckpointCheck(
+      EscrowRecoveryProperties recovery, ObjectProvider<OnceInDatabase> databases) {
+    return () -> {
+      if (recovery.checkpoints() && databases.stream().noneMatch(OnceInDatabase::hasCheckpoints)) {
+        throw new SetupException(
+            "escrowmq.client.recovery.checkpoints is true, but the application has no database, or its OnceInDatabase bean ignores the setting",
+            "Configure a DataSource, call withCheckpoints where that bean is created, or remove the setting.");
+      }
+    };
+  }
+}

@@ -1,0 +1,227 @@
+package io.escrowmq.spring.internal.checkpoints;
+
+import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
+import io.escrowmq.inbox.checkpoint.CheckpointSession.State;
+import io.escrowmq.inbox.checkpoint.Checkpointer;
+import io.escrowmq.inbox.checkpoint.ProcessedRows;
+import io.escrowmq.light.ClientException;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a group subscribe only while the brokers accept its database, so that a copy gets no queues,
+ * and makes the group subscribe again after the database has gone back in time. Thread-safe.
+ */
+public final class CheckpointSupervisor {
+
+  /** The remedy for a missing table. */
+  public static final String CREATE_TABLE =
+      "Create the table with the script of './mq ddl recovery --vendor VENDOR', or remove escrowmq.client.recovery.checkpoints.";
+
+  static final String UNSUPPORTED =
+      "the server stores no checkpoints: use a current EscrowMQ server, or remove escrowmq.client.recovery.checkpoints";
+
+  private static final String COPY =
+      "its database is a copy, and the original still consumes from these servers. Connect the copy to its own servers; or, to replace the original, stop the original's instances and restart this one";
+  private static final Logger log = LoggerFactory.getLogger(CheckpointSupervisor.class);
+  private static final long POLL_INTERVAL_MS = 1_000;
+  private static final long LEAVE_TIMEOUT_MS = 2_000;
+
+  /** Owns the subscription. Called on the supervisor's thread. */
+  public interface Subscriber {
+
+    void subscribe(GroupSession session);
+
+    /** Closes the subscription, if any, and waits for its messages in progress. */
+    void unsubscribe();
+  }
+
+  private record Broker(RemoteCheckpointBroker remote, Checkpointer checkpointer) {}
+
+  private final SharedClient client;
+  private final String group;
+  private final Function<String, Broker> brokerFactory;
+  private final Map<String, Broker> brokers = new ConcurrentHashMap<>();
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final CompletableFuture<Boolean> started = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+  private final AtomicBoolean running = new AtomicBoolean();
+  private volatile boolean stopped;
+  private volatile Optional<String> problem = Optional.empty();
+  private boolean everAccepted;
+
+  public CheckpointSupervisor(
+      SharedClient client,
+      DatabaseAccess database,
+      ProcessedRows processed,
+      String group,
+      List<String> topics) {
+    this.client = client;
+    this.group = group;
+    CheckpointDatabase tables =
+        new CheckpointDatabase(
+            database.schema(),
+            processed,
+            () ->
+                database.tenants().entrySet().stream()
+                    .collect(
+                        Collectors.toMap(
+                            Map.Entry::getKey,
+                            it -> DatabaseAccess.target(it.getValue().source()))));
+    String member = UUID.randomUUID().toString();
+    this.brokerFactory =
+        name -> {
+          RemoteCheckpointBroker remote = new RemoteCheckpointBroker(client, name, group, topics);
+          return new Broker(
+              remote, new Checkpointer(group, name, member, tables, remote, System::nanoTime));
+        };
+  }
+
+  String group() {
+    return group;
+  }
+
+  CheckpointWorker startWorker(String broker) {
+    return CheckpointWorker.start(
+        "group " + group + " at " + broker,
+        brokers.computeIfAbsent(broker, brokerFactory).checkpointer().newSession(),
+        wakeUps::release);
+  }
+
+  long returnedAtMs(String broker) {
+    return brokers.computeIfAbsent(broker, brokerFactory).remote().returnedAtMs();
+  }
+
+  /** Starts the supervisor's thread. Further calls have no effect. */
+  public void start(Subscriber subscriber) {
+    if (running.compareAndSet(false, true)) {
+      DaemonThreads.start("checkpoints", () -> run(subscriber));
+    }
+  }
+
+  /** Waits until the group has subscribed, and returns false after a failure or the timeout. */
+  public boolean awaitStart(Duration timeout) {
+    return started
+        .copy()
+        .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+  }
+
+  /** Returns the reason why the group does not consume, or does not report its progress. */
+  public Optional<String> problem() {
+    return problem;
+  }
+
+  /** The result completes when the subscription is closed. */
+  public CompletableFuture<?> stop() {
+    stopped = true;
+    wakeUps.release();
+    if (running.compareAndSet(false, true)) {
+      ended.complete(true);
+    }
+    return ended;
+  }
+
+  private void run(Subscriber subscriber) {
+    try {
+      while (!stopped) {
+        State end = runSession(subscriber);
+        if (end == State.COPY) {
+          onCopy();
+        } else if (end == State.REWOUND) {
+          log.warn(
+              "The database of group {} has gone back in time; the group subscribes again", group);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (RuntimeException e) {
+      log.error("Group {} cannot subscribe", group, e);
+      problem = Optional.of("it cannot subscribe: " + e.getMessage());
+    } finally {
+      started.complete(false);
+      ended.completeOnTimeout(true, LEAVE_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+      brokers.values().forEach(this::leave);
+      ended.complete(true);
+    }
+  }
+
+  /**
+   * A process that began on a copy stays out, even if the original stops. Any other process may be
+   * seeing a failover before the other instances do.
+   */
+  private void onCopy() {
+    if (!problem.equals(Optional.of(COPY))) {
+      log.error("Group {} receives no messages: {}", group, COPY);
+    }
+    problem = Optional.of(COPY);
+    if (!everAccepted || !ClientClock.SYSTEM.trySleep(POLL_INTERVAL_MS)) {
+      stopped = true;
+    }
+  }
+
+  private State runSession(Subscriber subscriber) throws InterruptedException {
+    GroupSession session = new GroupSession(this);
+    boolean subscribed = false;
+    try {
+      while (!stopped && session.state().compareTo(State.REWOUND) < 0) {
+        Optional<String> failure = pollBrokers(session);
+        if (!subscribed && session.state() == State.OPEN) {
+          subscriber.subscribe(session);
+          subscribed = true;
+          everAccepted = true;
+        }
+        if (subscribed || failure.isPresent()) {
+          problem = failure;
+          started.complete(subscribed);
+        }
+        if (wakeUps.tryAcquire(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+          wakeUps.drainPermits();
+        }
+      }
+      return session.state();
+    } finally {
+      subscriber.unsubscribe();
+      session.close();
+    }
+  }
+
+  /** Starts the workers of new brokers, and returns the first problem. */
+  private Optional<String> pollBrokers(GroupSession session) {
+    try {
+      List<CheckpointWorker> workers =
+          Wire.await(client.wire().allBrokers()).stream().map(session::worker).toList();
+      return workers.isEmpty()
+          ? Optional.of("no broker is running, or " + UNSUPPORTED)
+          : workers.stream().flatMap(it -> it.problem().stream()).findFirst();
+    } catch (ClientException e) {
+      return Optional.of("the brokers are unknown (" + client.address() + "): " + e.getMessage());
+    }
+  }
+
+  private void leave(Broker broker) {
+    try {
+      broker.checkpointer().leave();
+    } catch (SQLException | ClientException | IllegalStateException e) {
+      log.debug("The next instance of group {} waits for this one's timeout", group, e);
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.escrowmq.spring.internal.checkpoints;
+
+import io.escrowmq.inbox.checkpoint.CheckpointBroker;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.spring.internal.client.SharedClient;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Sends a group's checkpoint requests to one broker. Thread-safe. */
+final class RemoteCheckpointBroker implements CheckpointBroker {
+
+  private final SharedClient client;
+  private final String broker;
+  private final String group;
+  private final List<String> topics;
+  private final AtomicLong returnedAtMs = new AtomicLong();
+
+  RemoteCheckpointBroker(SharedClient client, String broker, String group, List<String> topics) {
+    this.client = client;
+    this.broker = broker;
+    this.group = group;
+    this.topics = topics;
+  }
+
+  /** Returns the broker's time of the group's last return, or 0. */
+  long returnedAtMs() {
+    return returnedAtMs.get();
+  }
+
+  @Override
+  public Response exchange(Request request) {
+    Checkpoint checkpoint = request.checkpoint();
+    OutboundRequest frame =
+        new OutboundRequest(ProtocolCodes.EXCHANGE_CHECKPOINT)
+            .with("consumerGroup", group)
+            .with("topic", String.join(",", topics))
+            .with("brokerName", broker)
+            .with("tenant", request.tenant())
+            .with("database", request.database())
+            .with("member", request.member())
+            .with("action", request.action().name())
+            .with("epoch", checkpoint.epoch())
+            .with("sequence", checkpoint.sequence())
+            .with("checkpointId", checkpoint.id());
+    if (request.action() == Action.RETURN) {
+      frame
+          .with("positions", checkpoint.positions())
+          .with("inboxCleaned", request.inboxCleaned())
+          .with("lastProcessedMs", request.lastProcessedMs());
+    }
+    InboundFrame response =
+        Wire.await(
+            client
+                .wire()
+                .ask(
+                    broker, frame, "presenting a checkpoint", Set.of(ProtocolCodes.NOT_SUPPORTED)));
+    if (response.code() != ProtocolCodes.SUCCESS) {
+      throw Wire.unsupported(CheckpointSupervisor.UNSUPPORTED);
+    }
+    long epoch = response.number("epoch");
+    return new Response(
+        Status.valueOf(response.field("status")),
+        epoch,
+        returnedAtMs.accumulateAndGet(response.number("returnedAtMs"), Math::max),
+        Optional.of(response.field("positions"))
+            .filter(it -> !it.isEmpty())
+            .map(it ->
+                new Checkpoint(
+                    epoch, response.number("sequence"), response.number("checkpointId"), it)));
+  }
+}

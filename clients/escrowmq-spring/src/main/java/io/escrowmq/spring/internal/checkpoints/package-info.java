@@ -1,0 +1,5 @@
+/** Connects the subscriptions and transactions of listeners and saga steps to their checkpoints. */
+@NullMarked
+package io.escrowmq.spring.internal.checkpoints;
+
+import org.jspecify.annotations.NullMarked;

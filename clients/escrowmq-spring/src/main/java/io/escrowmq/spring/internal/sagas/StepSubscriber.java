@@ -1,0 +1,31 @@
+package io.escrowmq.spring.internal.sagas;
+
+import io.escrowmq.light.Subscription;
+import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.spring.internal.checkpoints.GroupSession;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Serves a step in each session of its checkpoints. Used by the supervisor's thread. */
+final class StepSubscriber implements CheckpointSupervisor.Subscriber {
+
+  private final Function<GroupSession, Subscription> serve;
+  private @Nullable Subscription current;
+
+  StepSubscriber(Function<GroupSession, Subscription> serve) {
+    this.serve = serve;
+  }
+
+  @Override
+  public void subscribe(GroupSession session) {
+    current = serve.apply(session);
+  }
+
+  @Override
+  public void unsubscribe() {
+    if (current != null) {
+      current.close();
+      current = null;
+    }
+  }
+}

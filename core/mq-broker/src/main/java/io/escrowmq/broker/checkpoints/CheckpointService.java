@@ -1,0 +1,224 @@
+package io.escrowmq.broker.checkpoints;
+
+import static io.escrowmq.broker.checkpoints.CheckpointKeys.TABLE;
+
+import io.escrowmq.broker.offsets.ResetRecorder;
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.codec.HashFunctions;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest.Action;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse.Status;
+import io.escrowmq.spi.protocol.checkpoints.InboxCheckpoint;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Issues and stores the checkpoints of consumers' databases. Thread-safe; blocks. */
+public final class CheckpointService implements ResetRecorder {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CheckpointService.class);
+  private static final int MAX_DATABASES_PER_GROUP = 10_000;
+  private static final int MAX_NAME_LENGTH = 255;
+  private static final int MAX_MEMBER_LENGTH = 64;
+
+  private final Storage storage;
+  private final TimeSource time;
+  private final IdGenerator ids;
+  private final ReadChecks checks;
+  private final RecoveryLog recovery;
+  private final ReplayTracker replays;
+  private final GroupRewinder rewinder;
+
+  /** The databases of each group. A group's map is also the lock of its requests. */
+  private final Map<String, Map<Bytes, CheckpointStateMachine>> groups = new ConcurrentHashMap<>();
+
+  public CheckpointService(
+      Storage storage,
+      TimeSource time,
+      IdGenerator ids,
+      ReadChecks checks,
+      RecoveryLog recovery,
+      ReplayTracker replays,
+      GroupRewinder rewinder) {
+    this.storage = storage;
+    this.time = time;
+    this.ids = ids;
+    this.checks = checks;
+    this.recovery = recovery;
+    this.replays = replays;
+    this.rewinder = rewinder;
+  }
+
+  /** See {@link io.escrowmq.spi.protocol.OffsetServices#checkpoint}. */
+  public CheckpointResponse exchange(CheckpointRequest request) {
+    validate(request);
+    Map<Bytes, CheckpointStateMachine> databases =
+        groups.computeIfAbsent(request.group(), _ -> new HashMap<>());
+    synchronized (databases) {
+      Bytes key = CheckpointKeys.LAST.of(request);
+      if (request.action() == Action.LEAVE && storage.tables().get(TABLE, key).isEmpty()) {
+        return new CheckpointResponse(Status.WAIT, 0, 0, Optional.empty());
+      }
+      require(
+          databases.size() < MAX_DATABASES_PER_GROUP || databases.containsKey(key),
+          "the group has more than " + MAX_DATABASES_PER_GROUP + " tenants",
+          "Divide the tenants among several groups.");
+      return exchange(request, databases.computeIfAbsent(key, _ -> load(request)));
+    }
+  }
+
+  private CheckpointResponse exchange(CheckpointRequest request, CheckpointStateMachine state) {
+    CheckpointStateMachine.Decision decision = state.decide(request, time.nowMs(), time.steadyMs());
+    CheckpointRow row = decision.row();
+    if (row.epoch() != state.row().epoch()) {
+      rewind(request, state.row());
+    }
+    if (!row.equals(state.row())) {
+      StoreWrites.atomic(
+          storage, new Mutation.Put(TABLE, CheckpointKeys.LAST.of(request), row.encode()));
+      state.onStored(row, time.steadyMs());
+    }
+    if (decision.status() == Status.COPY) {
+      RecoveryId _ =
+          report(RecoveryKind.COPY_REFUSED, request, request.checkpoint().id(), time.nowMs());
+    }
+    boolean writes = decision.status() == Status.ACCEPTED && state.needsCheckpoint(request);
+    return new CheckpointResponse(
+        decision.status(),
+        row.epoch(),
+        row.returnedAtMs(),
+        writes ? Optional.of(issue(request, row)) : Optional.empty());
+  }
+
+  /** Each response has its own id, so that two histories of a database never share a checkpoint. */
+  private InboxCheckpoint issue(CheckpointRequest request, CheckpointRow row) {
+    GroupPositions positions = rewinder.positions(request);
+    replays.onProgress(request.group(), positions);
+    long id = ByteBuffer.wrap(HashFunctions.sha256(ids.uniqueKey())).getLong() | 1;
+    return new InboxCheckpoint(row.epoch(), row.sequence() + 1, id, positions.encode());
+  }
+
+  private CheckpointStateMachine load(CheckpointRequest request) {
+    return new CheckpointStateMachine(
+        storage
+            .tables()
+            .get(TABLE, CheckpointKeys.LAST.of(request))
+            .map(CheckpointRow::decode)
+            .orElseGet(() -> register(request)),
+        time.steadyMs());
+  }
+
+  private CheckpointRow register(CheckpointRequest request) {
+    InboxCheckpoint first = request.checkpoint();
+    CheckpointRow row =
+        new CheckpointRow(first.epoch(), first.sequence(), first.id(), time.nowMs(), 0, Set.of());
+    StoreWrites.atomic(
+        storage,
+        new Mutation.Put(TABLE, CheckpointKeys.LAST.of(request), row.encode()),
+        new Mutation.Put(
+            TABLE,
+            CheckpointKeys.FIRST.of(request),
+            Bytes.utf8(rewinder.positions(request).encode())));
+    return row;
+  }
+
+  private void rewind(CheckpointRequest request, CheckpointRow last) {
+    boolean checkpointLost = request.action() == Action.RETURN;
+    GroupPositions to = checkpointLost ? positionsOf(request) : rewinder.positions(request);
+    long fromMs = checkpointLost ? to.atMs() : last.storedAtMs();
+    rewinder.rewind(request, to, report(RecoveryKind.RECEIVER_REWOUND, request, last.id(), fromMs));
+    LOG.warn(
+        "the database of group {} has gone back to {}; './mq recovery list' shows the repair",
+        request.group(),
+        Instant.ofEpochMilli(fromMs));
+  }
+
+  private GroupPositions positionsOf(CheckpointRequest request) {
+    String text =
+        request.checkpoint().id() == 0
+            ? storage
+                .tables()
+                .get(TABLE, CheckpointKeys.FIRST.of(request))
+                .orElseThrow()
+                .value()
+                .asUtf8()
+            : request.checkpoint().positions();
+    try {
+      return GroupPositions.decode(text);
+    } catch (IllegalArgumentException e) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "the checkpoint of group " + request.group() + " is damaged: " + e.getMessage(),
+          "Restore the table escrow_inbox_checkpoint from the same backup as the other tables.");
+    }
+  }
+
+  private RecoveryId report(
+      RecoveryKind kind, CheckpointRequest request, long checkpointId, long fromMs) {
+    String subject = request.database().isEmpty() ? request.group() : request.database();
+    return recovery.open(kind, subject, request.group() + "@" + checkpointId, fromMs, time.nowMs());
+  }
+
+  private void validate(CheckpointRequest request) {
+    TopicNames.checkGroup(request.group());
+    require(
+        request.database().length() <= MAX_NAME_LENGTH
+            && request.member().length() <= MAX_MEMBER_LENGTH,
+        "a name in the checkpoint request is too long",
+        "Use at most "
+            + MAX_NAME_LENGTH
+            + " characters for the database, and "
+            + MAX_MEMBER_LENGTH
+            + " for the member.");
+    request.topics().forEach(topic -> checks.requireNotStreamInput(request.group(), topic));
+    checks.ensure(request.group());
+  }
+
+  private static void require(boolean condition, String cause, String remedy) {
+    if (!condition) {
+      throw new BrokerException(ErrorCode.INVALID_PARAMETER, cause, remedy);
+    }
+  }
+
+  @Override
+  public List<Mutation> rowsOfReset(String group, Map<QueueId, Long> offsets) {
+    return replays.rowsOfReset(group, offsets);
+  }
+
+  @Override
+  public void onOffsetsDeleted(String group) {
+    Map<Bytes, CheckpointStateMachine> databases =
+        groups.computeIfAbsent(group, _ -> new HashMap<>());
+    synchronized (databases) {
+      databases.clear();
+      replays.forget(group);
+      for (CheckpointKeys kind : CheckpointKeys.values()) {
+        StoreWrites.deleteRows(
+            storage, TABLE, TableScan.all(storage.tables(), TABLE, kind.prefix(group)).stream());
+      }
+      groups.remove(group);
+    }
+  }
+}

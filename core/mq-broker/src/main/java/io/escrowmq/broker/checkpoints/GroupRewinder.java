@@ -1,0 +1,178 @@
+package io.escrowmq.broker.checkpoints;
+
+import io.escrowmq.broker.incarnations.PositionStatus;
+import io.escrowmq.broker.incarnations.ShardHistory;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.broker.recovery.UnrepairedPeriod;
+import io.escrowmq.broker.runtime.MessageLookups;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/** Reads a group's positions, and returns the group to earlier ones. Thread-safe; blocks. */
+public final class GroupRewinder {
+
+  /** The tolerated difference between the clocks of a consumer and the broker. */
+  private static final long MAX_CLOCK_SKEW_MS = Duration.ofMinutes(5).toMillis();
+
+  private static final String RECONCILE = " Compare the messages of this period with the database.";
+
+  private final MessageLog log;
+  private final TimeSource time;
+  private final TopicManager topics;
+  private final OffsetTable offsets;
+  private final ShardHistory history;
+  private final RecoveryLog recovery;
+  private final ReplayTracker replays;
+  private final BiConsumer<String, Map<QueueId, Long>> afterReset;
+
+  public GroupRewinder(
+      MessageLog log,
+      TimeSource time,
+      TopicManager topics,
+      OffsetTable offsets,
+      ShardHistory history,
+      RecoveryLog recovery,
+      ReplayTracker replays,
+      BiConsumer<String, Map<QueueId, Long>> afterReset) {
+    this.log = log;
+    this.time = time;
+    this.topics = topics;
+    this.offsets = offsets;
+    this.history = history;
+    this.recovery = recovery;
+    this.replays = replays;
+    this.afterReset = afterReset;
+  }
+
+  GroupPositions positions(CheckpointRequest request) {
+    // Resets are read first, so that a concurrent reset counts as later than the offsets.
+    Function<QueueId, QueueResets> resets = replays.resetsOf(request.group());
+    Map<QueueId, Long> committed = new HashMap<>(offsets.all(request.group()));
+    committed.keySet().removeIf(queue -> topics.find(queue.topic()) == null);
+    request.topics().stream()
+        .flatMap(topic -> topics.readQueues(topic).stream())
+        .forEach(queue -> committed.computeIfAbsent(queue, _ -> log.bounds(queue).min()));
+    SortedMap<QueueId, GroupPositions.Position> queues = new TreeMap<>();
+    committed.forEach((queue, offset) ->
+        queues.put(queue, new GroupPositions.Position(offset, resets.apply(queue).count())));
+    return new GroupPositions(history.incarnation(), time.nowMs(), queues);
+  }
+
+  /**
+   * Returns the group to the positions as far as that is safe, and reports the rest. Repeatable.
+   */
+  void rewind(CheckpointRequest request, GroupPositions to, RecoveryId report) {
+    String group = request.group();
+    GroupPositions current = positions(request);
+    Function<QueueId, QueueResets> resets = replays.resetsOf(group);
+    Map<String, UnrepairedPeriod> gaps = new TreeMap<>();
+    GapCollector collector =
+        (fromMs, toMs, reason) ->
+            gaps.merge(
+                reason,
+                new UnrepairedPeriod("group " + group, fromMs, toMs, reason + RECONCILE),
+                (a, b) -> a.toMs() > b.toMs() ? a : b);
+    Optional<String> refusal = refusal(request, to);
+    refusal.ifPresent(reason -> collector.add(to.atMs(), current.atMs(), reason));
+    if (request.checkpoint().id() == 0
+        && to.queues().values().stream().anyMatch(it -> it.offset() > 0)) {
+      collector.add(
+          Math.min(request.lastProcessedMs(), to.atMs()),
+          to.atMs(),
+          "The backup is older than the group's first checkpoint, so earlier messages were not read again.");
+    }
+    Map<QueueId, Long> targets = new TreeMap<>();
+    current
+        .queues()
+        .forEach((queue, now) ->
+            targets.put(
+                queue,
+                refusal.isPresent()
+                    ? now.offset()
+                    : target(queue, now.offset(), to, resets.apply(queue), collector)));
+    long reread =
+        targets.entrySet().stream()
+            .mapToLong(it -> current.in(it.getKey()).offset() - it.getValue())
+            .sum();
+
+    List<Mutation> rows = new ArrayList<>();
+    gaps.values().forEach(gap -> rows.addAll(recovery.unrepaired(report, gap)));
+    if (refusal.isEmpty()) {
+      rows.addAll(recovery.repaired(report, Repair.CONSUMERS_RETURNED, group, 1));
+    }
+    if (reread > 0) {
+      rows.addAll(recovery.repaired(report, Repair.MESSAGES_REREAD, group, reread));
+    }
+    recovery.write(rows);
+    replays.begin(group, targets.keySet(), report);
+    // Queues that do not move are reset too, which ends their leases and fences late commits.
+    StoreWrites.thenFinish(
+        () -> offsets.reset(group, targets, List::of), () -> afterReset.accept(group, targets));
+  }
+
+  @FunctionalInterface
+  private interface GapCollector {
+    void add(long fromMs, long toMs, String reason);
+  }
+
+  /** Returns the reason why a replay could apply a message twice. */
+  private Optional<String> refusal(CheckpointRequest request, GroupPositions to) {
+    if (request.inboxCleaned()) {
+      return Optional.of(
+          "The inbox was cleaned beyond the checkpoint, so no message was read again.");
+    }
+    if (request.checkpoint().id() == 0) {
+      return Optional.of(
+              "The database has recent inbox rows but no checkpoint, so no message was read again.")
+          .filter(_ -> request.lastProcessedMs() > to.atMs() + MAX_CLOCK_SKEW_MS);
+    }
+    return Optional.of(
+            "The broker does not know the history of the checkpoint, so no message was read again.")
+        .filter(_ -> history.check(to.incarnation()) == PositionStatus.UNKNOWN);
+  }
+
+  private long target(
+      QueueId queue, long committed, GroupPositions to, QueueResets resets, GapCollector gaps) {
+    long wanted = resets.lowestSince(to.in(queue));
+    if (history.check(to.incarnation(), queue, wanted) == PositionStatus.LOST) {
+      gaps.add(
+          history.lostPeriod(to.incarnation()).fromMs(),
+          time.nowMs(),
+          "The broker's store has gone back too, so only its remaining messages were read again.");
+    }
+    if (history.check(to.incarnation()) != PositionStatus.UNKNOWN) {
+      wanted = Math.min(wanted, history.endOffset(to.incarnation(), queue));
+    }
+    long oldest = Math.min(committed, Math.max(log.bounds(queue).min(), resets.floor()));
+    if (wanted < oldest) {
+      gaps.add(
+          to.atMs(),
+          MessageLookups.firstFrom(log, queue, oldest, Message::storeTimeMs)
+              .filter(it -> it > to.atMs())
+              .orElse(time.nowMs()),
+          "Topic "
+              + queue.topic()
+              + " no longer has all messages, or the record of all resets, since the checkpoint.");
+    }
+    return Math.clamp(wanted, oldest, committed);
+  }
+}

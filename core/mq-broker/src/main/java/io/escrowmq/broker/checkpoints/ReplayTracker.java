@@ -1,0 +1,177 @@
+package io.escrowmq.broker.checkpoints;
+
+import static io.escrowmq.broker.checkpoints.CheckpointKeys.TABLE;
+
+import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.filter.ReplayFilter;
+import io.escrowmq.broker.letters.RemovalHistory;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.UnresolvedMessage;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.sagas.SagaReplies;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.saga.coordinator.CommandReplay;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TableRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Records the resets of groups with checkpoints, and keeps a replay from delivering the messages
+ * that an operator or a saga has excluded. Thread-safe; blocks.
+ */
+public final class ReplayTracker {
+
+  private static final int VERSION = 1;
+
+  private record Replay(long endOffset, RecoveryId report) {}
+
+  private final Storage storage;
+  private final OffsetTable offsets;
+  private final RecoveryLog recovery;
+  private final Map<Bytes, Replay> replays = new ConcurrentHashMap<>();
+
+  public ReplayTracker(Storage storage, OffsetTable offsets, RecoveryLog recovery) {
+    this.storage = storage;
+    this.offsets = offsets;
+    this.recovery = recovery;
+    for (TableRow row : TableScan.all(storage.tables(), TABLE, CheckpointKeys.REPLAY.prefix())) {
+      ByteReader in = ByteReader.ofRow("a queue's replay", row.value().toArray());
+      int _ = in.rowVersion(VERSION);
+      replays.put(row.key(), new Replay(in.number(), new RecoveryId(in.text())));
+    }
+  }
+
+  /** Returns the rows that record an operator's reset; none for a group without checkpoints. */
+  List<Mutation> rowsOfReset(String group, Map<QueueId, Long> targets) {
+    if (storage
+        .tables()
+        .scan(TABLE, CheckpointKeys.LAST.prefix(group), Optional.empty(), 1)
+        .isEmpty()) {
+      return List.of();
+    }
+    Function<QueueId, QueueResets> resets = resetsOf(group);
+    Map<QueueId, Long> current = offsets.all(group);
+    List<Mutation> rows = new ArrayList<>();
+    targets.forEach((queue, to) ->
+        rows.add(
+            new Mutation.Put(
+                TABLE,
+                CheckpointKeys.RESETS.of(group, queue),
+                resets
+                    .apply(queue)
+                    .plus(new QueueResets.Reset(current.getOrDefault(queue, 0L), to))
+                    .encode())));
+    return rows;
+  }
+
+  Function<QueueId, QueueResets> resetsOf(String group) {
+    Map<Bytes, QueueResets> all =
+        TableScan.all(storage.tables(), TABLE, CheckpointKeys.RESETS.prefix(group)).stream()
+            .collect(Collectors.toMap(TableRow::key, QueueResets::decode));
+    return queue -> all.getOrDefault(CheckpointKeys.RESETS.of(group, queue), QueueResets.NONE);
+  }
+
+  /** Filters the queues up to their present ends. */
+  void begin(String group, Set<QueueId> queues, RecoveryId report) {
+    List<Mutation> rows = new ArrayList<>();
+    for (QueueId queue : queues) {
+      Bytes key = CheckpointKeys.REPLAY.of(group, queue);
+      long end = storage.log().bounds(queue).max();
+      replays.put(key, new Replay(end, report));
+      rows.add(
+          new Mutation.Put(
+              TABLE,
+              key,
+              Bytes.wrap(
+                  new ByteWriter().int8(VERSION).number(end).text(report.text()).toArray())));
+    }
+    StoreWrites.inChunks(storage, rows);
+  }
+
+  /** Ends the replays whose ends the group has reached. */
+  void onProgress(String group, GroupPositions positions) {
+    List<Bytes> ended = new ArrayList<>();
+    positions
+        .queues()
+        .forEach((queue, position) -> {
+          Bytes key = CheckpointKeys.REPLAY.of(group, queue);
+          Replay replay = replays.get(key);
+          if (replay != null && position.offset() >= replay.endOffset()) {
+            ended.add(key);
+          }
+        });
+    if (!ended.isEmpty()) {
+      offsets.flush();
+      StoreWrites.inChunks(
+          storage, ended.stream().<Mutation>map(key -> new Mutation.Delete(TABLE, key)).toList());
+      ended.forEach(replays::remove);
+    }
+  }
+
+  void forget(String group) {
+    replays.keySet().removeIf(key -> key.startsWith(CheckpointKeys.REPLAY.prefix(group)));
+  }
+
+  /** Returns the filter for one read. Blocks only during a replay. */
+  public MessageFilter filter(String group, QueueId queue, MessageFilter subscribed) {
+    Replay replay = replays.isEmpty() ? null : replays.get(CheckpointKeys.REPLAY.of(group, queue));
+    if (replay == null) {
+      return subscribed;
+    }
+    QueueResets resets =
+        storage
+            .tables()
+            .get(TABLE, CheckpointKeys.RESETS.of(group, queue))
+            .map(QueueResets::decode)
+            .orElse(QueueResets.NONE);
+    Predicate<Message> removed = RemovalHistory.removedFrom(storage.tables(), group);
+    return new ReplayFilter(
+        subscribed,
+        message ->
+            message.queueOffset() < replay.endOffset()
+                && (resets.skips(message.queueOffset())
+                    || removed.test(message)
+                    || isExcludedBySaga(group, message, replay)));
+  }
+
+  private boolean isExcludedBySaga(String group, Message message, Replay replay) {
+    if (!MessageOrigin.of(message).orElse(message.topic()).equals(group)) {
+      return false;
+    }
+    CommandReplay decision = SagaReplies.replayOf(message, storage.tables());
+    if (decision == CommandReplay.REPORT) {
+      recovery.write(
+          recovery.unresolved(
+              replay.report(),
+              List.of(
+                  new UnresolvedMessage(
+                      message.uniqueKey().orElse(""),
+                      message.topic(),
+                      message.property(MessageProperties.KEYS).orElse(""),
+                      message.queue(),
+                      message.queueOffset(),
+                      message.storeTimeMs(),
+                      "",
+                      UnresolvedMessage.Reason.SAGA_NOT_REPLAYED))));
+    }
+    return decision != CommandReplay.DELIVER;
+  }
+}

@@ -1,0 +1,30 @@
+package io.escrowmq.broker.filter;
+
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import java.util.function.Predicate;
+
+/**
+ * The filter of a group that reads messages again after its database was restored.
+ *
+ * @param excluded may read the store, and throws if the store fails
+ */
+public record ReplayFilter(MessageFilter subscribed, Predicate<Message> excluded)
+    implements MessageFilter {
+
+  /** Returns the filter for one read: the subscription's own, except during a replay. */
+  @FunctionalInterface
+  public interface Source {
+    MessageFilter filter(String group, QueueId queue, MessageFilter subscribed);
+  }
+
+  @Override
+  public boolean matchesAll() {
+    return false;
+  }
+
+  @Override
+  public boolean matches(Message message) {
+    return subscribed.matches(message) && !excluded.test(message);
+  }
+}

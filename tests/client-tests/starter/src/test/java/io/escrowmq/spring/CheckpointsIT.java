@@ -1,0 +1,350 @@
+package io.escrowmq.spring;
+
+import static io.escrowmq.spring.SendingApplication.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.dev.mariadb.DevMySql;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
+import io.escrowmq.saga.Saga;
+import io.escrowmq.saga.StepRefused;
+import io.escrowmq.spring.boot.EscrowAutoConfiguration;
+import io.escrowmq.tables.ApplicationTable;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Restores the database of running applications. The tests wait for checkpoints in real time. */
+@ExtendWith(TestServer.class)
+final class CheckpointsIT {
+
+  private static final List<String> TABLES =
+      List.of("ledger", "escrow_inbox", "escrow_inbox_checkpoint", "escrow_step");
+  private static final AtomicInteger NUMBERS = new AtomicInteger();
+
+  private final String name = "restored" + NUMBERS.incrementAndGet();
+  private final TestServer.Running running;
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final List<Received> forwarded = new CopyOnWriteArrayList<>();
+  private final EscrowClient client;
+
+  /** Records each text with the number of earlier entries, and forwards the text. */
+  record Ledger(JdbcTemplate sql, EscrowTemplate template, Environment settings) {
+    void credit(String text) {
+      sql.update(
+          "insert into ledger values (?, ?)",
+          text,
+          sql.queryForObject("select count(*) from ledger", Integer.class));
+      template.send(settings.getProperty("name") + "-next", text);
+    }
+  }
+
+  record InOrder(Ledger ledger) {
+    @EscrowListener(topic = "${name}", group = "${name}", ordered = true)
+    void receive(String text) {
+      ledger.credit(text);
+    }
+  }
+
+  record InBatches(Ledger ledger) {
+    @EscrowListener(topic = "${name}", group = "${name}", batch = 8)
+    void receive(List<String> texts) {
+      texts.forEach(ledger::credit);
+    }
+  }
+
+  record Sharing(Ledger ledger) {
+    @EscrowListener(topic = "${name}", group = "${name}", shareTransaction = true)
+    void receive(String text) {
+      ledger.credit(text);
+    }
+  }
+
+  record Leasing(Ledger ledger) {
+    @EscrowListener(topic = "${name}", group = "${name}", byPriority = true)
+    void receive(String text) {
+      ledger.credit(text);
+    }
+  }
+
+  /** Refuses the text "refused" once, and fails the first replay of every other text. */
+  static final class Stepping {
+    private final Map<String, Integer> calls = new ConcurrentHashMap<>();
+    private final Ledger ledger;
+
+    Stepping(Ledger ledger) {
+      this.ledger = ledger;
+    }
+
+    @SagaStep(value = "restored-credit", undo = SagaStep.Undoing.NOTHING)
+    void credit(String text) {
+      int call = calls.merge(text, 1, Integer::sum);
+      if (text.equals("refused") && call == 1) {
+        throw new StepRefused("not now");
+      } else if (!text.equals("refused") && call == 2) {
+        throw new IllegalStateException("a deadlock");
+      }
+      ledger.credit(text);
+    }
+  }
+
+  /** A database whose restore ends all connections. */
+  private static final class Database extends DelegatingDataSource implements AutoCloseable {
+    private final String url;
+    private final DriverManagerDataSource direct;
+    private final JdbcTemplate sql;
+
+    Database(String url) throws SQLException {
+      this.url = url;
+      this.direct = new DriverManagerDataSource(url);
+      this.sql = new JdbcTemplate(direct);
+      sql.execute("create table ledger (entry varchar(20), earlier int)");
+      for (ApplicationTable table :
+          List.of(
+              ApplicationTable.INBOX, ApplicationTable.INBOX_CHECKPOINT, ApplicationTable.STEP)) {
+        new BusinessDatabase(direct).create(table);
+      }
+      open();
+    }
+
+    private void open() {
+      HikariDataSource pool = new HikariDataSource();
+      pool.setJdbcUrl(url);
+      pool.setMinimumIdle(1);
+      setTargetDataSource(pool);
+    }
+
+    Map<String, List<Map<String, Object>>> backUp() {
+      TransactionTemplate snapshot = new TransactionTemplate(new JdbcTransactionManager(direct));
+      snapshot.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+      return snapshot.execute(status ->
+          TABLES.stream()
+              .collect(Collectors.toMap(it -> it, it -> sql.queryForList("select * from " + it))));
+    }
+
+    void restore(Map<String, List<Map<String, Object>>> backup) {
+      close();
+      backup.forEach((table, rows) -> {
+        sql.execute("truncate table " + table);
+        rows.forEach(row ->
+            sql.update(
+                "insert into " + table + " values (?" + ", ?".repeat(row.size() - 1) + ")",
+                row.values().toArray()));
+      });
+      open();
+    }
+
+    List<String> entries() {
+      return sql.query(
+          "select entry from ledger order by earlier", (row, index) -> row.getString(1));
+    }
+
+    @Override
+    public void close() {
+      ((HikariDataSource) obtainTargetDataSource()).close();
+    }
+  }
+
+  CheckpointsIT(TestServer.Running running) {
+    this.running = running;
+    for (String topic : List.of(name, name + "-next")) {
+      running
+          .server()
+          .request("POST", "/api/v1/topics", "{\"name\":\"" + topic + "\",\"queues\":2}");
+    }
+    client = closeLater(EscrowClient.at(running.address()).start());
+    client.listen(Listening.to(name + "-next", name + "-next"), forwarded::add);
+  }
+
+  private <T extends AutoCloseable> T closeLater(T resource) {
+    opened.push(resource);
+    return resource;
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    while (!opened.isEmpty()) {
+      opened.pop().close();
+    }
+  }
+
+  private Database postgres(String schema) throws SQLException {
+    return closeLater(new Database(running.postgres().url(schema)));
+  }
+
+  private AnnotationConfigApplicationContext start(
+      Database database, Class<?> listener, String mode) {
+    AnnotationConfigApplicationContext context =
+        closeLater(new AnnotationConfigApplicationContext());
+    TestPropertyValues.of(
+            "name=" + name,
+            "escrowmq.client.group=" + name,
+            "escrowmq.client.servers=" + running.address(),
+            "escrowmq.client.create-tables=always",
+            "escrowmq.client.transactions=" + mode,
+            "escrowmq.client.recovery.checkpoints=true")
+        .applyTo(context);
+    context.getBeanFactory().registerSingleton("database", database);
+    context.registerBean(JdbcTemplate.class, () -> new JdbcTemplate(database));
+    context.register(Ledger.class, listener, EscrowAutoConfiguration.class);
+    context.refresh();
+    return context;
+  }
+
+  private static List<String> texts(int from, int to) {
+    return IntStream.range(from, to).mapToObj(it -> "credit-" + it).toList();
+  }
+
+  private void send(int from, int to) {
+    texts(from, to).forEach(text -> client.send(Outgoing.to(name, text).orderedBy("ann")));
+  }
+
+  private void awaitAcknowledged(String group) {
+    until(() ->
+        !Pattern.compile("\"lag\":[1-9]")
+            .matcher(running.server().get("/api/v1/groups/" + group))
+            .find());
+  }
+
+  /** Loses the credits 5 to 9 after their acknowledgement, and sends five more. */
+  private List<String> creditAcrossRestore(
+      Database database, Class<?> listener, String mode, int instances) {
+    send(0, 5);
+    IntStream.range(0, instances).forEach(it -> start(database, listener, mode));
+    until(() -> database.entries().size() == 5);
+    var backup = database.backUp();
+    send(5, 10);
+    until(() -> forwarded.stream().map(Received::text).distinct().count() == 10);
+    awaitAcknowledged(name);
+    database.restore(backup);
+    send(10, 15);
+    until(() ->
+        database.entries().size() >= 15
+            && forwarded.size() >= 20
+            && forwarded.stream().map(Received::text).distinct().count() == 15);
+    assertThat(forwarded.stream().map(Received::id).distinct()).hasSize(15);
+    return database.entries();
+  }
+
+  @Test
+  void lostCreditsAreRepeatedInOrderAndForwardedWithTheSameIds() throws SQLException {
+    assertThat(creditAcrossRestore(postgres(name), InOrder.class, "half", 1))
+        .isEqualTo(texts(0, 15));
+  }
+
+  @Test
+  void theSettingIsRefusedWithoutItsTableOrADatabase() {
+    ApplicationContextRunner application =
+        new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
+            .withPropertyValues(
+                "escrowmq.client.group=" + name,
+                "escrowmq.client.servers=" + running.address(),
+                "escrowmq.client.recovery.checkpoints=true");
+
+    application.run(
+        context -> assertThat(context).getFailure().hasMessageContaining("has no database"));
+    application
+        .withBean(DataSource.class, () -> new DriverManagerDataSource(running.postgres().url(name)))
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("escrow_inbox_checkpoint is missing"));
+  }
+
+  @Test
+  @Tag("campaign")
+  @Tag("mysql")
+  void twoInstancesRecoverOnMySql() throws SQLException {
+    Database database = closeLater(new Database(closeLater(DevMySql.start()).url(name)));
+
+    assertThat(creditAcrossRestore(database, InOrder.class, "outbox", 2)).isEqualTo(texts(0, 15));
+  }
+
+  @ParameterizedTest
+  @Tag("campaign")
+  @ValueSource(classes = {InBatches.class, Sharing.class, Leasing.class})
+  void everyKindOfListenerRecovers(Class<?> listener) throws SQLException {
+    assertThat(creditAcrossRestore(postgres(name), listener, "outbox", 2))
+        .containsExactlyInAnyOrderElementsOf(texts(0, 15));
+  }
+
+  @Test
+  @Tag("campaign")
+  void enqueuedMessagesKeepTheirIds() throws SQLException {
+    assertThat(creditAcrossRestore(postgres("bank"), InOrder.class, "enqueue", 1))
+        .isEqualTo(texts(0, 15));
+  }
+
+  @Test
+  @Tag("campaign")
+  void aCopyReceivesNothing() throws SQLException {
+    Database production = postgres(name);
+    Database copy = postgres(name + "copy");
+    start(production, InOrder.class, "outbox");
+    copy.restore(production.backUp());
+
+    EscrowListeners staging = start(copy, InOrder.class, "outbox").getBean(EscrowListeners.class);
+    send(0, 5);
+
+    until(() ->
+        staging.problems().toString().contains("is a copy") && production.entries().size() == 5);
+    assertThat(copy.entries()).isEmpty();
+  }
+
+  @Test
+  @Tag("campaign")
+  void aLostStepIsRepeatedUnlessItWasRefused() throws SQLException {
+    running.server().request("POST", "/api/v1/topics", "{\"name\":\"restored-credit\"}");
+    Database database = postgres(name);
+    Sagas sagas = start(database, Stepping.class, "outbox").getBean(Sagas.class);
+    var backup = database.backUp();
+    for (String text : List.of("refused", "done")) {
+      assertThat(
+              sagas.startAndAwait(
+                  Saga.of(name, String.class).step("restored-credit", it -> it),
+                  text,
+                  text,
+                  Duration.ofSeconds(60)))
+          .isPresent();
+    }
+    awaitAcknowledged("restored-credit");
+
+    database.restore(backup);
+
+    until(() -> forwarded.size() >= 2);
+    awaitAcknowledged("restored-credit");
+    assertThat(database.entries()).containsExactly("done");
+    assertThat(forwarded.stream().map(Received::id).distinct()).hasSize(1);
+  }
+}
