@@ -31,6 +31,14 @@ class BatchIdentityTest {
   }
 
   @Test
+  void endsWithAPairThatNamesNoRow() {
+    BatchIdentity identity = new BatchIdentity(2, 3, List.of(new RowId(4, 5)), 6, 7);
+    assertThat(HexFormat.of().formatHex(identity.encode().array()))
+        .endsWith("fffffffffffffffa0000000000000007");
+    assertThat(BatchIdentity.decode(identity.encode())).isEqualTo(identity);
+  }
+
+  @Test
   void decodesOrRefusesRandomBytes() {
     long seed = Long.getLong("escrowmq.seed", 1);
     System.out.println("escrowmq.seed=" + seed);

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -88,5 +89,13 @@ class MariaDbOutboxIT extends OutboxContract {
   @Test
   void aLongReleaseKeepsTheOrderAndLetsOtherRowsPass() throws Exception {
     assertThatALongReleaseKeepsTheOrderAndLetsOtherRowsPass();
+  }
+
+  @Nested
+  class Recovery extends RecoveryContract {
+    @Override
+    TestDatabase newDatabase() throws SQLException {
+      return MariaDbOutboxIT.this.newDatabase();
+    }
   }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -62,5 +63,13 @@ class MySqlOutboxIT extends OutboxContract {
   @Test
   void aLongReleaseKeepsTheOrderAndLetsOtherRowsPass() throws Exception {
     assertThatALongReleaseKeepsTheOrderAndLetsOtherRowsPass();
+  }
+
+  @Nested
+  class Recovery extends RecoveryContract {
+    @Override
+    TestDatabase newDatabase() throws SQLException {
+      return MySqlOutboxIT.this.newDatabase();
+    }
   }
 }

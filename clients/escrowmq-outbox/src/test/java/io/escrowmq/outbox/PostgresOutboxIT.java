@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -136,5 +137,14 @@ class PostgresOutboxIT extends OutboxContract {
   @Test
   void aLongReleaseKeepsTheOrderAndLetsOtherRowsPass() throws Exception {
     assertThatALongReleaseKeepsTheOrderAndLetsOtherRowsPass();
+  }
+
+  @Nested
+  @Tag("campaign")
+  class Recovery extends RecoveryContract {
+    @Override
+    TestDatabase newDatabase() throws SQLException {
+      return PostgresOutboxIT.this.newDatabase();
+    }
   }
 }

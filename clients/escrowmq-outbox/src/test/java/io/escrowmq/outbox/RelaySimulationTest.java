@@ -3,9 +3,11 @@ package io.escrowmq.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.LossKind;
 import io.escrowmq.tables.DatabaseVendor;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs three relays on one thread, with seeded faults: late requests, lost responses of brokers and
- * of the database, pauses between any two statements, kills, outages, rejections and resizes.
+ * of the database, pauses between any two statements, kills, outages, rejections and resizes. With
+ * an even seed, the relays keep their batches, and the brokers also go back in time.
  */
 class RelaySimulationTest {
   private static final long SEED = Long.getLong("escrowmq.seed", 1);
@@ -66,6 +69,7 @@ class RelaySimulationTest {
       this.seed = seed;
       this.random = new Random(seed);
       this.database = database;
+      database.createSentTable();
       this.operator = new SteppedRelay(database, brokers).admin;
       brokers.names = seed % 3 == 0 ? ALL_BROKERS : List.of("a");
       brokers.network = inTransit::add;
@@ -78,7 +82,22 @@ class RelaySimulationTest {
     }
 
     void check() throws Exception {
-      events(1_000);
+      events(600);
+      Runnable restore = brokers.backup();
+      for (int rewinds = 0; rewinds < 2; rewinds++) {
+        events(400);
+        if (keepsSent()) {
+          // No request outlasts a restore.
+          while (!inTransit.isEmpty()) {
+            deliver();
+          }
+          restore.run();
+        }
+      }
+      if (keepsSent()) {
+        drain();
+        faults = true;
+      }
       for (int resizes = 0; resizes < 10; resizes++) {
         if (Math.floorMod(seed, 3) != 2) {
           List<String> moved = new ArrayList<>(ALL_BROKERS);
@@ -89,17 +108,10 @@ class RelaySimulationTest {
         }
         events(100);
       }
-      faults = false;
-      repair();
-      for (int tick = 0; tick < 300; tick++) {
-        relays.forEach(relay -> relay.step(100));
-        while (!inTransit.isEmpty()) {
-          deliver();
-        }
-        if (tick % 50 == 0) {
-          repair();
-        }
-      }
+      drain();
+      assertThat(brokers.losses)
+          .as("seed %s", seed)
+          .allMatch(it -> keepsSent() && it.kind() == LossKind.BROKER_REPLAYED);
       assertThat(operator.count()).as("seed %s", seed).isEqualTo(OutboxAdmin.Counts.NONE);
       assertThat(brokers.bodies())
           .as("seed %s", seed)
@@ -112,6 +124,24 @@ class RelaySimulationTest {
       assertThat(byKey(brokers.bodies())).as("seed %s", seed).isEqualTo(byKey(committed));
     }
 
+    private boolean keepsSent() {
+      return seed % 2 == 0;
+    }
+
+    private void drain() throws SQLException {
+      faults = false;
+      repair();
+      for (int tick = 0; tick < 300; tick++) {
+        relays.forEach(relay -> relay.step(100));
+        while (!inTransit.isEmpty()) {
+          deliver();
+        }
+        if (tick % 50 == 0) {
+          repair();
+        }
+      }
+    }
+
     private static Map<Character, List<String>> byKey(List<String> bodies) {
       return bodies.stream().collect(Collectors.groupingBy(body -> body.charAt(0)));
     }
@@ -122,7 +152,9 @@ class RelaySimulationTest {
 
     private SteppedRelay newRelay() {
       return new SteppedRelay(
-          database.pool(this::executeWithFaults), OutboxTable.create(), brokers);
+          database.pool(this::executeWithFaults),
+          keepsSent() ? OutboxTable.create().keepingSent(Duration.ofDays(1)) : OutboxTable.create(),
+          brokers);
     }
 
     private Object executeWithFaults(Callable<Object> statement) throws Exception {

@@ -40,6 +40,14 @@ final class TestDatabase implements AutoCloseable {
     createTables(TableSchema.DEFAULT, vendor);
   }
 
+  void createSentTable() throws SQLException {
+    for (String sql :
+        TableSchema.DEFAULT.statements(
+            DatabaseVendor.find(product).orElseThrow(), ApplicationTable.OUTBOX_SENT)) {
+      execute(sql);
+    }
+  }
+
   void createTables(TableSchema schema, DatabaseVendor vendor) throws SQLException {
     for (String sql : schema.statements(vendor, ApplicationTable.OUTBOX)) {
       // H2 lacks SQL Server's collations and lock options, and Oracle's ordered sequences.

@@ -39,6 +39,7 @@ public final class RelayRegistry implements OutboxAdmin {
   private final StoredAuditLog audit;
   private final TimeSource time;
   private final Map<String, Relay> relays = new ConcurrentHashMap<>();
+  private final Map<String, Long> reportedMsByPosition = new ConcurrentHashMap<>();
 
   /** The times are those of {@link TimeSource#steadyMs}. */
   private record Relay(ReportRow row, WakeSignal signal, long heardMs, long nextPersistMs) {}
@@ -90,6 +91,7 @@ public final class RelayRegistry implements OutboxAdmin {
 
   /** Records a report. Blocks if the report is due to be stored. */
   void onReport(OutboxLease lease, OutboxReport report) {
+    reportedMsByPosition.put(PositionRow.keyOf(lease.source(), lease), time.steadyMs());
     ReportRow row = new ReportRow(lease, report, time.nowMs());
     Relay known = relays.get(lease.source());
     if (known != null && time.steadyMs() < known.nextPersistMs()) {
@@ -121,10 +123,11 @@ public final class RelayRegistry implements OutboxAdmin {
     return relay.signal();
   }
 
-  /** Whether a source has reported after a time of {@link TimeSource#steadyMs}. */
-  boolean hasReportedAfter(String source, long steadyMs) {
-    Relay relay = relays.get(source);
-    return relay != null && relay.heardMs() > steadyMs;
+  /**
+   * Whether a source has reported to one broker name after a time of {@link TimeSource#steadyMs}.
+   */
+  boolean hasReportedAfter(String positionKey, long steadyMs) {
+    return reportedMsByPosition.getOrDefault(positionKey, Long.MIN_VALUE) > steadyMs;
   }
 
   void wakeAll() {
@@ -207,6 +210,7 @@ public final class RelayRegistry implements OutboxAdmin {
             new Mutation.Delete(ReportRow.TABLE, Bytes.utf8(source)),
             audit.record("outbox.dismiss", source, before, Map.of())),
         () -> relays.remove(source));
+    reportedMsByPosition.keySet().removeIf(key -> PositionRow.sourceOf(key).equals(source));
     return true;
   }
 }

@@ -113,8 +113,7 @@ public final class SenderRewindReporter {
     }
     List<SenderRewindRow> listings = new ArrayList<>();
     if (lostAfter.keySet().stream()
-        .anyMatch(
-            key -> relays.hasReportedAfter(PositionRow.sourceOf(key), seenMs + LATE_REPORT_MS))) {
+        .anyMatch(key -> relays.hasReportedAfter(key, seenMs + LATE_REPORT_MS))) {
       LOG.warn(
           "outbox {} is a copy of outbox {}, which is still in use",
           PositionRow.sourceOf(rewind.successorKey()),
@@ -122,6 +121,7 @@ public final class SenderRewindReporter {
     } else {
       lostAfter.forEach((key, sequence) -> listings.add(rewind.listing(key, sequence)));
       listings.forEach(it -> list(it, listedAfter.getOrDefault(it.positionKey(), Long.MAX_VALUE)));
+      lostAfter.keySet().forEach(key -> relays.dismiss(PositionRow.sourceOf(key)));
     }
     replace(rewind, listings);
   }

@@ -18,6 +18,10 @@ import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Refused;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Stored;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Kind;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
 import io.escrowmq.spi.storage.Bytes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,6 +43,17 @@ final class OutboxWireTest {
           + "0000000000000005"
           + "000000056b01c3a402"
           + "0000000162";
+  private static final String RECONCILIATION =
+      "0000000000000001"
+          + "00016f"
+          + "0000000000000002"
+          + "0001"
+          + "000173"
+          + "00000000000000030000000000000004"
+          + "0102"
+          + "000173"
+          + "00000000000000050000000000000006"
+          + "00000000000000070000000000000008";
 
   @Test
   void aBatchHasFixedBytes() {
@@ -102,6 +117,41 @@ final class OutboxWireTest {
   void anyBatch(byte[] bytes) {
     try {
       assertThat(decode(bytes).messages()).hasSizeLessThanOrEqualTo(OutboxBatch.MAX_MESSAGES);
+    } catch (ProtocolException refused) {
+      assertThat(refused).hasMessageContaining("unreadable at byte");
+    }
+  }
+
+  @Test
+  void aReconciliationHasFixedBytes() {
+    assertThat(
+            OutboxBatchDecoder.decodeReconciliation(
+                ByteBuffer.wrap(HexFormat.of().parseHex(RECONCILIATION))))
+        .isEqualTo(
+            new OutboxReconciliation(
+                1,
+                "o",
+                2,
+                List.of(new SentBatch("s", 3, 4)),
+                List.of(new Loss(Kind.SENDER, "s", 5, 6, 7, 8))));
+  }
+
+  @Test
+  void aDamagedReconciliationIsDecodedOrRefused() {
+    long seed = Long.getLong("escrowmq.seed", 1);
+    Random random = new Random(seed);
+    for (int round = 0; round < 500; round++) {
+      byte[] bytes = HexFormat.of().parseHex(RECONCILIATION);
+      bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+      assertThatCode(() -> anyReconciliation(bytes)).as("seed %d", seed).doesNotThrowAnyException();
+    }
+  }
+
+  @FuzzTest(maxDuration = "60s")
+  void anyReconciliation(byte[] bytes) {
+    try {
+      assertThat(OutboxBatchDecoder.decodeReconciliation(ByteBuffer.wrap(bytes)).batches())
+          .hasSizeLessThan(bytes.length);
     } catch (ProtocolException refused) {
       assertThat(refused).hasMessageContaining("unreadable at byte");
     }

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.Loss;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.LossKind;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.Reconciliation;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.SentBatch;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -31,5 +36,28 @@ final class OutboxCodecTest {
     } catch (IllegalArgumentException refused) {
       assertThat(refused).hasMessageContaining("malformed");
     }
+  }
+
+  @Test
+  void aReconciliationHasFixedBytes() {
+    Reconciliation request =
+        new Reconciliation(
+            1,
+            "o",
+            2,
+            List.of(new SentBatch("s", 3, 4)),
+            List.of(new Loss(LossKind.SENDER, "s", 5, 6, 7, 8)));
+    assertThat(HexFormat.of().formatHex(OutboxCodec.encodeReconciliation(request)))
+        .isEqualTo(
+            "0000000000000001"
+                + "00016f"
+                + "0000000000000002"
+                + "0001"
+                + "000173"
+                + "00000000000000030000000000000004"
+                + "0102"
+                + "000173"
+                + "00000000000000050000000000000006"
+                + "00000000000000070000000000000008");
   }
 }

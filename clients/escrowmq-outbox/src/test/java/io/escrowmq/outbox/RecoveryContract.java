@@ -1,0 +1,298 @@
+package io.escrowmq.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.internal.outbox.OutboxBrokers;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.Loss;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.LossKind;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A relay after the broker's store or its own database went back in time, on each database. */
+abstract class RecoveryContract {
+  private static final OutboxTable KEEPING = OutboxTable.create().keepingSent(Duration.ofHours(1));
+
+  private final FakeBrokers brokers = new FakeBrokers();
+  private TestDatabase database;
+  private SteppedRelay relay;
+
+  abstract TestDatabase newDatabase() throws SQLException;
+
+  @BeforeEach
+  void open() throws SQLException {
+    database = newDatabase();
+    database.createSentTable();
+    relay = new SteppedRelay(database.pool(Callable::call), KEEPING, brokers);
+  }
+
+  @AfterEach
+  void close() throws SQLException {
+    database.close();
+  }
+
+  private void takeOver(OutboxTable table) throws Exception {
+    relay = new SteppedRelay(database.pool(Callable::call), table, brokers);
+    relay.run(5_000);
+  }
+
+  private void commit(String body) throws SQLException {
+    database.send(OutboxContract.keyed("1", body));
+  }
+
+  /** Sends each message in a batch of its own. */
+  private void send(String... bodies) throws Exception {
+    for (String body : bodies) {
+      commit(body);
+      relay.machine.wake();
+      relay.run(100);
+    }
+  }
+
+  private void backUpDatabase() throws SQLException {
+    database.execute("create table saved_relay as select * from escrow_outbox_relay");
+    database.execute("create table saved_sent as select * from escrow_outbox_sent");
+  }
+
+  private void restoreDatabase() throws SQLException {
+    for (String table : List.of("relay", "sent")) {
+      database.execute("delete from escrow_outbox_" + table);
+      database.execute("insert into escrow_outbox_%1$s select * from saved_%1$s".formatted(table));
+    }
+  }
+
+  private void assertDelivered(String... bodies) throws Exception {
+    relay.run(5_000);
+    assertThat(relay.machine.problem()).isNull();
+    assertThat(brokers.bodies()).containsExactly(bodies);
+  }
+
+  private void assertReported(LossKind... kinds) {
+    assertThat(brokers.losses.stream().map(Loss::kind).distinct()).containsExactlyInAnyOrder(kinds);
+  }
+
+  @Test
+  void anIdleRelaySendsLostMessagesAgainUnchanged() throws Exception {
+    send("survives");
+    Runnable restore = brokers.backup();
+    database.send(
+        Outgoing.to("t", new byte[] {0, -1, 39, 92})
+            .tag("é😀")
+            .deliverAt(Instant.now().plusSeconds(600)));
+    database.doubleRows(6);
+    commit("");
+    send("x".repeat(70_000), "last");
+    List<OutboxBrokers.Message> sent = brokers.messages();
+
+    restore.run();
+    relay.run(5_000);
+
+    assertThat(relay.machine.problem()).isNull();
+    assertThat(brokers.messages()).isEqualTo(sent);
+    assertThat(brokers.losses)
+        .extracting(Loss::kind, Loss::messages)
+        .containsExactly(tuple(LossKind.BROKER_REPLAYED, 67L));
+  }
+
+  @Test
+  void lostMessagesPrecedeNewRowsAfterEveryRewind() throws Exception {
+    Runnable empty = brokers.backup();
+    send("1");
+    Runnable early = brokers.backup();
+    takeOver(KEEPING);
+    send("2", "3");
+    early.run();
+    send("4");
+    assertDelivered("1", "2", "3", "4");
+    assertThat(brokers.positionCount()).isOne();
+
+    empty.run();
+    commit("5");
+    takeOver(KEEPING);
+    assertDelivered("1", "2", "3", "4", "5");
+    assertReported(LossKind.BROKER_REPLAYED);
+  }
+
+  @Test
+  void anotherInstanceCompletesAReplayThatStopsAtAnyStatement() throws Exception {
+    List<String> expected = new ArrayList<>();
+    AtomicInteger allowed = new AtomicInteger();
+    boolean completed = false;
+    for (int statements = 8; !completed; statements++) {
+      Runnable restore = brokers.backup();
+      expected.addAll(List.of("a" + statements, "b" + statements, "c" + statements));
+      send("a" + statements, "b" + statements);
+      relay.machine.resign();
+      restore.run();
+      commit("c" + statements);
+      allowed.set(statements);
+      new SteppedRelay(
+              database.pool(call -> {
+                if (allowed.getAndDecrement() <= 0) {
+                  throw new SQLException("killed");
+                }
+                return call.call();
+              }),
+              KEEPING,
+              brokers)
+          .run(400);
+      completed = allowed.get() > 0;
+      relay.run(1_000);
+      assertDelivered(expected.toArray(String[]::new));
+    }
+    assertReported(LossKind.BROKER_REPLAYED);
+  }
+
+  @Test
+  void aLostResizeKeepsTheOrderWhileTheKeysFormerBrokerIsDown() throws Exception {
+    send("1");
+    Runnable restore = brokers.backup();
+    brokers.names = List.of("a", "b");
+    brokers.layout = 2;
+    send("2", "3");
+    assertThat(brokers.bodiesAt("b")).containsExactly("2", "3");
+
+    restore.run();
+    brokers.names = List.of("b", "a");
+    brokers.layout = 1;
+    brokers.down.add("b");
+    commit("4");
+    takeOver(KEEPING);
+    assertThat(relay.machine.problem()).contains("broker b");
+    brokers.down.clear();
+    assertDelivered("1", "2", "3", "4");
+    assertThat(brokers.bodiesAt("b")).isEmpty();
+  }
+
+  @Test
+  void aLostTopicDelaysOnlyItsOwnMessages() throws Exception {
+    Runnable restore = brokers.backup();
+    send("1", "2");
+    restore.run();
+    brokers.missingTopics.add("t");
+    database.send(Outgoing.to("other", "passes"));
+    send("3");
+    relay.run(1_000);
+    brokers.missingTopics.clear();
+    relay.run(5_000);
+    assertDelivered("passes", "1", "2", "3");
+  }
+
+  @Test
+  void findsLostBatchesWhoseSequencesAnotherInstanceHasReused() throws Exception {
+    send("1");
+    Runnable restore = brokers.backup();
+    send("2");
+    restore.run();
+    takeOver(OutboxTable.create());
+    send("3", "4");
+    takeOver(KEEPING);
+    assertDelivered("1", "3", "4", "2");
+  }
+
+  @Test
+  void replaysToAServerOfAnEarlierRelease() throws Exception {
+    brokers.reconciles = false;
+    send("1");
+    Runnable restore = brokers.backup();
+    send("2");
+    restore.run();
+    assertDelivered("1", "2");
+  }
+
+  @Test
+  void deletesExpiredBatchesAndReportsTheirLossAsAPeriod() throws Exception {
+    send("1");
+    Runnable restore = brokers.backup();
+    send("expires");
+    relay.step(Duration.ofMinutes(40).toMillis());
+    send("3");
+    relay.step(Duration.ofMinutes(21).toMillis());
+    assertThat(database.column("select batch_number from escrow_outbox_sent")).containsExactly("3");
+
+    restore.run();
+    assertDelivered("1", "3");
+    assertReported(LossKind.BROKER_REPLAYED, LossKind.BROKER_NOT_KEPT);
+    Loss gap = brokers.losses.get(1);
+    assertThat(Duration.ofMillis(gap.toMs() - gap.fromMs()).toMinutes()).isBetween(40L, 50L);
+  }
+
+  @Test
+  void reportsAPeriodWithoutTheTable() throws Exception {
+    database.execute("drop table escrow_outbox_sent");
+    takeOver(OutboxTable.create());
+    send("1");
+    Runnable restore = brokers.backup();
+    send("lost");
+    relay.run(1_000);
+    restore.run();
+    takeOver(OutboxTable.create());
+    send("3");
+    assertDelivered("1", "3");
+    assertReported(LossKind.BROKER_NOT_KEPT);
+  }
+
+  @Test
+  void aRunningRelayNoticesADatabaseThatLosesLessThanAHeartbeat() throws Exception {
+    send("1");
+    backUpDatabase();
+    send("lost");
+    restoreDatabase();
+    send("3");
+    assertDelivered("1", "lost", "3", "3");
+    assertThat(brokers.losses)
+        .extracting(Loss::kind, Loss::sequence)
+        .containsExactly(tuple(LossKind.SENDER, 1L));
+  }
+
+  @Test
+  void anIdleRelayNoticesARestoredDatabase() throws Exception {
+    send("1", "2");
+    backUpDatabase();
+    send("lost");
+    restoreDatabase();
+    assertDelivered("1", "2", "lost");
+    assertThat(brokers.losses)
+        .extracting(Loss::kind, Loss::sequence)
+        .containsExactly(tuple(LossKind.SENDER, 2L));
+  }
+
+  @Test
+  void replaysTheBatchesOfAFormerSource() throws Exception {
+    send("1");
+    Runnable restore = brokers.backup();
+    send("2");
+    backUpDatabase();
+    send("lost");
+    restoreDatabase();
+    takeOver(KEEPING);
+    send("3");
+    assertReported(LossKind.SENDER);
+
+    restore.run();
+    assertDelivered("1", "2", "3");
+    assertReported(LossKind.SENDER, LossKind.BROKER_REPLAYED);
+  }
+
+  @Test
+  void reportsAPeriodIfBothEndsWentBack() throws Exception {
+    send("1");
+    Runnable restore = brokers.backup();
+    send("2");
+    backUpDatabase();
+    send("lost twice");
+    restore.run();
+    restoreDatabase();
+    assertDelivered("1", "2");
+    assertReported(LossKind.BROKER_REPLAYED, LossKind.BOTH);
+  }
+}

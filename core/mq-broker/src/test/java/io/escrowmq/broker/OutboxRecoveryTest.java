@@ -1,0 +1,214 @@
+package io.escrowmq.broker;
+
+import static io.escrowmq.broker.BrokerFixture.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.recovery.RecoveryEvent;
+import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.broker.recovery.UnrepairedPeriod;
+import io.escrowmq.broker.recovery.UnresolvedMessage.Reason;
+import io.escrowmq.spi.protocol.OutboxBatch;
+import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Kind;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
+import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.storage.Bytes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The broker's side of a relay's reconciliation, with a manual clock. */
+final class OutboxRecoveryTest {
+  private static final long KEEP_MS = Duration.ofMinutes(5).toMillis();
+
+  private final BrokerFixture fixture = BrokerFixture.withDefaults();
+  private OutboxLease lease = new OutboxLease("bank", 1, "a");
+  private long sequence;
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  @Test
+  void comparesSequencesAndIdentities() {
+    claim("bank", KEEP_MS);
+    send("a");
+    claim("bank", KEEP_MS);
+    send("b");
+    List<SentBatch> batches =
+        List.of(
+            batch(1, "a"),
+            batch(1, "other"),
+            batch(2, "b"),
+            batch(3, "b"),
+            batch(3, "other"),
+            batch(4, "c"));
+    assertThat(reconcile(KEEP_MS, batches)).contains(List.of(false, true, true, false, true, true));
+    sequence++;
+    assertThat(reconcile(KEEP_MS, batches)).isEmpty();
+  }
+
+  @Test
+  void listsExactlyTheMessagesThatARestoredSenderDoesNotSendAgain() {
+    claim("bank", KEEP_MS);
+    send("survives");
+    send("waiting", "lost");
+    send("replayed", "changed");
+    restoreSender("second", 1);
+    send("waiting", "new");
+    fixture.restart();
+    pass(16);
+    assertThat(listed()).containsOnlyKeys("lost", "replayed", "changed");
+
+    fixture.restart();
+    send("replayed");
+    append("other", List.of(message("changed").body("another amount").build()));
+    pass(4);
+    assertThat(listed())
+        .isEqualTo(Map.of("lost", Reason.NO_TRANSACTION, "changed", Reason.CONTENT_DIFFERS));
+    assertThat(event().unrepaired()).isEmpty();
+    assertThat(fixture.broker.outboxes().admin().list())
+        .extracting(it -> it.lease().source())
+        .containsExactly("second");
+  }
+
+  @Test
+  void aSecondRestoreAlsoLosesTheBatchesOfTheFirstSuccessor() {
+    claim("bank", KEEP_MS);
+    send("survives");
+    send("lost later");
+    send("waiting", "lost");
+    restoreSender("second", 2);
+    send("waiting", "new");
+    pass(16);
+    assertThat(listed()).containsOnlyKeys("lost");
+    restoreSender("third", 1);
+    pass(16);
+    assertThat(listed()).containsOnlyKeys("lost", "lost later", "waiting", "new");
+  }
+
+  @Test
+  void aLiveOriginalShowsThatTheDatabaseIsACopy() {
+    claim("bank", KEEP_MS);
+    send("a");
+    restoreSender("copy", 0);
+    pass(6);
+    claim("bank", KEEP_MS);
+    get(fixture.broker.outboxes().report(lease, OutboxReport.NONE));
+    pass(16);
+    assertThat(fixture.broker.recovery().events().list()).isEmpty();
+  }
+
+  @Test
+  void aReportToAnotherBrokerNameIsNoSignOfAnOriginal() {
+    claim("bank", KEEP_MS);
+    send("lost");
+    OutboxLease otherName = lease.withBrokerNameIndex(1);
+    restoreSender("second", 0);
+    pass(6);
+    get(fixture.broker.outboxes().claim(otherName));
+    get(fixture.broker.outboxes().report(otherName, OutboxReport.NONE));
+    pass(16);
+    assertThat(listed()).containsOnlyKeys("lost");
+  }
+
+  @Test
+  void expiredBatchesAndBatchesThatWereNotKeptAreAPeriod() {
+    claim("bank", KEEP_MS);
+    send("expired");
+    fixture.pass(Duration.ofMinutes(7));
+    claim("bank", 0);
+    send("not kept");
+    claim("bank", KEEP_MS);
+    send("lost");
+    long lostAtMs = fixture.time.nowMs();
+    restoreSender("second", 0);
+    pass(16);
+    assertThat(listed()).containsOnlyKeys("lost");
+    assertThat(event().unrepaired()).extracting(UnrepairedPeriod::toMs).containsExactly(lostAtMs);
+  }
+
+  @Test
+  void reportsABrokersLossOnce() {
+    claim("bank", KEEP_MS);
+    reconcile(
+        KEEP_MS,
+        List.of(),
+        new Loss(Kind.BROKER_REPLAYED, "bank", 0, 1, 9, 50),
+        new Loss(Kind.BROKER_NOT_KEPT, "bank", 0, 1, 5, 0));
+    reconcile(KEEP_MS, List.of(), new Loss(Kind.BROKER_REPLAYED, "bank", 0, 1, 9, 20));
+    assertThat(event().repaired()).isEqualTo(Map.of(Repair.MESSAGES_RESENT, 50L));
+    assertThat(event().unrepaired()).extracting(UnrepairedPeriod::toMs).containsExactly(5L);
+  }
+
+  private void pass(int seconds) {
+    for (int second = 0; second < seconds; second++) {
+      fixture.pass(Duration.ofSeconds(1));
+    }
+  }
+
+  private RecoveryEvent event() {
+    return assertThat(fixture.broker.recovery().events().list()).singleElement().actual();
+  }
+
+  private Map<String, Reason> listed() {
+    return fixture.broker.recovery().events().messages(event().id(), "", 100).messages().stream()
+        .collect(Collectors.toMap(it -> it.message().messageId(), it -> it.message().reason()));
+  }
+
+  private void claim(String source, long keepMs) {
+    lease = new OutboxLease(source, lease.epoch() + 1, "a");
+    sequence = get(fixture.broker.outboxes().claim(lease)).sequence();
+    reconcile(keepMs, List.of());
+  }
+
+  private void restoreSender(String newSource, long knownSequence) {
+    claim(newSource, KEEP_MS);
+    reconcile(KEEP_MS, List.of(), new Loss(Kind.SENDER, "bank", knownSequence, 1, 2, 0));
+  }
+
+  private Optional<List<Boolean>> reconcile(long keepMs, List<SentBatch> batches, Loss... losses) {
+    return get(
+        fixture
+            .broker
+            .outboxes()
+            .reconcile(
+                lease,
+                new OutboxReconciliation(sequence, "bank", keepMs, batches, List.of(losses))));
+  }
+
+  private static Requests message(String id) {
+    return Requests.to("orders").body(id).property("UNIQ_KEY", id);
+  }
+
+  private void send(String... ids) {
+    append(ids[0], Stream.of(ids).map(id -> message(id).build()).toList());
+  }
+
+  private void append(String identity, List<SendRequest> messages) {
+    assertThat(
+            get(
+                fixture
+                    .broker
+                    .outboxes()
+                    .append(new OutboxBatch(lease, sequence++, Bytes.utf8(identity), messages))))
+        .isInstanceOf(OutboxAppendResult.Stored.class);
+  }
+
+  private static SentBatch batch(long sequence, String identity) {
+    CRC32C crc = new CRC32C();
+    crc.update(Bytes.utf8(identity).toArray());
+    return new SentBatch("bank", sequence, crc.getValue() + 1);
+  }
+}
