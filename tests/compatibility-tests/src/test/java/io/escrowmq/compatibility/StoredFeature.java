@@ -111,6 +111,7 @@ interface StoredFeature {
     features.addAll(
         List.of(
             new StoredOutbox(clients),
+            new StoredOutboxBatches(clients),
             new StoredPause(clients),
             new StoredDeadLetters(clients),
             new StoredWaitingCommits(clients),

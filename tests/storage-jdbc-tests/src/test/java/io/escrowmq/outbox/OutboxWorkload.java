@@ -8,8 +8,10 @@ import io.escrowmq.storage.jdbc.cost.NumberTable;
 import io.escrowmq.storage.jdbc.cost.Workload;
 import io.escrowmq.tables.DatabaseVendor;
 import java.sql.Connection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /** The statements of senders, the relay and operators on the outbox's tables. */
 public final class OutboxWorkload implements Workload {
@@ -33,11 +35,13 @@ public final class OutboxWorkload implements Workload {
     allowKnownGrowth(run);
     try (TestDatabase database =
         new TestDatabase(run.url(), DatabaseVendor.find(run.vendor()).orElseThrow())) {
+      database.createSentTable();
       Steps steps = new Steps(run, database);
       steps.age();
       steps.besideWaitingRows();
       steps.release();
       steps.amongDeletedRows();
+      steps.besideKeptBatches();
     }
   }
 
@@ -53,8 +57,10 @@ public final class OutboxWorkload implements Workload {
       for (String step : List.of("release a key", "resend all", "count among deleted rows")) {
         run.allowGrowth(step, "first_rows", reason);
       }
-      run.allowGrowth("take over", "where state like", reason);
-      run.allowGrowth("take over", "where (state, id)", reason);
+      for (String step : List.of("take over", "keep", "replay")) {
+        run.allowGrowth(step, "where state like", reason);
+        run.allowGrowth(step, "where (state, id)", reason);
+      }
       if (run.condition() == CostRun.Condition.SNAPSHOT) {
         run.allowGrowth("reject", "where (state, id)", reason);
         run.allowGrowth("list", "select message_id", reason);
@@ -67,7 +73,7 @@ public final class OutboxWorkload implements Workload {
     private final CostRun run;
     private final TestDatabase database;
     private final FakeBrokers brokers = new FakeBrokers();
-    private final SteppedRelay relay;
+    private SteppedRelay relay;
 
     /** A multiple of the page size, so that both runs have full pages. */
     private final int rows;
@@ -85,10 +91,38 @@ public final class OutboxWorkload implements Workload {
               .formatted(topic, topic, keyHash, NumberTable.upTo(run, count)));
     }
 
+    /** Another broker's batches, of which 150 have expired. */
+    private void insertKeptBatches() {
+      run.execute(
+          "insert into escrow_outbox_sent (broker, batch_number, source_id, batch_sequence, previous_sequence, fingerprint, sent_at_ms, message_count, messages) select 'c', n, 's', n, n - 1, n, case when n <= 150 then n else %s + n end, 1, 'x' from %s"
+              .formatted(relay.nowMs(), NumberTable.upTo(run, rows)));
+    }
+
+    void besideKeptBatches() throws Exception {
+      relay.machine.resign();
+      relay =
+          new SteppedRelay(
+              database.pool(Callable::call), TABLE.keepingSent(Duration.ofDays(1)), brokers);
+      Runnable restore = brokers.backup();
+      run.measure(
+          "keep",
+          () -> {
+            relay.run(100);
+            send();
+            send();
+            relay.run(1_000);
+          });
+      int sent = brokers.messages().size();
+      restore.run();
+      run.measure("replay", () -> relay.run(4_000));
+      assertThat(brokers.messages().size()).isEqualTo(sent);
+    }
+
     void age() throws Exception {
       insert(rows, "t", "n");
       run.execute("delete from escrow_outbox");
       run.tablesEmptied();
+      insertKeptBatches();
       brokers.missingTopics.addAll(List.of("plain", "keyed"));
       insert(rows, "plain", "n");
       insert(rows + 1, "keyed", "0");
