@@ -75,7 +75,8 @@ class OutboxModeIT {
         .withPropertyValues(
             "escrowmq.client.servers=" + server.address(),
             "escrowmq.client.transactions=outbox",
-            "escrowmq.client.send.without-transaction=refuse")
+            "escrowmq.client.send.without-transaction=refuse",
+            "escrowmq.client.recovery.keep-sent=1h")
         .withBean(DataSource.class, () -> source)
         .withBean(DataSourceTransactionManager.class, () -> manager)
         .withUserConfiguration(Notes.class)
@@ -92,6 +93,11 @@ class OutboxModeIT {
                     .containsExactlyInAnyOrder("step kept", "end 2");
                 assertThat(relay.status().sentMessages()).isEqualTo(3);
               });
+          assertThat(
+                  new JdbcTemplate(source)
+                      .queryForObject(
+                          "select sum(message_count) from escrow_outbox_sent", Long.class))
+              .isEqualTo(3);
           Sagas sagas = context.getBean(Sagas.class);
           assertThatThrownBy(() -> sagas.start(NOTE, "n-2", "refused"))
               .hasMessageContaining("without a transaction");
