@@ -169,4 +169,9 @@ final class ClientTransport {
     timer.shutdown();
     writers.shutdown();
   }
+
+  String user() {
+    RequestSigner current = signer;
+    return current == null ? "" : current.user();
+  }
 }

@@ -48,6 +48,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
   private final Map<String, CachedRoute> cache = new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<PublishedRoute>> pendingLookups =
       new ConcurrentHashMap<>();
+  private final List<String> configuredServers;
   private volatile ServerChannel currentNameServer;
   private volatile Function<String, CompletableFuture<Boolean>> topicCreator =
       topic -> CompletableFuture.completedFuture(false);
@@ -72,6 +73,7 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
       String clientId,
       BrokerRegistry.BrokerRequestHandler brokerRequestHandler) {
     this.transport = transport;
+    this.configuredServers = servers.stream().map(ServerEndpoint::toString).toList();
     this.brokerRegistry =
         new BrokerRegistry(transport, clientId, brokerRequestHandler, this::refresh);
     for (ServerEndpoint server : servers) {
@@ -405,5 +407,9 @@ final class TopicRouteCache implements ServerChannel.ChannelOwner {
   void close() {
     nameServers.forEach(ServerChannel::close);
     brokerRegistry.close();
+  }
+
+  List<String> configuredServers() {
+    return configuredServers;
   }
 }

@@ -35,6 +35,7 @@ final class BrokerSession {
   private final SentBatchLog sent;
   private final RowRouter router;
   private final RelayLease lease;
+  private final OutboxOwnership ownership;
   private final RelayContext context;
   private Lease claimed;
   private State state = new Unclaimed(0);
@@ -51,7 +52,7 @@ final class BrokerSession {
 
   private record Unclaimed(long retryAtMs) implements State {}
 
-  private record Claiming(CompletableFuture<Position> position) implements State {}
+  private record Claiming(CompletableFuture<OutboxOwnership.Claim> claim) implements State {}
 
   private record Reconciling(ClaimReconciler reconciler) implements State {}
 
@@ -73,6 +74,7 @@ final class BrokerSession {
       RowStore store,
       RowRouter router,
       RelayLease lease,
+      OutboxOwnership ownership,
       RelayContext context)
       throws SQLException {
     this.broker = sent.broker();
@@ -81,6 +83,7 @@ final class BrokerSession {
     this.store = store;
     this.router = router;
     this.lease = lease;
+    this.ownership = ownership;
     this.context = context;
     this.claimed = lease.at(broker);
     sent.open();
@@ -119,7 +122,7 @@ final class BrokerSession {
 
   /** Returns the lease if the broker has answered its claim, even if the database then failed. */
   Optional<Lease> claimedLease() {
-    boolean answered = state instanceof Claiming claiming && claiming.position().isDone();
+    boolean answered = state instanceof Claiming claiming && claiming.claim().isDone();
     return isClaimed() || answered || state instanceof Reconciling
         ? Optional.of(claimed)
         : Optional.empty();
@@ -150,13 +153,13 @@ final class BrokerSession {
     if (state instanceof Unclaimed unclaimed && context.nowMs() >= unclaimed.retryAtMs()) {
       claimed = lease.at(broker);
       wakeUp = null;
-      state = new Claiming(context.signalling(brokers.claim(broker, claimed)));
+      state = new Claiming(context.signalling(ownership.claim(broker, claimed)));
     }
   }
 
   private void handleAnswers() throws SQLException {
-    if (state instanceof Claiming claiming && claiming.position().isDone()) {
-      onClaimed(claiming.position().join());
+    if (state instanceof Claiming claiming && claiming.claim().isDone()) {
+      onClaimed(claiming.claim().join());
     } else if (state instanceof Appending appending && appending.result().isDone()) {
       onAppended(appending);
     }
@@ -167,8 +170,9 @@ final class BrokerSession {
     }
   }
 
-  private void onClaimed(Position position) throws SQLException {
-    if (!position.isHeldBy(claimed)) {
+  private void onClaimed(OutboxOwnership.Claim claim) throws SQLException {
+    Position position = claim.position();
+    if (!position.isHeldBy(claimed) || !ownership.onClaimed(broker, claim)) {
       lease.observeEpoch(position.epoch());
       state = new Superseded();
       return;

@@ -63,6 +63,7 @@ public final class OutboxRelay implements AutoCloseable {
   private final OutboxAdmin admin;
   private final RelayStateMachine stateMachine;
   private final Thread thread;
+  private final Runnable endGuard;
   private volatile boolean closed;
   private volatile long drainEndMs;
   private volatile OutboxAdmin.Counts counts = OutboxAdmin.Counts.NONE;
@@ -83,6 +84,7 @@ public final class OutboxRelay implements AutoCloseable {
     this.admin = new OutboxAdmin(dataSource, table, ClientClock.SYSTEM);
     long holder = active ? new SecureRandom().nextLong(1, Long.MAX_VALUE) : RelayLease.NO_HOLDER;
     this.stateMachine = new RelayStateMachine(brokers, connection, table, admin, holder, context);
+    this.endGuard = stateMachine.guardSends();
     this.thread = DaemonThreads.factory("outbox-" + name).newThread(this::run);
   }
 
@@ -345,6 +347,7 @@ public final class OutboxRelay implements AutoCloseable {
       drain();
     }
     closed = true;
+    endGuard.run();
     context.signal();
     try {
       thread.join(STOP_TIMEOUT_MS);

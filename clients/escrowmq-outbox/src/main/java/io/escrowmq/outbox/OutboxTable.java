@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table {@code escrow_outbox}. A message is sent if and only if its row commits; an {@link
- * OutboxRelay} sends the committed rows. Immutable and thread-safe.
+ * OutboxRelay} sends the committed rows. Send through the instance with which the relay was
+ * started: a send then throws {@link SQLException} if the table belongs to another cluster.
+ * Thread-safe.
  */
 public final class OutboxTable {
   static final String COLUMNS =
@@ -44,6 +46,7 @@ public final class OutboxTable {
   private final int maxBodyBytes;
   private final long keepSentMs;
   private final String insertInto;
+  private final SendGuard guard = new SendGuard();
 
   private record NewRow(String messageId, List<Object> values) {}
 
@@ -99,6 +102,7 @@ public final class OutboxTable {
    * @throws IllegalArgumentException if a name, a size or the delivery time is invalid
    */
   public String send(Connection connection, Outgoing message) throws SQLException {
+    guard.check(this, connection);
     NewRow row = rowOf(message);
     Sql.on(connection).update(insertInto + VALUES, row.values().toArray());
     return row.messageId();
@@ -112,6 +116,7 @@ public final class OutboxTable {
    */
   public Optional<OutboxReceipt> sendIfServed(
       Connection connection, Outgoing message, Predicate<String> served) throws SQLException {
+    guard.check(this, connection);
     NewRow row = rowOf(message);
     Dialect dialect = Dialect.of(DatabaseVendor.of(connection));
     if (dialect == Dialect.POSTGRESQL) {
@@ -162,8 +167,16 @@ public final class OutboxTable {
    * in the connection's URL, and the table's schema. On PostgreSQL, the table must exist.
    */
   public String location(Connection connection) throws SQLException {
-    TableLocator locator = new TableLocator(schema, ApplicationTable.OUTBOX.tableName());
-    return locationOf(connection, locator.location(connection));
+    return locationOf(connection, container(connection));
+  }
+
+  /** Returns the table's database and schema. */
+  String container(Connection connection) throws SQLException {
+    return new TableLocator(schema, ApplicationTable.OUTBOX.tableName()).location(connection);
+  }
+
+  SendGuard guard() {
+    return guard;
   }
 
   private static String locationOf(Connection connection, @Nullable String container)
@@ -191,7 +204,8 @@ public final class OutboxTable {
   private NewRow rowOf(Outgoing message) {
     String given = Wire.properties(message);
     String id = PropertyCodec.find(given, PropertyCodec.ID).orElseGet(IDS::next);
-    byte[] properties = PropertyCodec.with(given, PropertyCodec.ID, id).getBytes(UTF_8);
+    byte[] properties =
+        guard.withSender(PropertyCodec.with(given, PropertyCodec.ID, id)).getBytes(UTF_8);
     long nowMs = ClientClock.SYSTEM.nowMs();
     try {
       MessageValidator.check(message.topic(), Wire.body(message).length, maxBodyBytes);

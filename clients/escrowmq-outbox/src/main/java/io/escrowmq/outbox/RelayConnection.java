@@ -68,6 +68,11 @@ final class RelayConnection implements AutoCloseable {
     return dialect;
   }
 
+  /** Reads properties of the connection or of its server. */
+  <T> T inspect(Sql.Mapper<Connection, T> reader) throws SQLException {
+    return reader.apply(connection());
+  }
+
   /** Runs a query, and fails on a replica, where even an empty result may be wrong. */
   <T> List<T> query(
       String sql, List<? extends @Nullable Object> values, Sql.Mapper<ResultSet, T> mapper)

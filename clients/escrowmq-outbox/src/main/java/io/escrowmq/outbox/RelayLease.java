@@ -2,18 +2,22 @@ package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Lease;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table {@code escrow_outbox_relay}: one row for the lease, and one row for each broker.
+ * The table {@code escrow_outbox_relay}: one row for the lease, one row for each broker, and
+ * <em>attributes</em>: rows with a text in {@code sole_broker}, which earlier libraries ignore.
  *
  * <p>The holder increments a heartbeat. Another relay takes the lease after it has seen no change
  * for {@link #TIMEOUT_MS} on its own monotonic clock. Safety depends only on the epoch.
@@ -52,6 +56,11 @@ final class RelayLease {
       long inheritedBatch,
       @Nullable String soleBroker) {}
 
+  /** Decides from the rows just read whether this relay may have the lease. */
+  interface Admission {
+    boolean admits() throws SQLException;
+  }
+
   /**
    * Creates a lease that is not held.
    *
@@ -64,10 +73,20 @@ final class RelayLease {
     this.context = context;
   }
 
-  /** Begins a new epoch if the lease is free, has expired, or belongs to this relay. */
-  boolean tryAcquire() throws SQLException {
+  /**
+   * Begins a new epoch if the lease is free, has expired, or belongs to this relay, and if the
+   * table belongs to this relay's cluster.
+   */
+  boolean tryAcquire(Admission admission) throws SQLException {
     Entry before = entries.get(LEASE);
     load();
+    // A move changes the epoch, so the update below fails if the owner has changed since this read.
+    if (!admission.admits()) {
+      if (isHeld()) {
+        release();
+      }
+      return false;
+    }
     if (holder == NO_HOLDER) {
       return false;
     }
@@ -164,16 +183,31 @@ final class RelayLease {
   /** Returns the names under which the brokers know the table. Thread-safe. */
   List<String> sources() {
     Map<String, Entry> known = entries;
+    String prefix =
+        known.keySet().stream().anyMatch(it -> it.startsWith(RowStates.ASSIGNED))
+            ? RowStates.ASSIGNED
+            : LEASE;
     return known.entrySet().stream()
-        .filter(row -> known.size() == 1 || !row.getKey().equals(LEASE))
+        .filter(row -> row.getKey().startsWith(prefix))
         .map(row -> row.getValue().source())
         .distinct()
         .toList();
   }
 
   Lease at(String broker) throws SQLException {
-    String source = entries.getOrDefault(RowStates.ASSIGNED + broker, entry(LEASE)).source();
-    return new Lease(source, epoch, HexFormat.of().toHexDigits(holder));
+    return byBroker().apply(broker);
+  }
+
+  /** Returns a snapshot of the lease at each broker, for any thread. */
+  Function<String, Lease> byBroker() throws SQLException {
+    Map<String, Entry> known = entries;
+    Entry first = entry(LEASE);
+    long current = epoch;
+    return broker ->
+        new Lease(
+            known.getOrDefault(RowStates.ASSIGNED + broker, first).source(),
+            current,
+            HexFormat.of().toHexDigits(holder));
   }
 
   /** Returns the table's first source. */
@@ -224,6 +258,66 @@ final class RelayLease {
             source,
             epoch));
     registeredBrokers.add(broker);
+    load();
+  }
+
+  /** Returns an attribute as of the last read; empty if the table has none. */
+  String attribute(String name) {
+    Entry row = entries.get(name);
+    return row == null ? "" : Objects.toString(row.soleBroker(), "");
+  }
+
+  /** Returns the rest of the names of the attributes with this prefix and value. */
+  List<String> attributesWith(String prefix, String value) {
+    return entries.keySet().stream()
+        .filter(name -> name.startsWith(prefix) && attribute(name).equals(value))
+        .map(name -> name.substring(prefix.length()))
+        .toList();
+  }
+
+  /** Fails if another session has changed the attribute since the last read. */
+  void setAttribute(String name, String value) throws SQLException {
+    String before = attribute(name);
+    if (before.equals(value)) {
+      return;
+    }
+    if (!entries.containsKey(name)) {
+      // Earlier libraries send a wake-up for the source of each row.
+      insertIfAbsent(name, origin());
+    }
+    requireHeld(
+        update(
+            "sole_broker = ? where name = ? and (sole_broker is null or sole_broker = ?)",
+            value,
+            name,
+            before));
+    load();
+  }
+
+  /** Returns the heartbeat of any holder as of the last read. */
+  long observedHeartbeat() {
+    return entries.containsKey(LEASE) ? entries.get(LEASE).heartbeat() : 0;
+  }
+
+  boolean isFree() {
+    return !entries.containsKey(LEASE) || entries.get(LEASE).holder() == NO_HOLDER;
+  }
+
+  private boolean isHeld() throws SQLException {
+    return !isFree() && entry(LEASE).holder() == holder;
+  }
+
+  boolean hasRow(String name) {
+    return entries.containsKey(name);
+  }
+
+  void revoke() throws SQLException {
+    update(OwnerRows.REVOKE_LEASE);
+  }
+
+  /** Gives the table a source that no broker knows. */
+  void renewOrigin() throws SQLException {
+    requireHeld(update("source_id = ? where " + HELD, newSource(), holder, epoch));
     load();
   }
 

@@ -34,6 +34,9 @@ final class RelayStateMachine {
   private final KeptBatchStore kept;
   private final Function<String, SentBatchLog> sentLogs;
   private final RelayLease lease;
+  private final Map<String, SentBatchLog> logs = new HashMap<>();
+  private final OutboxOwnership ownership;
+  private final CopyDetector copies;
   private final BacklogReporter reporter;
   private final RejectedRowRetrier retrier;
   private final RelayContext context;
@@ -54,7 +57,8 @@ final class RelayStateMachine {
     this.store = new RowStore(connection, table);
     this.lease = new RelayLease(connection, table, holder, context);
     this.kept = new KeptBatchStore(connection, table, store, lease, context);
-    Map<String, SentBatchLog> logs = new HashMap<>();
+    this.ownership = new OutboxOwnership(brokers, connection, table, lease, context);
+    this.copies = new CopyDetector(brokers, connection, table, lease, context);
     this.sentLogs =
         broker ->
             logs.computeIfAbsent(
@@ -67,7 +71,8 @@ final class RelayStateMachine {
   /** Does the work that is due, and returns the longest wait for a signal, in milliseconds. */
   long step() {
     try {
-      if (context.nowMs() >= nextPollMs) {
+      if (context.nowMs() >= nextPollMs
+          || (dispatcher == null && problem == null && ownership.isDue())) {
         poll();
       }
       RowDispatcher current = dispatcher;
@@ -94,20 +99,34 @@ final class RelayStateMachine {
       if (current.hasRejected()) {
         retrier.retryIfDue();
       }
-    } else if (lease.tryAcquire()) {
-      dispatcher = new RowDispatcher(brokers, store, sentLogs, lease, context);
-      lastContactMs = context.nowMs();
-      if (problem == null) {
-        log.info("outbox {}: this instance has taken the lease", context.name());
-      }
+    } else if (lease.tryAcquire(() -> ownership.admits() && !copies.isRefused())) {
+      beginEpoch();
     } else {
       if (current != null) {
         log.info("outbox {}: another instance has taken the lease", context.name());
       }
       dispatcher = null;
-      problem = null;
+      copies.restart();
+      setProblem(copies.isRefused() ? copies.refusal() : ownership.problem());
     }
     nextPollMs = context.nowMs() + RelayLease.RENEWAL_INTERVAL_MS;
+  }
+
+  private void beginEpoch() throws SQLException {
+    dispatcher = null;
+    if (ownership.onAcquired()) {
+      logs.clear();
+    }
+    if (!copies.confirmOriginal()) {
+      setProblem(
+          "the database server has changed, and no broker has confirmed yet that this database is not a copy");
+      return;
+    }
+    dispatcher = new RowDispatcher(brokers, store, sentLogs, lease, ownership, context);
+    lastContactMs = context.nowMs();
+    if (problem == null) {
+      log.info("outbox {}: this instance has taken the lease", context.name());
+    }
   }
 
   private void dispatch(RowDispatcher current) throws SQLException {
@@ -183,6 +202,10 @@ final class RelayStateMachine {
 
   Future<Integer> retryRejected() {
     return retrier.retry();
+  }
+
+  Runnable guardSends() {
+    return ownership.guardSends();
   }
 
   long leaseVacantAtMs() {

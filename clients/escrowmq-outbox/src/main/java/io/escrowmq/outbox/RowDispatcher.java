@@ -35,6 +35,7 @@ final class RowDispatcher {
   private final RowStore store;
   private final Function<String, SentBatchLog> sentLogs;
   private final RelayLease lease;
+  private final OutboxOwnership ownership;
   private final RelayContext context;
   private final RouteResolver routes;
   private final RowScanner scanner;
@@ -61,12 +62,14 @@ final class RowDispatcher {
       RowStore store,
       Function<String, SentBatchLog> sentLogs,
       RelayLease lease,
+      OutboxOwnership ownership,
       RelayContext context)
       throws SQLException {
     this.brokers = brokers;
     this.store = store;
     this.sentLogs = sentLogs;
     this.lease = lease;
+    this.ownership = ownership;
     this.context = context;
     this.routes = new RouteResolver(brokers, context);
     this.scanner = new RowScanner(store);
@@ -308,7 +311,9 @@ final class RowDispatcher {
   private BrokerSession session(String broker) throws SQLException {
     BrokerSession session = sessions.get(broker);
     if (session == null) {
-      session = new BrokerSession(sentLogs.apply(broker), brokers, store, router, lease, context);
+      session =
+          new BrokerSession(
+              sentLogs.apply(broker), brokers, store, router, lease, ownership, context);
       sessions.put(broker, session);
     }
     return session;
@@ -365,6 +370,9 @@ final class RowDispatcher {
     List<String> listed = routes.brokerNames();
     return listed.isEmpty() || listed.contains(session.broker())
         ? problem
-        : problem + ". If the broker was renamed or removed, release its rows (docs/outbox.md)";
+        : problem
+            + ". If the broker was renamed or removed, run './mq table release-broker "
+            + session.broker()
+            + " --url JDBC_URL'";
   }
 }

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.light.ClientException;
+import io.escrowmq.light.ClientLogin;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import java.lang.reflect.Constructor;
 import java.nio.ByteBuffer;
@@ -16,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -38,6 +41,10 @@ final class FakeBrokers implements OutboxBrokers {
   volatile Executor network = Runnable::run;
   volatile BooleanSupplier losesResponse = () -> false;
   volatile Report lastReport;
+  volatile String cluster = "first";
+  volatile ClientLogin login = new ClientLogin(List.of("production:9876"), "");
+  volatile Optional<Boolean> sourceInUse = Optional.of(false);
+  final Map<String, String> formerNames = new HashMap<>();
   volatile boolean reconciles = true;
   final List<Loss> losses = Collections.synchronizedList(new ArrayList<>());
 
@@ -95,6 +102,38 @@ final class FakeBrokers implements OutboxBrokers {
 
   private static String bodyOf(Message message) {
     return UTF_8.decode(message.body().duplicate()).toString();
+  }
+
+  @Override
+  public ClientLogin login() {
+    return login;
+  }
+
+  @Override
+  public CompletableFuture<String> clusterId() {
+    return request(names.get(0), () -> cluster);
+  }
+
+  @Override
+  public CompletableFuture<Optional<StoreIdentity>> store(String broker) {
+    return CompletableFuture.completedFuture(
+        Optional.of(new StoreIdentity(cluster, formerNames.getOrDefault(broker, broker), "", "")));
+  }
+
+  @Override
+  public CompletableFuture<Optional<Boolean>> isInUse(
+      String broker, Lease lease, long undecidedMs) {
+    return request(broker, () -> sourceInUse);
+  }
+
+  /** Renames the only broker, which keeps its store. */
+  synchronized void rename(String to) {
+    String from = names.get(0);
+    Map.copyOf(positions)
+        .forEach((key, position) -> positions.put(to + key.substring(from.length()), position));
+    formerNames.put(to, from);
+    down.add(from);
+    names = List.of(to);
   }
 
   @Override

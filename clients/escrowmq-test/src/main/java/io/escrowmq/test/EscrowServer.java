@@ -17,12 +17,16 @@ import java.util.stream.Stream;
  */
 public final class EscrowServer implements AutoCloseable {
 
+  /** Tells the libraries in this JVM that the server is temporary; see {@code TableOwner}. */
+  private static final String TEST_SERVER_PROPERTY = "escrowmq-test-server.";
+
   private final Path directory;
   private final ServerProcess server;
 
   private EscrowServer(Path directory, ServerProcess server) {
     this.directory = directory;
     this.server = server;
+    System.setProperty(TEST_SERVER_PROPERTY + address(), "true");
   }
 
   /**
@@ -105,6 +109,7 @@ public final class EscrowServer implements AutoCloseable {
 
   @Override
   public void close() {
+    System.clearProperty(TEST_SERVER_PROPERTY + address());
     server.close();
     try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

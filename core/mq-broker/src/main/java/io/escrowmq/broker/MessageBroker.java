@@ -44,6 +44,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -250,15 +251,18 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   /** Registers an intake table in an external database. */
   public void addIntake(String name, ForeignIntake table, IntakeTopicAllowlist topics) {
-    intakeManager.add(
-        name,
-        new RelayedIntake(components.core.storage(), table, components.core.runtime().time()),
-        topics);
+    intakeManager.addExternal(
+        name, table, topics, components.core.storage(), components.core.recovery());
   }
 
-  /** Returns the name that identifies this broker's store in external databases. */
-  public String storeName() {
-    return RelayedIntake.nameOf(components.core.storage(), RandomBytesSource.system());
+  /**
+   * Returns the name that identifies this broker's store in external databases. The first call
+   * derives it from the cluster id.
+   */
+  public String storeName(UnaryOperator<String> ofClusterId) {
+    return RelayedIntake.nameOf(
+        components.core.storage(),
+        () -> ofClusterId.apply(components.core.shardHistory().clusterId()));
   }
 
   /**

@@ -5,6 +5,7 @@ import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -21,6 +22,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
+import io.escrowmq.spi.protocol.outbox.SourceUse;
 import io.escrowmq.spi.protocol.quotas.QuotaEntity;
 import io.escrowmq.spi.protocol.quotas.QuotaKind;
 import io.escrowmq.spi.protocol.quotas.QuotaLimits;
@@ -36,6 +38,7 @@ import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -248,6 +251,58 @@ final class OutboxTest {
     assertThat(outboxes().admin().assign("bank", "bob")).isTrue();
     assertThat(codeOf(() -> get(ann.claim(SECOND)))).isEqualTo(ErrorCode.NO_PERMISSION);
     assertThat(get(bob.claim(SECOND)).lastBatch().asUtf8()).isEqualTo("rows");
+  }
+
+  @Test
+  void aRowNeedsThePermissionOfItsSenderToo() {
+    OutboxServices ann = publisher("ann");
+    OutboxServices _ = publisher("bob");
+    fixture
+        .broker
+        .authority()
+        .users()
+        .create(new User("eve", new Secret("secret"), User.Type.NORMAL, User.Status.ENABLED));
+    get(ann.claim(FIRST));
+    String sender = OutboxBatch.SENDER_PROPERTY;
+    Requests allowed = order("x").property(sender, "bob");
+
+    assertThat(
+            refusals(
+                ann,
+                batch(
+                    FIRST,
+                    1,
+                    allowed,
+                    order("y").property(sender, "eve"),
+                    order("z").property(sender, "nobody"),
+                    Requests.to("secret").property(sender, "root"))))
+        .extracting(Refusal::index)
+        .containsExactly(1, 2, 3);
+    get(ann.append(batch(FIRST, 1, allowed)));
+    assertThat(
+            fixture
+                .broker
+                .offsets()
+                .look(new QueueId("orders", 0), 0, 1)
+                .getFirst()
+                .propertiesText())
+        .doesNotContain(sender);
+  }
+
+  @Test
+  void aProbeRevealsAReportingRelayWithoutFencingIt() {
+    get(outboxes().claim(FIRST));
+    get(outboxes().report(FIRST, OutboxReport.NONE));
+    assertThat(get(outboxes().probe(SECOND, 0))).isEqualTo(SourceUse.UNDECIDED);
+    fixture.pass(Duration.ofSeconds(12));
+    assertThat(get(outboxes().probe(SECOND, 12_000))).isEqualTo(SourceUse.FREE);
+    assertThat(fixture.broker.recovery().reports()).isEmpty();
+
+    get(outboxes().report(FIRST, OutboxReport.NONE));
+    assertThat(get(outboxes().probe(SECOND, 25_000))).isEqualTo(SourceUse.IN_USE);
+    assertThat(fixture.broker.recovery().reports())
+        .map(it -> it.kind())
+        .containsExactly(RecoveryKind.COPY_REFUSED);
   }
 
   @Test

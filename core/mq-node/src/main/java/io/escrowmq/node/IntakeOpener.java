@@ -99,7 +99,9 @@ final class IntakeOpener {
         if (!provider.readsPasswordFile()) {
           options.remove(IntakeSettings.PASSWORD_FILE);
         }
-        return provider.open(options, broker.storeName(), time);
+        String store =
+            broker.storeName(id -> provider.storeName(id, settings.storage().directory()));
+        return provider.open(options, store, time);
       }
     }
     throw new IllegalArgumentException(

@@ -13,6 +13,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.SourceUse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -70,6 +71,11 @@ final class InterceptedOutboxes implements OutboxServices {
   public CompletionStage<Optional<List<Boolean>>> reconcile(
       OutboxLease lease, OutboxReconciliation request) {
     return outboxes.reconcile(lease, request);
+  }
+
+  @Override
+  public CompletionStage<SourceUse> probe(OutboxLease lease, long undecidedMs) {
+    return outboxes.probe(lease, undecidedMs);
   }
 
   @Override

@@ -16,6 +16,12 @@ import java.util.List;
 public record OutboxBatch(
     OutboxLease lease, long sequence, Bytes identity, List<SendRequest> messages) {
 
+  /**
+   * The property of a message that names the user who has written the row, if that user may differ
+   * from the relay's. The broker requires the permissions of both, and removes the property.
+   */
+  public static final String SENDER_PROPERTY = "ESCROW_OUTBOX_SENDER";
+
   /** The maximum number of messages. */
   public static final int MAX_MESSAGES = 4_000;
 

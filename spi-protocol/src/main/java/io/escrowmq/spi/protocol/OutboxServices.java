@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.SourceUse;
 import io.escrowmq.spi.storage.Internal;
 import java.time.Duration;
 import java.util.List;
@@ -52,4 +53,12 @@ public interface OutboxServices {
 
   /** Returns the admin service for relays. */
   OutboxAdmin admin();
+
+  /**
+   * Returns whether a relay of another database uses the source, without fencing that relay. The
+   * caller holds the lease in its own database, which is therefore a copy if the source is in use.
+   *
+   * @param undecidedMs the time for which the caller has received {@link SourceUse#UNDECIDED}
+   */
+  CompletionStage<SourceUse> probe(OutboxLease lease, long undecidedMs);
 }

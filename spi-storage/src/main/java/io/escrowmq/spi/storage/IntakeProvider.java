@@ -1,5 +1,6 @@
 package io.escrowmq.spi.storage;
 
+import java.nio.file.Path;
 import java.util.Map;
 
 /**
@@ -28,5 +29,14 @@ public interface IntakeProvider {
    */
   default boolean readsPasswordFile() {
     return false;
+  }
+
+  /**
+   * Returns the identity under which a new store claims tables. The store keeps the result.
+   *
+   * @param directory the server's data directory
+   */
+  default String storeName(String clusterId, Path directory) {
+    return clusterId;
   }
 }

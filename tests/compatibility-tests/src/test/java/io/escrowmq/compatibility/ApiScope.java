@@ -23,7 +23,7 @@ final class ApiScope {
   /** Public types that {@code docs/compatibility.md} excludes from the API. */
   private static final Pattern INTERNAL =
       Pattern.compile(
-          "io/escrowmq/((light|tables)/internal/|light/Wire\\b|streams/(runtime|internal)/|openmessaging/core/"
+          "io/escrowmq/((light|tables)/internal/|light/(Wire|ClientLogin)\\b|streams/(runtime|internal)/|openmessaging/core/"
               + "|spring/(internal/|Implementation\\b)|codec/|sql/\\w+/|stream/coordinator/(?!("
               + STREAM_SERVICE_TYPES
               + ")\\b)).*");

@@ -26,8 +26,14 @@ public final class OutboxWorkload implements Workload {
   @Override
   public Map<String, String> notExercised() {
     return Map.of(
+        "BrokerBindings:",
+        "runs once after a renaming or a move",
+        "OutboxOwnership:",
+        "runs only when a local server replaces another",
         "RelayConnection: select %s, @@global",
-        "MySQL only", "RowStore: select state, min(id)", "not for PostgreSQL");
+        "MySQL only",
+        "RowStore: select state, min(id)",
+        "not for PostgreSQL");
   }
 
   @Override

@@ -48,6 +48,7 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
           DeviceCommand.class,
           LinkCommand.class,
           OutboxCommand.class,
+          TableCommand.class,
           RecoveryCommand.class,
           ClusterCommand.class,
           LoginCommand.class,

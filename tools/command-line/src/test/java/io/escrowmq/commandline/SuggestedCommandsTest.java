@@ -93,6 +93,7 @@ final class SuggestedCommandsTest {
           command
               .strip()
               .replace("--from %s", "--from 2027-03-01")
+              .replace("table move %s", "table move outbox")
               .replaceAll("--(offset|queue|add-shard) %s", "--$1 0")
               .replaceFirst(" > .*", "")
               .split("\\s+", -1);

@@ -30,10 +30,16 @@ public final class JournalKeys {
   /** Replaces the {@link #ORIGIN_MARK} if the sender can reach only one server. */
   private static final String SINGLE_POOL_MARK = "fffe";
 
+  /** Replace the two marks above if a committed {@link SenderMark} covers the key's time. */
+  private static final String COVERED_ORIGIN_MARK = "fffd";
+
+  private static final String COVERED_SINGLE_POOL_MARK = "fffc";
+
   private static final HexFormat HEX = HexFormat.of();
 
   private final String prefix;
   private final String mark;
+  private final String coveredMark;
   private final String instance = JournalRandomness.name().substring(0, 6);
   private final AtomicLong counter =
       new AtomicLong(HexFormat.fromHexDigitsToLong(JournalRandomness.name()));
@@ -44,6 +50,7 @@ public final class JournalKeys {
    */
   public JournalKeys(String group, String cluster, boolean singlePool) {
     this.mark = singlePool ? SINGLE_POOL_MARK : ORIGIN_MARK;
+    this.coveredMark = singlePool ? COVERED_SINGLE_POOL_MARK : COVERED_ORIGIN_MARK;
     String servers = Stream.of(cluster.split(";", -1)).sorted().collect(Collectors.joining(";"));
     this.prefix = hash(group, servers).substring(0, 8) + "-";
   }
@@ -60,8 +67,17 @@ public final class JournalKeys {
 
   /** Returns a key for the row that a login writes into the journal at a location. */
   public String next(String journalId, String location, DatabaseLogin login, long timeMs) {
+    return next(journalId, location, login, timeMs, false);
+  }
+
+  /** Returns a key that also records whether a committed {@link SenderMark} covers its time. */
+  public String next(
+      String journalId, String location, DatabaseLogin login, long timeMs, boolean covered) {
     String unique = instance + HEX.toHexDigits(counter.incrementAndGet(), 6);
-    String origin = mark + digest(location, login.route()) + digest(location, login.instance());
+    String origin =
+        (covered ? coveredMark : mark)
+            + digest(location, login.route())
+            + digest(location, login.instance());
     return boundAt(timeMs) + "-" + journalId + "-" + unique + origin;
   }
 
@@ -74,7 +90,7 @@ public final class JournalKeys {
   public static boolean belongsTo(String key, JournalTable table, Set<String> ids)
       throws SQLException {
     String origin = originOf(key);
-    if (!origin.startsWith(ORIGIN_MARK) && !isFromSinglePool(key)) {
+    if (!origin.startsWith(ORIGIN_MARK) && !isCovered(key) && !isFromSinglePool(key)) {
       return journalId(key).filter(ids::contains).isPresent();
     }
     String location = table.location();
@@ -83,7 +99,28 @@ public final class JournalKeys {
   }
 
   static boolean isFromSinglePool(String key) {
-    return originOf(key).startsWith(SINGLE_POOL_MARK);
+    return Stream.of(SINGLE_POOL_MARK, COVERED_SINGLE_POOL_MARK)
+        .anyMatch(originOf(key)::startsWith);
+  }
+
+  private static boolean isCovered(String key) {
+    return Stream.of(COVERED_ORIGIN_MARK, COVERED_SINGLE_POOL_MARK)
+        .anyMatch(originOf(key)::startsWith);
+  }
+
+  /** Returns whether the table lacks a row that was committed before the key was created. */
+  public static boolean isNewerThan(String key, JournalTable table) throws SQLException {
+    Matcher parts = KEY.matcher(key);
+    if (!parts.matches() || !isCovered(key)) {
+      return false;
+    }
+    long timeMs = HexFormat.fromHexDigitsToLong(key.split("-", -1)[1]);
+    return table.marks(parts.group(2)).stream().noneMatch(it -> it.covers(timeMs));
+  }
+
+  /** Returns the digits that distinguish this object's keys. */
+  public String instance() {
+    return instance;
   }
 
   private static String originOf(String key) {

@@ -22,8 +22,13 @@ public final class JournalTable {
   /** The SQL condition for the rows of transactions. */
   public static final String IS_TRANSACTION = "state <> 'J'";
 
+  /** Followed by the {@link TableOwner}. */
+  public static final String OWNER_ROW = "clusterid:";
+
   private static final int STATEMENT_SECONDS = 3;
   private static final String NAME_ROW = "journal:";
+
+  private static final int MAX_MARKS = 10_000;
   private static final int MAX_KEYS_PER_STATEMENT = 500;
 
   private final Connection connection;
@@ -87,6 +92,52 @@ public final class JournalTable {
     String name = JournalRandomness.name();
     timed.update(insert + "values (?, 'J')", NAME_ROW + name);
     return name;
+  }
+
+  /**
+   * Returns the journal's owner. If clusters have claimed it concurrently, the first row counts.
+   */
+  public TableOwner owner() throws SQLException {
+    return ownerRows().stream()
+        .findFirst()
+        .map(row -> TableOwner.parse(row.substring(OWNER_ROW.length())))
+        .orElse(TableOwner.NONE);
+  }
+
+  /** Replaces the owner without an update, for which applications have no privilege. */
+  public void setOwner(TableOwner owner) throws SQLException {
+    String row = OWNER_ROW + owner.text();
+    addRow(row);
+    delete(ownerRows().stream().filter(other -> !other.equals(row)).toList());
+  }
+
+  private List<String> ownerRows() throws SQLException {
+    return keysBetween("clusterid", "clusterie", MAX_KEYS_PER_STATEMENT).stream()
+        .filter(row -> row.startsWith(OWNER_ROW))
+        .toList();
+  }
+
+  /** Returns the marks of an instance, or for an empty text a page of all marks. */
+  public List<SenderMark> marks(String instance) throws SQLException {
+    String prefix = SenderMark.PREFIX + instance;
+    return keysBetween(prefix, prefix + "g", MAX_MARKS).stream()
+        .flatMap(row -> SenderMark.parse(row).stream())
+        .toList();
+  }
+
+  public void addMark(SenderMark mark) throws SQLException {
+    addRow(mark.key());
+  }
+
+  /** Earlier libraries ignore rows with the state of a name. Needs auto-commit. */
+  private void addRow(String key) throws SQLException {
+    try {
+      insertIfWritable(key, "J");
+    } catch (SQLException e) {
+      if (!SqlErrors.isConstraintViolation(e)) {
+        throw e;
+      }
+    }
   }
 
   /** Writes the row {@code 'C'}, and returns false if the key has a row. */
@@ -175,7 +226,7 @@ public final class JournalTable {
     // An operator has named this database as the group's, and a single pool reaches no clone of it.
     boolean only =
         JournalKeys.isFromSinglePool(key) && ids.contains(JournalKeys.journalId(key).orElse(""));
-    return !only && !JournalKeys.belongsTo(key, this, ids);
+    return (!only && !JournalKeys.belongsTo(key, this, ids)) || JournalKeys.isNewerThan(key, this);
   }
 
   public boolean isEmpty() throws SQLException {
@@ -185,6 +236,11 @@ public final class JournalTable {
   /** Returns whether the key's row is {@code 'C'}; empty if the connection sees no row. */
   public Optional<Boolean> read(String key) throws SQLException {
     return timed.text("select state from " + table + " where tx_id = ?", key).map("C"::equals);
+  }
+
+  /** Like {@link #read}, on a connection of any isolation level without an open transaction. */
+  public Optional<Boolean> readCommitted(String key) throws SQLException {
+    return PooledConnections.withReadCommitted(connection, same -> read(key));
   }
 
   /** Implements {@code Journal.hasCommitted}. The connection must have no open transaction. */
@@ -201,17 +257,21 @@ public final class JournalTable {
     }
   }
 
-  private Optional<Boolean> rollBackOrRead(String key) throws SQLException {
+  private void insertIfWritable(String key, String state) throws SQLException {
     // MySQL and MariaDB let a privileged user write to a former primary, which may lack the row
     // 'C'. No user bypasses innodb_read_only, which a compatible product may not have.
     String row =
         dialect == Dialect.MYSQL
-            ? "select ?, 'R' from dual where concat(@@global.read_only) in ('0', 'OFF')"
-            : "values (?, 'R')";
+            ? "select ?, ? from dual where concat(@@global.read_only) in ('0', 'OFF')"
+            : "values (?, ?)";
+    if (timed.update(insert + row, key, state) == 0) {
+      throw SqlErrors.readOnly();
+    }
+  }
+
+  private Optional<Boolean> rollBackOrRead(String key) throws SQLException {
     try {
-      if (timed.update(insert + row, key) == 0) {
-        throw SqlErrors.readOnly();
-      }
+      insertIfWritable(key, "R");
       return Optional.of(false);
     } catch (SQLException e) {
       if (!SqlErrors.isConstraintViolation(e)) {

@@ -42,6 +42,7 @@ public final class ProtocolCodes {
   public static final int OUTBOX_WAKE = 30_043;
   public static final int OUTBOX_AWAIT_WAKE = 30_044;
   public static final int OUTBOX_RECONCILE = 30_120;
+  public static final int OUTBOX_PROBE = 30_140;
   public static final int LIST_UNDECIDED_TRANSACTIONS = 30_050;
   public static final int GET_DELIVERY_HORIZON = 30_060;
   public static final int EXCHANGE_CHECKPOINT = 30_130;

@@ -52,4 +52,8 @@ public final class RequestSigner {
       throw new IllegalStateException("this Java runtime cannot sign with " + ALGORITHM, e);
     }
   }
+
+  public String user() {
+    return user;
+  }
 }

@@ -1,14 +1,19 @@
 package io.escrowmq.broker.intake;
 
+import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.writes.BrokerWrites;
+import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.IntakeFigures;
+import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToLongFunction;
 
@@ -27,6 +32,7 @@ public final class IntakeManager implements AutoCloseable {
   private final IntakeRouter router;
   private final BrokerWrites writes;
   private final BrokerCounters counters;
+  private final Map<String, OptionalLong> externalSources = new ConcurrentHashMap<>();
   private final List<IntakeMover> movers = new CopyOnWriteArrayList<>();
 
   public IntakeManager(
@@ -51,6 +57,18 @@ public final class IntakeManager implements AutoCloseable {
             name, table, topics, time, admissionControl, converter, router, writes, counters);
     movers.add(mover);
     mover.check();
+  }
+
+  /** Like {@link #add}, for a table outside the store's database. */
+  public void addExternal(
+      String name,
+      ForeignIntake table,
+      IntakeTopicAllowlist topics,
+      Storage storage,
+      RecoveryLog recovery) {
+    IntakeSourceGuard guard =
+        new IntakeSourceGuard(name, externalSources, table, storage, recovery, time);
+    add(name, new RelayedIntake(storage, table, guard, time), topics);
   }
 
   public void start() {

@@ -13,14 +13,20 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
-import io.escrowmq.tx.RandomBytesSource;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves rows from an external database into the store exactly once. The batch that stores the
@@ -33,22 +39,26 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>Store table {@code intake}: the key {@code moved/<source in hexadecimal>} holds the last
  * batch, as the enqueue time of its newest row followed by the row ids, all int64. The key {@code
- * store} holds the store's random name, which is generated once.
+ * times/<source>} holds that value's hash and the enqueue time of each row. The key {@code store}
+ * holds the name under which the store claims tables.
  */
 public final class RelayedIntake implements StoreIntake {
 
-  private static final String TABLE = "intake";
+  static final String TABLE = "intake";
   private static final Bytes STORE = Bytes.utf8("store");
-  private static final int NAME_BYTES = 8;
 
   private final Storage storage;
   private final ForeignIntake foreign;
   private final TimeSource time;
+  private final IntakeSourceGuard guard;
+  private final Map<Long, Long> enqueuedAtById = new HashMap<>();
   private Bytes key = Bytes.EMPTY;
+  private Bytes timesKey = Bytes.EMPTY;
   private long version;
   private boolean movedRowsRemoved;
 
-  public RelayedIntake(Storage storage, ForeignIntake foreign, TimeSource time) {
+  RelayedIntake(Storage storage, ForeignIntake foreign, IntakeSourceGuard guard, TimeSource time) {
+    this.guard = guard;
     this.storage = storage;
     this.foreign = foreign;
     this.time = time;
@@ -58,12 +68,12 @@ public final class RelayedIntake implements StoreIntake {
    * Returns the name that identifies the store in external databases. The name is generated and
    * stored on first use.
    */
-  public static String nameOf(Storage storage, RandomBytesSource random) {
+  public static String nameOf(Storage storage, Supplier<String> newName) {
     Optional<TableRow> known = storage.tables().get(TABLE, STORE);
     if (known.isPresent()) {
       return known.get().value().asUtf8();
     }
-    String generated = "store " + HexFormat.of().formatHex(random.bytes(NAME_BYTES));
+    String generated = newName.get();
     WriteReceipt _ =
         StoreWrites.atomic(
             storage,
@@ -76,21 +86,32 @@ public final class RelayedIntake implements StoreIntake {
   public long check() {
     long source = foreign.check();
     key = Bytes.utf8("moved/" + HexFormat.of().toHexDigits(source));
+    timesKey = Bytes.utf8("times/" + HexFormat.of().toHexDigits(source));
+    guard.onChecked(source);
     movedRowsRemoved = false;
     return source;
   }
 
   @Override
   public List<IntakeRow> read(int maxRows, long maxBytes) {
+    guard.verifyIfDue();
     removeMoved();
-    return foreign.read(maxRows, maxBytes);
+    List<IntakeRow> rows = foreign.read(maxRows, maxBytes);
+    enqueuedAtById.clear();
+    rows.forEach(row -> enqueuedAtById.put(row.id(), row.enqueuedAtMs()));
+    return rows;
   }
 
   @Override
   public CompletionStage<WriteReceipt> move(WriteBatch batch, MovedRows rows) {
     movedRowsRemoved = false;
     List<Mutation> all = new ArrayList<>(batch.mutations());
-    all.add(new Mutation.Put(TABLE, key, value(rows)));
+    Bytes moved = encode(rows.newestMs(), rows.ids());
+    List<Long> times =
+        rows.ids().stream().map(id -> Objects.requireNonNull(enqueuedAtById.get(id))).toList();
+    guard.onMoved();
+    all.add(new Mutation.Put(TABLE, key, moved));
+    all.add(new Mutation.Put(TABLE, timesKey, encode(hash(moved), times)));
     all.add(new Mutation.Require(TABLE, key, version));
     return storage.write(new WriteBatch(all, batch.durability()));
   }
@@ -100,27 +121,39 @@ public final class RelayedIntake implements StoreIntake {
     if (movedRowsRemoved) {
       return;
     }
-    Optional<TableRow> row = storage.tables().get(TABLE, key);
+    Map<Bytes, TableRow> stored = storage.tables().getAll(TABLE, List.of(key, timesKey));
+    Optional<TableRow> row = Optional.ofNullable(stored.get(key));
     version = row.map(TableRow::version).orElse(Mutation.Require.ABSENT);
-    row.ifPresent(found -> foreign.remove(rows(found.value())));
+    row.ifPresent(found -> remove(found.value(), stored.get(timesKey)));
     movedRowsRemoved = true;
   }
 
-  private static Bytes value(MovedRows rows) {
-    ByteBuffer value = ByteBuffer.allocate((1 + rows.ids().size()) * Long.BYTES);
-    value.putLong(rows.newestMs());
-    rows.ids().forEach(value::putLong);
+  private void remove(Bytes moved, @Nullable TableRow timesRow) {
+    List<Long> numbers = decode(moved);
+    MovedRows rows = new MovedRows(numbers.subList(1, numbers.size()), numbers.getFirst());
+    List<Long> times = timesRow == null ? List.of() : decode(timesRow.value());
+    // An earlier release replaces the ids without the times.
+    if (times.size() == numbers.size() && times.getFirst() == hash(moved)) {
+      foreign.removeExactly(rows, times.subList(1, times.size()));
+    } else {
+      foreign.remove(rows);
+    }
+  }
+
+  private static long hash(Bytes value) {
+    return UUID.nameUUIDFromBytes(value.toArray()).getLeastSignificantBits();
+  }
+
+  private static Bytes encode(long first, List<Long> rest) {
+    ByteBuffer value = ByteBuffer.allocate((1 + rest.size()) * Long.BYTES).putLong(first);
+    rest.forEach(value::putLong);
     return Bytes.wrap(value.array());
   }
 
-  private static MovedRows rows(Bytes value) {
-    ByteBuffer buffer = ByteBuffer.wrap(value.toArray());
-    long newestMs = buffer.getLong();
-    List<Long> ids = new ArrayList<>(buffer.remaining() / Long.BYTES);
-    while (buffer.hasRemaining()) {
-      ids.add(buffer.getLong());
-    }
-    return new MovedRows(ids, newestMs);
+  private static List<Long> decode(Bytes value) {
+    long[] numbers = new long[value.size() / Long.BYTES];
+    ByteBuffer.wrap(value.toArray()).asLongBuffer().get(numbers);
+    return Arrays.stream(numbers).boxed().toList();
   }
 
   @Override

@@ -80,6 +80,16 @@ final class OutboxChecks {
     }
   }
 
+  static SendRequest withoutSender(SendRequest message) {
+    String properties = message.propertiesText();
+    return properties.contains(OutboxBatch.SENDER_PROPERTY)
+        ? message.toBuilder()
+            .contents(
+                MessageProperties.remove(properties, OutboxBatch.SENDER_PROPERTY), message.body())
+            .build()
+        : message;
+  }
+
   /** Rejects a user other than the owner. Either name is empty if authentication was disabled. */
   static void checkOwner(String source, String owner, String user) {
     if (!owner.isEmpty() && !user.isEmpty() && !owner.equals(user)) {

@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
+import io.escrowmq.spi.protocol.outbox.SourceUse;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
@@ -29,6 +30,12 @@ public final class OutboxReconciler {
   private static final String NOT_KEPT =
       "The broker has lost messages that the relay has not kept. Send them again from the sender's records, and set or raise escrowmq.client.recovery.keep-sent in all instances.";
 
+  /** A relay has stopped if two of its reports are missing. */
+  private static final long MAX_SILENCE_MS = 12_000;
+
+  /** More than two silences, because a relay that has lost its database sends one last report. */
+  private static final long MAX_UNDECIDED_MS = 25_000;
+
   private final Tables tables;
   private final TimeSource time;
   private final SenderRegistry senders;
@@ -46,6 +53,23 @@ public final class OutboxReconciler {
     this.senders = senders;
     this.senderRewinds = senderRewinds;
     this.recovery = recovery;
+  }
+
+  SourceUse probe(OutboxLease lease, long undecidedMs, RelayRegistry relays) {
+    if (!relays.hasReportedAfter(lease.source(), time.steadyMs() - MAX_SILENCE_MS)) {
+      return SourceUse.FREE;
+    }
+    if (undecidedMs < MAX_UNDECIDED_MS) {
+      return SourceUse.UNDECIDED;
+    }
+    RecoveryId _ =
+        recovery.open(
+            RecoveryKind.COPY_REFUSED,
+            lease.source(),
+            lease.holder(),
+            time.nowMs() - MAX_UNDECIDED_MS,
+            time.nowMs());
+    return SourceUse.IN_USE;
   }
 
   Optional<List<Boolean>> reconcile(

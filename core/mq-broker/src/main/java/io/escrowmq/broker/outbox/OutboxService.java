@@ -21,6 +21,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.SourceUse;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -179,7 +180,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
     List<MessageWrite> writes = new ArrayList<>(messages.size());
     StickyQueueSelector queues = new StickyQueueSelector(admission);
     for (int i = 0; i < messages.size(); i++) {
-      SendRequest message = messages.get(i);
+      SendRequest message = OutboxChecks.withoutSender(messages.get(i));
       try {
         admission.fence().check(message);
       } catch (BrokerException e) {
@@ -215,6 +216,19 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
         .serve(() ->
             CompletableFuture.supplyAsync(
                 () -> reconciler.reconcile(lease, readOwned(lease).position(), request),
+                runtime.workers()));
+  }
+
+  @Override
+  public CompletionStage<SourceUse> probe(OutboxLease lease, long undecidedMs) {
+    return writer
+        .admissionControl()
+        .serve(() ->
+            CompletableFuture.supplyAsync(
+                () -> {
+                  PositionRow _ = readOwned(lease);
+                  return reconciler.probe(lease, undecidedMs, relays);
+                },
                 runtime.workers()));
   }
 

@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.SourceUse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -80,6 +81,11 @@ record ThrottledOutboxes(OutboxServices outboxes, QuotaScope scope) implements O
   public CompletionStage<Optional<List<Boolean>>> reconcile(
       OutboxLease lease, OutboxReconciliation request) {
     return outboxes.reconcile(lease, request);
+  }
+
+  @Override
+  public CompletionStage<SourceUse> probe(OutboxLease lease, long undecidedMs) {
+    return outboxes.probe(lease, undecidedMs);
   }
 
   @Override

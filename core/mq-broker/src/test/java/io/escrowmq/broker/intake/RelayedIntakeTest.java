@@ -1,7 +1,14 @@
 package io.escrowmq.broker.intake;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.runtime.PeerShards;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.IntakeFigures;
 import io.escrowmq.spi.storage.IntakeRow;
@@ -13,6 +20,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.InMemoryStorageProvider;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
@@ -21,8 +29,11 @@ import io.escrowmq.tx.RandomBytesSource;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +50,7 @@ class RelayedIntakeTest {
   @TempDir Path directory;
 
   private final Applications applications = new Applications();
+  private final Map<String, OptionalLong> sources = new HashMap<>();
   private Storage storage;
 
   @BeforeEach
@@ -149,6 +161,7 @@ class RelayedIntakeTest {
     assertThat(rest.isEmpty() || move(last, rest)).isTrue();
     assertThat(started().read(10, 1000)).isEmpty();
     assertThat(texts()).as("seed " + seed).doesNotHaveDuplicates().hasSize((int) next - 1);
+    assertThat(kinds()).isEmpty();
   }
 
   private void step(RelayedIntake relay, Random random) {
@@ -168,14 +181,83 @@ class RelayedIntakeTest {
 
   @Test
   void aStoreKeepsItsName() {
-    String name = RelayedIntake.nameOf(storage, RandomBytesSource.system());
-    assertThat(RelayedIntake.nameOf(storage, RandomBytesSource.system()))
-        .isEqualTo(name)
-        .isNotBlank();
+    String name = RelayedIntake.nameOf(storage, () -> "first");
+    assertThat(RelayedIntake.nameOf(storage, () -> "second")).isEqualTo(name).isNotBlank();
+  }
+
+  @Test
+  void aCopyKeepsItsRowsWhileTheOriginalIsConfigured() {
+    Applications copy = new Applications();
+    copy.enqueue(1L);
+    applications.nowMs++;
+    moveAndMark(1);
+
+    assertThatThrownBy(() -> started("south", copy).read(10, 1000))
+        .hasMessageContaining("same source as that of intake north");
+    assertThat(kinds()).containsExactly(RecoveryKind.COPY_REFUSED);
+    sources.remove("north");
+    assertThat(started("south", copy).read(10, 1000)).hasSize(1);
+  }
+
+  @Test
+  void aDatabaseThatWentBackIsReportedOnceAndKeepsARowWithAReusedId() {
+    moveAndMark(1);
+    int backup = applications.mark;
+    applications.nowMs = 10;
+    moveAndMark(2);
+    assertThat(kinds()).isEmpty();
+
+    applications.mark = backup;
+    applications.nowMs = 9; // the new primary's clock is behind
+    moveAndMark(2);
+    moveAndMark(3);
+
+    assertThat(texts()).containsExactly("1", "2", "2", "3");
+    assertThat(kinds()).containsExactly(RecoveryKind.SENDER_REWOUND);
+  }
+
+  @Test
+  void aStoreThatWentBackIsReported() {
+    moveAndMark(1);
+    List<TableRow> backup = TableScan.all(storage.tables(), RelayedIntake.TABLE);
+    moveAndMark(2);
+    backup.forEach(row ->
+        StoreWrites.atomic(storage, new Mutation.Put(RelayedIntake.TABLE, row.key(), row.value())));
+
+    moveAndMark(3);
+
+    assertThat(kinds()).containsExactly(RecoveryKind.BROKER_REWOUND);
+  }
+
+  private void moveAndMark(long id) {
+    applications.enqueue(id);
+    RelayedIntake relay = started();
+    assertThat(relay.read(10, 1000)).hasSize(1);
+    assertThat(move(relay, List.of(id))).isTrue();
+    applications.time.advanceMs(1_000);
+    assertThat(relay.read(10, 1000)).isEmpty();
+  }
+
+  private List<RecoveryKind> kinds() {
+    return recovery().reports().stream().map(it -> it.kind()).toList();
+  }
+
+  private RecoveryLog recovery() {
+    return new RecoveryLog(
+        storage,
+        PeerShards.none(),
+        new StoredAuditLog(storage, applications.time, 1),
+        applications.time);
   }
 
   private RelayedIntake started() {
-    RelayedIntake relay = new RelayedIntake(storage, applications, applications.time);
+    return started("north", applications);
+  }
+
+  private RelayedIntake started(String name, Applications table) {
+    IntakeSourceGuard guard =
+        new IntakeSourceGuard(name, sources, table, storage, recovery(), table.time);
+    RelayedIntake relay = new RelayedIntake(storage, table, guard, table.time);
     assertThat(relay.check()).isEqualTo(7);
     return relay;
   }
@@ -201,6 +283,7 @@ class RelayedIntakeTest {
     private Duration paused = Duration.ZERO;
     private long nowMs = 1;
     private boolean fails;
+    private int mark;
 
     void enqueue(Long... ids) {
       for (Long id : ids) {
@@ -229,6 +312,27 @@ class RelayedIntakeTest {
       rows.entrySet()
           .removeIf(
               row -> moved.ids().contains(row.getKey()) && row.getValue() <= moved.newestMs());
+    }
+
+    @Override
+    public void removeExactly(MovedRows moved, List<Long> enqueuedAtMs) {
+      answer();
+      time.advance(REMOVAL);
+      for (int i = 0; i < enqueuedAtMs.size(); i++) {
+        rows.remove(moved.ids().get(i), enqueuedAtMs.get(i));
+      }
+    }
+
+    @Override
+    public OptionalInt mark() {
+      return OptionalInt.of(mark);
+    }
+
+    @Override
+    public boolean advanceMark(int from, int to) {
+      mark = to;
+      answer();
+      return true;
     }
 
     private void answer() {

@@ -8,6 +8,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.SourceUse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,11 @@ record NamedOutboxes(OutboxServices outboxes, NamedSendServices sending, int nam
   public CompletionStage<Optional<List<Boolean>>> reconcile(
       OutboxLease lease, OutboxReconciliation request) {
     return outboxes.reconcile(lease.withBrokerNameIndex(nameIndex), request);
+  }
+
+  @Override
+  public CompletionStage<SourceUse> probe(OutboxLease lease, long undecidedMs) {
+    return outboxes.probe(lease.withBrokerNameIndex(nameIndex), undecidedMs);
   }
 
   @Override

@@ -44,6 +44,10 @@ final class OutboxRequestHandler {
                           from.clientId(),
                           from.remoteAddress())))
               .thenApply(OutboxRequestHandler::result);
+      case RequestCodes.OUTBOX_PROBE ->
+          outboxes
+              .probe(lease(fields), fields.longNumber("undecidedMs"))
+              .thenApply(use -> RemotingResponse.success(Map.of("result", use.name())));
       case RequestCodes.OUTBOX_RECONCILE ->
           outboxes
               .reconcile(lease(fields), OutboxBatchDecoder.decodeReconciliation(body))

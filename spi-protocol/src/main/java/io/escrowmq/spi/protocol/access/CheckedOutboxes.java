@@ -14,8 +14,11 @@ import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
+import io.escrowmq.spi.protocol.outbox.SourceUse;
+import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.MessageProperties;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +62,7 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
     for (int i = 0; i < messages.size(); i++) {
       try {
         sending.requirePub(messages.get(i));
+        requireSenderPub(messages.get(i));
       } catch (BrokerException e) {
         refusals.add(new Refusal(i, e.code().kind() == ErrorCode.Kind.USER, e.describe()));
       }
@@ -70,6 +74,11 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
   public CompletionStage<Optional<List<Boolean>>> reconcile(
       OutboxLease lease, OutboxReconciliation request) {
     return asCaller(user -> broker.outboxes().reconcile(lease.withUser(user), request));
+  }
+
+  @Override
+  public CompletionStage<SourceUse> probe(OutboxLease lease, long undecidedMs) {
+    return asCaller(user -> broker.outboxes().probe(lease.withUser(user), undecidedMs));
   }
 
   @Override
@@ -90,6 +99,30 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
   private <T> CompletionStage<T> asCaller(Function<String, CompletionStage<T>> call) {
     return PermissionChecker.checkThenCall(
         this::requirePublisher, () -> call.apply(permissionChecker.caller().userName()));
+  }
+
+  /**
+   * The name is unverified, so it only restricts, and the error does not reveal that user's ACL.
+   */
+  private void requireSenderPub(SendRequest message) {
+    Caller relay = permissionChecker.caller();
+    String sender =
+        MessageProperties.find(message.propertiesText(), OutboxBatch.SENDER_PROPERTY)
+            .orElse(relay.userName());
+    if (sender.equals(relay.userName())) {
+      return;
+    }
+    Caller caller =
+        new Caller(permissionChecker.authority().principal(sender), relay.address(), _ -> {});
+    try {
+      new CheckedSending(broker, permissionChecker.forCaller(caller)).requirePub(message);
+    } catch (BrokerException e) {
+      throw e.code() == ErrorCode.NO_PERMISSION
+          ? permissionChecker.rejection(
+              "user %s has written this row, and may not send it to %s: grant that user Pub, or discard the row"
+                  .formatted(sender, message.topic()))
+          : e;
+    }
   }
 
   private void requirePublisher() {

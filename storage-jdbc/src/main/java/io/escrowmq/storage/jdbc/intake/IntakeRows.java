@@ -12,12 +12,16 @@ import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.database.SqlDialect;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.rows.ColumnType;
+import io.escrowmq.tables.internal.TableOwner;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +51,14 @@ public final class IntakeRows {
           + " case when defect = '' then ordering_key end as ordering_key,"
           + " deliver_at_ms, enqueued_at_ms, defect";
 
+  /** Combines an id and a time into one number, as in a message's unique key. */
+  private static final long ID_RANGE = 1 << 20;
+
+  private static final long TIME_RANGE = 1L << 42;
+
+  private static final Pattern LOCAL_DATABASE =
+      Pattern.compile("jdbc:h2:(?!tcp|ssl).*|[^?]*//(localhost|127\\.0\\.0\\.1)[:/].*");
+
   private final ReaderPool readerPool;
   private final IntakeScope scope;
   private final String owner;
@@ -57,6 +69,8 @@ public final class IntakeRows {
 
   /** The generation of the connections from which the watermark was derived. */
   private long watermarkGeneration;
+
+  private long source;
 
   /**
    * Creates the reader of a table.
@@ -101,16 +115,7 @@ public final class IntakeRows {
     // Resets the watermark, because another database server may have replaced the previous one.
     lowWatermark.reset();
     try {
-      // The first lookup of a table's name needs a pooled connection, which may be the only one.
-      String state = table("_state");
-      State found =
-          readerPool
-              .read(handle ->
-                  handle
-                      .select("select version, source, store from " + state)
-                      .map((row, _) -> new State(row.getInt(1), row.getLong(2), row.getString(3)))
-                      .findFirst())
-              .orElseThrow();
+      State found = state();
       if (found.version != VERSION) {
         throw StorageException.fatal(
             "the intake tables have version "
@@ -132,6 +137,7 @@ public final class IntakeRows {
           });
       claim(found.store);
       advise();
+      source = found.source;
       return found.source;
     } catch (StorageException.Unavailable e) {
       throw explained(e);
@@ -152,6 +158,53 @@ public final class IntakeRows {
 
   private record State(int version, long source, String store) {}
 
+  private State state() {
+    // The first lookup of a table's name needs a pooled connection, which may be the only one.
+    String state = table("_state");
+    return readerPool
+        .read(handle ->
+            handle
+                .select("select version, source, store from " + state)
+                .map((row, _) -> new State(row.getInt(1), row.getLong(2), row.getString(3)))
+                .findFirst())
+        .orElseThrow(() ->
+            StorageException.fatal(
+                state + " is empty, as after a copy of the schema without data",
+                "Have an administrator run this script again: " + ddl()));
+  }
+
+  /**
+   * Returns the mark, which is a negative part in the table of movers. Servers may write that
+   * table, and earlier releases ignore the row.
+   */
+  OptionalInt mark() {
+    State found = state();
+    if (found.source != source || !found.store.equals(owner)) {
+      throw StorageException.retriable(
+          "the owner or source of " + table("") + " has changed",
+          "The server checks the table again.");
+    }
+    if (!dialect().intake().supportsNotifications()) {
+      return OptionalInt.empty();
+    }
+    String query =
+        "select -1 - coalesce(min(part), -1) from " + table("_mover") + " where part < 0";
+    return OptionalInt.of(readerPool.read(handle -> handle.select(query).mapTo(int.class).one()));
+  }
+
+  boolean advanceMark(int from, int to) {
+    String movers = table("_mover");
+    return update("update " + movers + " set part = ? where part = ?", -1 - to, -1 - from) == 1
+        || update(
+                "insert into "
+                    + movers
+                    + " (part, asleep) select ?, false where not exists (select 1 from "
+                    + movers
+                    + " where part < 0)",
+                -1 - to)
+            == 1;
+  }
+
   /** Returns the name under which a store in this schema claims an intake. */
   public static String ownerIn(@Nullable String schema) {
     return "the store in schema " + schema + " of this database";
@@ -165,14 +218,25 @@ public final class IntakeRows {
     if (store.equals(self)) {
       return;
     }
-    int claimed = update("update " + table("_state") + " set store = ? where store = ''", self);
-    if (claimed == 0) {
+    TableOwner.Verdict verdict = TableOwner.parse(self).judge(TableOwner.parse(store));
+    // Containers of different environments have equal host names and directories, and an intake has
+    // no
+    // heartbeat that would reveal a running owner.
+    boolean replaced =
+        verdict == TableOwner.Verdict.REPLACED
+            && LOCAL_DATABASE
+                .matcher(readerPool.read(it -> it.getConnection().getMetaData().getURL()))
+                .matches();
+    if (verdict != TableOwner.Verdict.OWN && !replaced) {
       throw StorageException.fatal(
           "the rows of " + table("") + " are moved by another store: " + store,
-          "Only one store may move them. To hand them over, stop the other server, then"
-              + " run: update "
-              + table("_state")
-              + " set store = ''.");
+          "Correct the intake's URL. To move the table to this cluster, stop the other servers, and run './mq table move intake --url JDBC_URL'.");
+    }
+    if (update(
+            "update " + table("_state") + " set store = ? where store in (?, ?)", self, self, store)
+        == 0) {
+      throw StorageException.retriable(
+          "another store has just claimed " + table(""), "The server checks the table again.");
     }
   }
 
@@ -230,7 +294,22 @@ public final class IntakeRows {
                 .execute());
   }
 
-  /** Moves a row to the table of rejected rows. */
+  void removeExactly(List<Long> ids, List<Long> enqueuedAtMs) {
+    Long[] keys = new Long[ids.size()];
+    Arrays.setAll(keys, i -> enqueuedAtMs.get(i) % TIME_RANGE * ID_RANGE + ids.get(i) % ID_RANGE);
+    String delete =
+        "delete from %s where id = any(?) and mod(enqueued_at_ms, %s) * %s + mod(id, %s) = any(?)"
+            .formatted(table(""), TIME_RANGE, ID_RANGE, ID_RANGE);
+    int _ =
+        readerPool.write(handle ->
+            handle
+                .createUpdate(delete)
+                .bind(0, ColumnType.LONG.array(ids.toArray(Long[]::new)))
+                .bind(1, ColumnType.LONG.array(keys))
+                .execute());
+  }
+
+  /** Moves a row to the table of rejected rows, under a negative id if its own was used before. */
   public void reject(IntakeRow row, String reason) {
     String copy =
         "insert into "
@@ -238,7 +317,9 @@ public final class IntakeRows {
             + " ("
             + COLUMNS
             + ", rejected_at_ms, reason) select "
-            + COLUMNS
+            + "case when exists (select 1 from %1$s r where r.id = escrow_intake.id) then (select least(min(r.id), 0) - 1 from %1$s r) else id end"
+                .formatted(table("_rejected"))
+            + COLUMNS.substring("id".length())
             + ", ?, ? from "
             + table("")
             + " where id = ? and enqueued_at_ms = ?";

@@ -7,6 +7,8 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
+import io.escrowmq.tables.internal.TableOwner;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -49,5 +51,13 @@ public final class JdbcIntakeProvider implements IntakeProvider {
   @Override
   public boolean readsPasswordFile() {
     return true;
+  }
+
+  @Override
+  public String storeName(String clusterId, Path directory) {
+    return new TableOwner(
+            clusterId,
+            TableOwner.addressOfDirectory(directory.toAbsolutePath().normalize().toString()))
+        .text();
   }
 }

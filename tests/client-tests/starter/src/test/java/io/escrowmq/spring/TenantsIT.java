@@ -103,7 +103,7 @@ class TenantsIT {
       assertThat(
               new JdbcTemplate(tenants.get("south"))
                   .queryForList("select state from escrow_tx", String.class))
-          .containsExactly("J");
+          .containsOnly("J");
     }
   }
 

@@ -6,10 +6,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.IntakeRow;
+import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.spi.storage.StorageContext;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import io.escrowmq.storage.jdbc.intake.JdbcIntakeProvider;
+import io.escrowmq.storage.jdbc.owners.ApplicationDatabase;
+import io.escrowmq.storage.jdbc.owners.OwnerScripts;
+import io.escrowmq.tables.TableSchema;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -17,6 +22,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,6 +67,59 @@ class IntakeScriptIT {
       }
       assertThat(intake.read(10, 1 << 20).stream().map(IntakeRow::topic)).containsExactly("t", "t");
       assertThat(log.lines()).noneMatch(line -> line.startsWith("WARN"));
+    }
+  }
+
+  @Test
+  void reusedIdsAndMarksNeedOnlyTheRightsOfTheScript() throws SQLException {
+    PostgresServer.execute(url, script());
+    try (ForeignIntake intake = open(role("SERVER", "server"))) {
+      long source = intake.check();
+      for (int round = 1; round <= 3; round++) {
+        PostgresServer.execute(
+            url,
+            "insert into escrow_intake (id, topic, body, enqueued_at_ms) overriding system value values (1, 't', 'x', 5), (2, 't', 'x', 9)");
+        intake.removeExactly(new MovedRows(List.of(1L, 2L), 9), List.of(9L, 9L));
+        List<IntakeRow> left = intake.read(10, 1 << 20);
+        assertThat(left).extracting(IntakeRow::id).containsExactly(1L);
+        intake.reject(left.getFirst(), "a reason");
+        assertThat(intake.advanceMark(round - 1, round)).isTrue();
+        intake.check();
+      }
+      assertThat(intake.advanceMark(1, 9)).isFalse();
+      assertThat(intake.mark()).hasValue(3);
+      assertThat(query(url, "select count(*) from escrow_intake_rejected")).isEqualTo("3");
+
+      new ApplicationDatabase(url, "", "", TableSchema.DEFAULT).separateIntake();
+      assertThatThrownBy(intake::mark).hasMessageContaining("has changed");
+      assertThat(intake.check()).isNotEqualTo(source);
+      assertThat(query(url, "select escrowmq_send('t', 'x')"))
+          .startsWith(HexFormat.of().withUpperCase().toHexDigits(intake.check()));
+    }
+  }
+
+  @Test
+  void onlyANewStoreInTheSameDirectoryReplacesTheOwner() throws SQLException {
+    PostgresServer.execute(url, script());
+    claim("first", "data");
+    claim("second", "data");
+    assertThatThrownBy(() -> claim("third", "other"))
+        .hasMessageContaining("another store: second@");
+
+    ApplicationDatabase database = new ApplicationDatabase(url, "", "", TableSchema.DEFAULT);
+    database.run(new OwnerScripts(TableSchema.DEFAULT).moveIntake());
+    claim("third", "other");
+    assertThat(database.owners()).isEqualTo(Map.of("intake", "third"));
+  }
+
+  private void claim(String cluster, String data) {
+    JdbcIntakeProvider provider = new JdbcIntakeProvider();
+    try (ForeignIntake intake =
+        provider.open(
+            Map.of("url", url),
+            provider.storeName(cluster, directory.resolve(data)),
+            TimeSource.system())) {
+      intake.check();
     }
   }
 

@@ -1,8 +1,11 @@
 package io.escrowmq.light.internal.outbox;
 
+import io.escrowmq.light.ClientLogin;
+import io.escrowmq.light.internal.StoreIdentity;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
 
@@ -246,4 +249,30 @@ public interface OutboxBrokers {
    * source.
    */
   CompletableFuture<Boolean> awaitWake(String broker, Lease lease, Duration wait);
+
+  /** Returns the client's name servers and user. */
+  default ClientLogin login() {
+    return new ClientLogin(List.of(), "");
+  }
+
+  /** Returns the cluster's id from any broker; an empty text if the server has none. */
+  default CompletableFuture<String> clusterId() {
+    return CompletableFuture.completedFuture("");
+  }
+
+  /** Returns the ids of a broker's store; empty if the server has none. */
+  default CompletableFuture<Optional<StoreIdentity>> store(String broker) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /**
+   * Returns whether another relay keeps reporting for the source, without fencing that relay.
+   *
+   * @param undecidedMs the time for which the result has been empty
+   * @return empty if the question must be repeated
+   */
+  default CompletableFuture<Optional<Boolean>> isInUse(
+      String broker, Lease lease, long undecidedMs) {
+    return CompletableFuture.completedFuture(Optional.of(false));
+  }
 }

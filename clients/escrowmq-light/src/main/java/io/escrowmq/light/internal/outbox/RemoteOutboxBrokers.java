@@ -1,6 +1,7 @@
 package io.escrowmq.light.internal.outbox;
 
 import io.escrowmq.light.ClientException;
+import io.escrowmq.light.ClientLogin;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.InboundFrame;
@@ -8,6 +9,7 @@ import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.StoreIdentity;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -32,12 +34,41 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
   private static final Lease UNCLAIMED = new Lease("permission-check", 1, "none");
 
   private final Wire wire;
+  private final ClientLogin login;
 
   /** The sources with a wake-up in flight. The value is true if another wake-up must follow. */
   private final Map<String, Boolean> wakesInFlight = new ConcurrentHashMap<>();
 
   public RemoteOutboxBrokers(EscrowClient client) {
     this.wire = new Wire(client);
+    this.login = ClientLogin.of(client);
+  }
+
+  @Override
+  public ClientLogin login() {
+    return login;
+  }
+
+  @Override
+  public CompletableFuture<String> clusterId() {
+    return wire.storeIdentity().thenApply(it -> it.map(StoreIdentity::clusterId).orElse(""));
+  }
+
+  @Override
+  public CompletableFuture<Optional<StoreIdentity>> store(String broker) {
+    return brokers().thenCompose(names -> wire.storeIdentity(broker));
+  }
+
+  @Override
+  public CompletableFuture<Optional<Boolean>> isInUse(
+      String broker, Lease lease, long undecidedMs) {
+    OutboundRequest request =
+        request(ProtocolCodes.OUTBOX_PROBE, lease).with("undecidedMs", undecidedMs);
+    return wire.ask(broker, request, "looking for the outbox's original", HANDLED_CODES)
+        .thenApply(response ->
+            Optional.of(response.field("result"))
+                .filter(it -> !it.equals("UNDECIDED"))
+                .map("IN_USE"::equals));
   }
 
   @Override

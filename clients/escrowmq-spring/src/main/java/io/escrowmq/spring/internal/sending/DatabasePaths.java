@@ -234,6 +234,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     if (!started.get() && started.compareAndSet(false, true)) {
       repeat(Duration.ZERO, DISCOVERY_INTERVAL, outbox::refresh);
       repeat(Duration.ZERO, DISCOVERY_INTERVAL, half::resume);
+      repeat(DISCOVERY_INTERVAL, DISCOVERY_INTERVAL, half::register);
       repeat(
           CLEANUP_INTERVAL, CLEANUP_INTERVAL, () -> half.cleanJournals(System.currentTimeMillis()));
     }

@@ -71,7 +71,15 @@ public final class HalfMessagePath implements CommitPath {
     for (DatabaseAccess tenant : database.tenants().values()) {
       tenant.withJournal(journals::name);
     }
-    connected();
+    connected().register();
+  }
+
+  /** Renews this process's rows in the journals; see {@link JournalRegistrar}. */
+  void register() {
+    HalfProducer running = producer;
+    if (running != null) {
+      running.register();
+    }
   }
 
   public void cleanJournals(long nowMs) {

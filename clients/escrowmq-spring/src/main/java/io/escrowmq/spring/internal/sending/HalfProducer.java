@@ -1,15 +1,19 @@
 package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.light.ClientException;
+import io.escrowmq.light.ClientLogin;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Transaction;
 import io.escrowmq.light.Transactions;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.spring.internal.client.SharedClient;
-import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.JournalKeys;
+import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.TableOwner;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +43,8 @@ final class HalfProducer {
   private final JournalDirectory journals;
   private final JournalKeys keys;
   private final JournalCleaner cleaner;
+  private final JournalRegistrar registrar;
+  private final AtomicBoolean hasSent = new AtomicBoolean();
   private final Set<EarlyHold> earlyHolds = ConcurrentHashMap.newKeySet();
   private final Semaphore lookups = new Semaphore(MAX_LOOKUPS);
 
@@ -48,6 +55,13 @@ final class HalfProducer {
     this.journals = journals;
     this.keys = new JournalKeys(group, client.address().servers(), journals.hasSinglePool());
     this.cleaner = new JournalCleaner(journals, keys, this::undecidedKeys);
+    this.registrar =
+        new JournalRegistrar(
+            journals,
+            keys,
+            TableOwner.reachedAt(ClientLogin.of(client.get()).nameServers()),
+            () ->
+                wire.storeIdentity().thenApply(it -> it.map(StoreIdentity::clusterId).orElse("")));
   }
 
   /** Expires early holds, as long as the client runs. */
@@ -61,8 +75,17 @@ final class HalfProducer {
     cleaner.clean(nowMs);
   }
 
-  String newKey(JournalDirectory.Identity journal, DatabaseLogin login) {
-    return keys.next(journal.id(), journal.location(), login, System.currentTimeMillis());
+  void register() {
+    registrar.refresh(System.currentTimeMillis());
+  }
+
+  String newKey(JournalDirectory.Identity journal, JournalTable table) throws SQLException {
+    String key = registrar.newKey(journal, table, System.currentTimeMillis());
+    if (!hasSent.get() && hasSent.compareAndSet(false, true)) {
+      // A short job may end before the periodic registration.
+      DaemonThreads.start("journal", this::register);
+    }
+    return key;
   }
 
   Transaction begin(String key) {

@@ -98,7 +98,7 @@ final class HalfTransaction implements CommitPath.Participant {
     for (int attempt = 0; attempt < 2; attempt++) {
       Identity journal =
           attempt == 0 && predicted.isPresent() ? predicted.get() : journals.identify(table);
-      String key = producer.newKey(journal, table.login());
+      String key = producer.newKey(journal, table);
       if (holdEarly) {
         abandonEarlyHold();
         early = producer.holdEarly(key, message.outgoing());

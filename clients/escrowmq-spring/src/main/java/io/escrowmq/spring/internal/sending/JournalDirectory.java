@@ -3,7 +3,6 @@ package io.escrowmq.spring.internal.sending;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
-import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.JournalKeys;
@@ -159,6 +158,11 @@ public final class JournalDirectory {
         address.location());
   }
 
+  /** Returns the identity of a journal that this process has named or written to. */
+  Optional<Identity> known(JournalTable table) throws SQLException {
+    return Optional.ofNullable(identities.get(addressOf(table)));
+  }
+
   /** Returns the ids of a journal, which has several if instances have named it concurrently. */
   Set<String> ids(JournalTable table) throws SQLException {
     Address address = addressOf(table);
@@ -233,16 +237,27 @@ public final class JournalDirectory {
     Set<String> ids = ids(table);
     idsByTenant.put(tenant, ids);
     if (id.isPresent() && ids.contains(id.get()) && JournalKeys.belongsTo(key, table, ids)) {
-      return Optional.of(outcomeOf(table.settle(key)));
+      return Optional.of(outcomeOf(settle(table, key)));
     }
     // A key of the form NAME.UNIQUE names the default journal, whichever tenant has the row.
     boolean onlyJournal = id.isEmpty() && !hasTenants && !switchesSchemas;
     if (onlyJournal && table.names().stream().anyMatch(name -> key.startsWith(name + "."))) {
       return Optional.of(outcomeOf(table.settle(key)));
     }
-    return PooledConnections.withReadCommitted(connection, same -> table.read(key))
+    return table
+        .readCommitted(key)
         .filter(committed -> committed || onlyJournal)
         .map(committed -> committed ? Outcome.COMMIT : Outcome.ROLLBACK);
+  }
+
+  private static Optional<Boolean> settle(JournalTable table, String key) throws SQLException {
+    if (!JournalKeys.isNewerThan(key, table)) {
+      return table.settle(key);
+    }
+    log.warn(
+        "Transaction {} is newer than this journal, so the database is a copy or was restored. Unless the journal has its outcome, the transaction waits for the original database or for an operator",
+        key);
+    return table.readCommitted(key);
   }
 
   static Outcome outcomeOf(Optional<Boolean> committed) {

@@ -63,6 +63,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private final Set<String> failingTenants = ConcurrentHashMap.newKeySet();
   private final Map<Place, ServedTable> tables = new ConcurrentHashMap<>();
   private volatile Map<String, List<ServedTable>> byLocation = Map.of();
+  private volatile boolean joined;
   private volatile boolean closed;
 
   /** Tenants with equal places share a table, and therefore a relay. */
@@ -80,6 +81,11 @@ final class OutboxPath implements CommitPath, AutoCloseable {
 
   @Override
   public Participant join() {
+    if (!joined) {
+      // Only a running relay refuses sends into the table of another cluster.
+      startRelays();
+      joined = true;
+    }
     Set<OutboxRelay> relays = new HashSet<>();
     return new Participant() {
       @Override

@@ -1,6 +1,7 @@
 package io.escrowmq.spring.internal.sending;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.journal.Journal;
 import io.escrowmq.light.Outcome;
@@ -16,12 +17,14 @@ import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.TableOwner;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -209,6 +212,60 @@ class JournalsTest {
     cleaner.clean(NOW_MS);
 
     assertThat(rows(database)).containsExactlyInAnyOrder(foreign, unconfirmed);
+  }
+
+  @Test
+  void aJournalFromBeforeAKeyAnswersNoRollback() throws SQLException {
+    BusinessDatabase database = cloned("north");
+    JdbcTemplate jdbc = new JdbcTemplate(database.access().source());
+    JournalDirectory journals = new JournalDirectory(database.access());
+    JournalRegistrar sender = registrar(journals, "a@prod");
+    newKey(sender, database, journals, OLD_MS);
+    sender.refresh(OLD_MS);
+    String early = newKey(sender, database, journals, OLD_MS);
+    jdbc.execute("create table backup as select * from escrow_tx");
+    sender.refresh(NOW_MS);
+    String committed = row(database, newKey(sender, database, journals, NOW_MS), "C");
+    assertThat(journals.outcome(newKey(sender, database, journals, NOW_MS)))
+        .isEqualTo(Outcome.ROLLBACK);
+
+    jdbc.execute("delete from escrow_tx; insert into escrow_tx select * from backup");
+    sender.refresh(NOW_MS + 1);
+
+    assertThat(journals.outcome(committed)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(database.access().<Boolean>withJournal(it -> it.mayBeForeign(committed))).isTrue();
+    assertThat(journals.outcome(early)).isEqualTo(Outcome.ROLLBACK);
+    assertThat(journals.outcome(newKey(sender, database, journals, NOW_MS + 1)))
+        .isEqualTo(Outcome.ROLLBACK);
+  }
+
+  @Test
+  void anotherClusterIsRefusedUnlessItHasReplacedTheOwner() throws SQLException {
+    BusinessDatabase database = cloned("north");
+    JournalDirectory journals = new JournalDirectory(database.access());
+    for (String owner : List.of("a@prod", "b@prod", "c@test")) {
+      JournalRegistrar sender = registrar(journals, owner);
+      newKey(sender, database, journals, NOW_MS);
+      sender.refresh(NOW_MS);
+    }
+
+    assertThatThrownBy(() -> newKey(registrar(journals, "d@laptop"), database, journals, NOW_MS))
+        .hasMessageContainingAll("belongs to the cluster b", "./mq table move journal --to d");
+  }
+
+  private static JournalRegistrar registrar(JournalDirectory journals, String owner) {
+    TableOwner self = TableOwner.parse(owner);
+    return new JournalRegistrar(
+        journals,
+        new JournalKeys("bank", CLUSTER, true),
+        self,
+        () -> CompletableFuture.completedFuture(self.cluster()));
+  }
+
+  private static String newKey(
+      JournalRegistrar sender, BusinessDatabase database, JournalDirectory journals, long nowMs)
+      throws SQLException {
+    return database.access().withJournal(it -> sender.newKey(journals.identify(it), it, nowMs));
   }
 
   /** Returns a key of release 1.0.0, which has no origin. */

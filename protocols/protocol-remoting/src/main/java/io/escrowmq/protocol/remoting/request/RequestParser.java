@@ -98,6 +98,7 @@ public final class RequestParser {
           RequestCodes.OUTBOX_APPEND,
           RequestCodes.OUTBOX_REPORT,
           RequestCodes.OUTBOX_RECONCILE,
+          RequestCodes.OUTBOX_PROBE,
           RequestCodes.OUTBOX_WAKE,
           RequestCodes.OUTBOX_AWAIT_WAKE ->
           new RemotingRequest.Outbox(fields, body);
@@ -107,6 +108,12 @@ public final class RequestParser {
           RequestCodes.READ_EVENTS,
           RequestCodes.OPEN_STREAMS ->
           new RemotingRequest.Streaming(command.code(), body);
+      default -> classifyWithJsonBody(command, body);
+    };
+  }
+
+  private RemotingRequest classifyWithJsonBody(RemotingCommand command, ByteBuffer body) {
+    return switch (command.code()) {
       case RequestCodes.POP_MESSAGE,
           RequestCodes.PEEK_MESSAGE,
           RequestCodes.NOTIFICATION,

@@ -93,6 +93,10 @@ final class ApplicationTableSteps {
           () -> {
             long _ = foreign.check();
             foreign.remove(rows);
+            foreign.removeExactly(rows, rows.ids());
+            foreign
+                .mark()
+                .ifPresent(mark -> assertThat(foreign.advanceMark(mark, mark + 1)).isTrue());
           });
     }
   }

@@ -12,7 +12,9 @@ import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.SenderMark;
 import io.escrowmq.tables.internal.TableLocator;
+import io.escrowmq.tables.internal.TableOwner;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -47,7 +49,7 @@ public final class InboxWorkload implements Workload {
         "MySQL only",
         "InboxWriter: select cast(",
         "Oracle only",
-        "JournalTable: select ?, 'R' from dual",
+        "JournalTable: select ?, ? from dual",
         "MySQL only",
         "JournalTable: select ?, 'C' from dual",
         "MySQL only",
@@ -162,6 +164,9 @@ public final class InboxWorkload implements Workload {
     assertThat(table.login().instance()).isNotEmpty();
     String name = table.name();
     assertThat(table.names()).contains(name);
+    table.setOwner(new TableOwner("a", ""));
+    table.addMark(new SenderMark("abcdef", 1, 2));
+    assertThat(table.marks("abcdef")).hasSize(1);
     table.insert("key", table.location());
     assertThat(table.existing(List.of("key", "other"))).containsExactly("key");
     if (run.vendor().equals("postgresql")) {

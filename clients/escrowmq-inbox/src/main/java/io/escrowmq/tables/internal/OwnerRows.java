@@ -1,0 +1,18 @@
+package io.escrowmq.tables.internal;
+
+/** The rows of {@code escrow_outbox_relay} that both relays and an operator's commands write. */
+public final class OwnerRows {
+  /** The row whose column {@code sole_broker} has the {@link TableOwner}. */
+  public static final String OWNER = "owner";
+
+  /** The row that identifies the database server, or marks the table as a refused copy. */
+  public static final String DATABASE = "database";
+
+  /**
+   * The assignments that end the lease of a running relay. No relay has this holder, so the next
+   * relay waits for the lease's timeout, within which the former holder stops.
+   */
+  public static final String REVOKE_LEASE = "holder = -1, epoch = epoch + 1 where name = 'lease'";
+
+  private OwnerRows() {}
+}

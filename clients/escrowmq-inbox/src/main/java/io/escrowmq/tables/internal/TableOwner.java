@@ -1,0 +1,169 @@
+package io.escrowmq.tables.internal;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The cluster that an outbox, a journal or an intake belongs to, and the rule for other clusters. A
+ * table stores its owner as the text {@code CLUSTER@ADDRESS}.
+ *
+ * @param cluster the cluster's id; empty if the server has none or has not answered
+ * @param address {@code HOST:PORT} with a hash of the host's name for a server on localhost, {@code
+ *     test} for a test's server, and otherwise a hash; empty after an operator's move
+ */
+public record TableOwner(String cluster, String address) {
+  /** The owner of a table that no process has claimed. */
+  public static final TableOwner NONE = new TableOwner("", "");
+
+  /** Followed by a server's address: the system property that {@code EscrowServer} sets. */
+  public static final String TEST_SERVER_PROPERTY = "escrowmq-test-server.";
+
+  private static final String TEST = "test";
+  private static final Pattern LOCALHOST =
+      Pattern.compile("(?:localhost|127\\.0\\.0\\.1):(\\d{1,5})");
+  private static final int PROBE_TIMEOUT_MS = 3_000;
+
+  /** The relation of a process to a table. */
+  public enum Verdict {
+    /** The table is unclaimed, or belongs to the process's cluster. */
+    OWN,
+    /**
+     * The cluster has replaced the owner. It may take the table unless the owner's processes run.
+     */
+    REPLACED,
+    /** The owner was a server on this host, and has stopped. It may return for unsent messages. */
+    ABANDONED,
+    /** The process's server has no id, and another address than the owner. */
+    UNKNOWN,
+    FOREIGN
+  }
+
+  /** Reads any stored text. Earlier releases store a name without an address in an intake. */
+  public static TableOwner parse(String text) {
+    int at = text.lastIndexOf('@');
+    return at < 0
+        ? new TableOwner(text, "")
+        : new TableOwner(text.substring(0, at), text.substring(at + 1));
+  }
+
+  /** Returns the owner that a client with these name servers records, without its id. */
+  public static TableOwner reachedAt(List<String> servers) {
+    List<String> sorted = servers.stream().sorted().toList();
+    if (sorted.stream().anyMatch(it -> Boolean.getBoolean(TEST_SERVER_PROPERTY + it))) {
+      return new TableOwner("", TEST);
+    }
+    Matcher local = LOCALHOST.matcher(String.join(";", sorted));
+    return new TableOwner(
+        "",
+        local.lookingAt()
+            ? LocalHost.PREFIX + local.group(1)
+            : JournalKeys.hash(sorted.toArray(String[]::new)));
+  }
+
+  /** Returns the address of a store whose data directory is on this host. */
+  public static String addressOfDirectory(String directory) {
+    return JournalKeys.hash(LocalHost.PREFIX, directory);
+  }
+
+  public TableOwner withCluster(String id) {
+    return new TableOwner(id, address);
+  }
+
+  public String text() {
+    return cluster + "@" + address;
+  }
+
+  public boolean isTest() {
+    return address.equals(TEST);
+  }
+
+  public boolean hasAddressOf(TableOwner other) {
+    return !address.isEmpty() && !isTest() && address.equals(other.address);
+  }
+
+  /** Whether only the id of this process's cluster can show that the table is its own. */
+  public boolean needsIdFor(TableOwner recorded) {
+    return !recorded.cluster.isEmpty() && !hasAddressOf(recorded);
+  }
+
+  /** Compares this process's cluster with a table's owner. May connect to a port of localhost. */
+  public Verdict judge(TableOwner recorded) {
+    if (recorded.cluster.isEmpty() || recorded.cluster.equals(cluster)) {
+      return Verdict.OWN;
+    }
+    if (cluster.isEmpty()) {
+      return hasAddressOf(recorded) ? Verdict.OWN : Verdict.UNKNOWN;
+    }
+    if (hasAddressOf(recorded) || recorded.isTest()) {
+      return Verdict.REPLACED;
+    }
+    return recorded.isOnThisHost() ? judgeLocal(recorded) : Verdict.FOREIGN;
+  }
+
+  private Verdict judgeLocal(TableOwner recorded) {
+    return isTest() || (isOnThisHost() && recorded.hasStopped())
+        ? Verdict.ABANDONED
+        : Verdict.FOREIGN;
+  }
+
+  /**
+   * Returns the owner to store once the table is accepted. A tunnel to the cluster does not replace
+   * the address, because a local server could later use the tunnel's port.
+   */
+  public TableOwner replacing(TableOwner recorded) {
+    boolean tunnel =
+        cluster.equals(recorded.cluster)
+            && isOnThisHost()
+            && !recorded.address.isEmpty()
+            && !recorded.isOnThisHost();
+    return cluster.isEmpty() || tunnel ? recorded : this;
+  }
+
+  /** Returns the cause and the remedy for a refused table of the kind outbox or journal. */
+  public String refusal(String kind, TableOwner recorded) {
+    String cause =
+        "the %s belongs to the cluster %s, but this process is connected to "
+            .formatted(kind, recorded.cluster);
+    return cluster.isEmpty()
+        ? cause + "a server without a cluster id. Correct the server address, or upgrade the server"
+        : cause
+            + "the cluster %s. Correct the server address or the database URL. To move the table with its unsent messages, run './mq table move %s --to %s --url JDBC_URL'"
+                .formatted(cluster, kind, cluster);
+  }
+
+  private boolean isOnThisHost() {
+    return address.contains(":") && address.startsWith(LocalHost.PREFIX);
+  }
+
+  private boolean hasStopped() {
+    try (Socket socket = new Socket()) {
+      int port = Integer.parseInt(address.substring(LocalHost.PREFIX.length()));
+      socket.connect(
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), port), PROBE_TIMEOUT_MS);
+      return false;
+    } catch (IOException | IllegalArgumentException e) {
+      return e instanceof ConnectException;
+    }
+  }
+
+  /** Looks the name up on first use, which clients of remote servers never need. */
+  private static final class LocalHost {
+    static final String PREFIX = JournalKeys.hash(name()) + ":";
+
+    private static String name() {
+      try {
+        return InetAddress.getLocalHost().getHostName();
+      } catch (UnknownHostException e) {
+        // The message begins with the name that has no address.
+        return String.valueOf(e.getMessage()).replaceFirst(":.*", "");
+      }
+    }
+  }
+}

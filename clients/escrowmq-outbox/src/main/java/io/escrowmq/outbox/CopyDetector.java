@@ -1,0 +1,126 @@
+package io.escrowmq.outbox;
+
+import io.escrowmq.light.internal.outbox.OutboxBrokers;
+import io.escrowmq.tables.internal.DatabaseLogin;
+import io.escrowmq.tables.internal.JournalKeys;
+import io.escrowmq.tables.internal.OwnerRows;
+import io.escrowmq.tables.internal.TableOwner;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a copy of a database from sending to the original's brokers. A table on another database
+ * server than the recorded one was failed over, restored or copied. It is a copy if a relay keeps
+ * reporting for its source while this relay holds the lease.
+ *
+ * <p>Applies only if sent batches are kept, because earlier releases let a copy send.
+ */
+final class CopyDetector {
+  private static final String COPY = "copy";
+
+  private final OutboxBrokers brokers;
+  private final RelayConnection connection;
+  private final OutboxTable table;
+  private final RelayLease lease;
+  private final RelayContext context;
+
+  /** Whether this process has used the recorded server; it then follows every failover. */
+  private @Nullable Boolean original;
+
+  private @Nullable CompletableFuture<Set<Optional<Boolean>>> answers;
+  private @Nullable Long undecidedSinceMs;
+
+  CopyDetector(
+      OutboxBrokers brokers,
+      RelayConnection connection,
+      OutboxTable table,
+      RelayLease lease,
+      RelayContext context) {
+    this.brokers = brokers;
+    this.connection = connection;
+    this.table = table;
+    this.lease = lease;
+    this.context = context;
+  }
+
+  boolean isRefused() throws SQLException {
+    if (original == null) {
+      original = table.keepSentMs() == 0 || lease.attribute(OwnerRows.DATABASE).equals(server());
+    }
+    return !original && lease.attribute(OwnerRows.DATABASE).equals(COPY);
+  }
+
+  String refusal() {
+    return "this database is a copy of one that sends to the same cluster. Correct the server address. To send the copy's messages too, run './mq table move outbox --to %s --url JDBC_URL'"
+        .formatted(TableOwner.parse(lease.attribute(OwnerRows.OWNER)).cluster());
+  }
+
+  /** Returns whether the relay may claim its sources. Call once a second, with the lease. */
+  boolean confirmOriginal() throws SQLException {
+    if (table.keepSentMs() == 0) {
+      return true;
+    }
+    String server = server();
+    if (Boolean.TRUE.equals(original)
+        || List.of("", server).contains(lease.attribute(OwnerRows.DATABASE))
+        || isSourceFree()) {
+      lease.setAttribute(OwnerRows.DATABASE, server);
+      original = true;
+      return true;
+    }
+    return false;
+  }
+
+  /** Reports prove nothing while another relay of this database has the lease. */
+  void restart() {
+    answers = null;
+    undecidedSinceMs = null;
+  }
+
+  private boolean isSourceFree() throws SQLException {
+    if (answers != null && !answers.isDone()) {
+      return false;
+    }
+    Set<Optional<Boolean>> inUse = answers == null ? Set.of() : answers.join();
+    if (inUse.contains(Optional.of(true))) {
+      lease.setAttribute(OwnerRows.DATABASE, COPY);
+      return false;
+    }
+    if (inUse.equals(Set.of(Optional.of(false)))) {
+      return true;
+    }
+    if (inUse.isEmpty() || undecidedSinceMs == null) {
+      undecidedSinceMs = context.nowMs();
+    }
+    answers = ask(context.nowMs() - undecidedSinceMs);
+    return false;
+  }
+
+  /** Completes with the answers of the brokers that respond. */
+  private CompletableFuture<Set<Optional<Boolean>>> ask(long undecidedMs) throws SQLException {
+    Function<String, OutboxBrokers.Lease> leases = lease.byBroker();
+    Set<Optional<Boolean>> found = ConcurrentHashMap.newKeySet();
+    return brokers
+        .brokers()
+        .thenCompose(names ->
+            CompletableFuture.allOf(
+                names.stream()
+                    .map(name ->
+                        brokers
+                            .isInUse(name, leases.apply(name), undecidedMs)
+                            .thenAccept(found::add))
+                    .toArray(CompletableFuture<?>[]::new)))
+        .handle((done, failure) -> found);
+  }
+
+  private String server() throws SQLException {
+    return connection.inspect(
+        it -> JournalKeys.hash(DatabaseLogin.read(it).instance(), table.container(it)));
+  }
+}

@@ -1,0 +1,176 @@
+package io.escrowmq.spring.internal.sending;
+
+import io.escrowmq.spring.internal.client.BoundedWait;
+import io.escrowmq.spring.internal.sending.JournalDirectory.Identity;
+import io.escrowmq.tables.internal.JournalKeys;
+import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.SenderMark;
+import io.escrowmq.tables.internal.TableOwner;
+import io.escrowmq.tables.internal.TableOwner.Verdict;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records this process in the journals that it writes to: its cluster as their {@link TableOwner},
+ * and a {@link SenderMark} that reveals a copy or a restore. Writes only outside the senders'
+ * transactions. Thread-safe.
+ */
+final class JournalRegistrar {
+  private static final Logger log = LoggerFactory.getLogger(JournalRegistrar.class);
+
+  /** Longer than the interval between two calls of {@link #refresh}. */
+  static final long MARK_PERIOD_MS = 15_000;
+
+  private static final long MARK_RETENTION_MS = Duration.ofDays(30).toMillis();
+  private static final long LOOKUP_TIMEOUT_MS = 3_000;
+
+  private final JournalDirectory journals;
+  private final JournalKeys keys;
+  private final TableOwner self;
+  private final Supplier<CompletableFuture<String>> clusterId;
+  private final Set<Target> accepted = ConcurrentHashMap.newKeySet();
+  private final Set<Target> claimed = new HashSet<>();
+  private final Map<Target, SenderMark> marks = new ConcurrentHashMap<>();
+
+  /** Clones behind one proxy differ only in their route. */
+  private record Target(Identity journal, String route) {}
+
+  JournalRegistrar(
+      JournalDirectory journals,
+      JournalKeys keys,
+      TableOwner self,
+      Supplier<CompletableFuture<String>> clusterId) {
+    this.journals = journals;
+    this.keys = keys;
+    this.self = self;
+    this.clusterId = clusterId;
+  }
+
+  /**
+   * Returns a key for a sender's transaction.
+   *
+   * @throws IllegalStateException if the journal belongs to another cluster
+   */
+  String newKey(Identity journal, JournalTable table, long nowMs) throws SQLException {
+    Target target = new Target(journal, table.login().route());
+    // Cached test contexts share a journal, and each has its own server.
+    if (!self.isTest()
+        && !accepted.contains(target)
+        && table.location().equals(journal.location())
+        && accepts(table.owner())) {
+      accepted.add(target);
+    }
+    SenderMark mark = marks.get(target);
+    return keys.next(
+        journal.id(), journal.location(), table.login(), nowMs, mark != null && mark.covers(nowMs));
+  }
+
+  /** Returns false while no broker answers; the hold of the message then fails by itself. */
+  private boolean accepts(TableOwner recorded) {
+    if (!self.needsIdFor(recorded)) {
+      return true;
+    }
+    Optional<TableOwner> owner = lookUp();
+    if (owner.isPresent() && owner.get().judge(recorded) == Verdict.FOREIGN) {
+      throw new IllegalStateException(owner.get().refusal("journal", recorded));
+    }
+    return owner.isPresent();
+  }
+
+  private Optional<TableOwner> lookUp() {
+    CompletableFuture<String> id = clusterId.get();
+    return BoundedWait.await(id, LOOKUP_TIMEOUT_MS)
+        ? Optional.of(self.withCluster(id.join()))
+        : Optional.empty();
+  }
+
+  /** Extends the marks, and claims the journals into which this process has sent. */
+  synchronized void refresh(long nowMs) {
+    Optional<TableOwner> owner = claimed.containsAll(accepted) ? Optional.empty() : lookUp();
+    journals
+        .candidates()
+        .forEach((tenant, database) -> {
+          try {
+            database.withJournal(table -> register(table, owner, nowMs));
+          } catch (SQLException e) {
+            log.debug(
+                "The journal of the tenant '{}' cannot be marked; the next attempt follows shortly",
+                tenant,
+                e);
+          }
+        });
+  }
+
+  private boolean register(JournalTable table, Optional<TableOwner> owner, long nowMs)
+      throws SQLException {
+    Optional<Identity> journal = journals.known(table);
+    if (journal.isEmpty()) {
+      return false;
+    }
+    Target target = new Target(journal.get(), table.login().route());
+    if (owner.isPresent() && accepted.contains(target) && !claimed.contains(target)) {
+      claim(target, table, owner.get());
+    }
+    extendMark(target, table, nowMs);
+    return true;
+  }
+
+  private void claim(Target target, JournalTable table, TableOwner owner) throws SQLException {
+    TableOwner recorded = table.owner();
+    if (owner.judge(recorded) == Verdict.FOREIGN) {
+      accepted.remove(target);
+      return;
+    }
+    if (!owner.replacing(recorded).equals(recorded)) {
+      table.setOwner(owner);
+      log.info(
+          "The journal in {} belongs to the cluster {}",
+          target.journal().location(),
+          owner.cluster());
+    }
+    claimed.add(target);
+  }
+
+  private void extendMark(Target target, JournalTable table, long nowMs) throws SQLException {
+    SenderMark last = marks.get(target);
+    if (last != null && last.toMs() >= nowMs + MARK_PERIOD_MS) {
+      return;
+    }
+    List<SenderMark> stored = table.marks(last == null ? "" : keys.instance());
+    long fromMs = last == null ? nowMs : startOfPeriod(last, stored, nowMs);
+    SenderMark next = new SenderMark(keys.instance(), fromMs, nowMs + MARK_PERIOD_MS);
+    table.addMark(next);
+    marks.put(target, next);
+    table.deleteObsolete(
+        stored.stream()
+            .filter(it -> next.isExtensionOf(it) || it.toMs() < nowMs - MARK_RETENTION_MS)
+            .map(SenderMark::key)
+            .toList());
+  }
+
+  /** After a restore, the new mark must not cover the keys whose rows are lost. */
+  private static long startOfPeriod(SenderMark last, List<SenderMark> stored, long nowMs) {
+    if (stored.stream().anyMatch(it -> it.equals(last) || it.isExtensionOf(last))) {
+      return last.fromMs();
+    }
+    log.warn(
+        "The journal escrow_tx went back in time, to {}. Messages of the lost transactions have been delivered, or stay held for an operator (docs/operating/recovery.md)",
+        stored.stream()
+            .map(it -> Instant.ofEpochMilli(it.toMs() - MARK_PERIOD_MS))
+            .max(Instant::compareTo)
+            .map(it -> "about " + it)
+            .orElse("before this process started"));
+    return nowMs;
+  }
+}

@@ -1,0 +1,51 @@
+package io.escrowmq.commandline;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.commandline.common.ExitCode;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class TableCommandTest {
+  private static final String CLUSTER = "0123456789abcdef";
+
+  @Test
+  void movesTablesAndReleasesRows(@TempDir Path directory) throws SQLException {
+    String url = "jdbc:h2:file:" + directory.resolve("bank");
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement sql = connection.createStatement()) {
+      sql.execute(CliRun.of("ddl", "--vendor", "h2").out());
+      sql.execute("insert into escrow_outbox_relay values ('lease', 's', 1, 1, 1, 0, 'gone')");
+      for (String table : List.of("outbox", "journal", "outbox", "journal")) {
+        CliRun run = CliRun.of("table", "move", table, "--to", CLUSTER, "--url", url);
+        assertThat(run.out()).as(run.err()).contains(CLUSTER);
+      }
+
+      assertThat(CliRun.of("table", "owners", "--url", url).out())
+          .contains("journal  " + CLUSTER, "outbox   " + CLUSTER);
+      for (int code : List.of(ExitCode.OK, ExitCode.NOT_FOUND)) {
+        assertThat(CliRun.of("table", "release-broker", "gone", "--url", url).code())
+            .isEqualTo(code);
+      }
+    }
+  }
+
+  @Test
+  void printsSqlOnlyForValidNames() {
+    assertThat(CliRun.of("table", "release-broker", "b", "--schema", "mq", "--print").out())
+        .contains("update mq.escrow_outbox set state = 'new' where state = 'broker:b';");
+    assertThat(
+            List.of(
+                CliRun.of("table", "release-broker", "b'", "--print"),
+                CliRun.of("table", "move", "outbox", "--to", "staging", "--print"),
+                CliRun.of("table", "move", "outbox", "--print")))
+        .map(CliRun::code)
+        .containsOnly(ExitCode.USAGE);
+  }
+}

@@ -1,0 +1,101 @@
+package io.escrowmq.storage.jdbc.owners;
+
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.storage.jdbc.database.JdbcUrl;
+import io.escrowmq.storage.jdbc.database.PrimaryConnector;
+import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.OwnerRows;
+import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.TableLocator;
+import io.escrowmq.tables.internal.TableOwner;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+
+/**
+ * An application's database, as an operator's command reaches it. Each call opens a connection, and
+ * throws {@link StorageException} if the database fails.
+ */
+public final class ApplicationDatabase {
+  private final JdbcUrl url;
+  private final Properties login = new Properties();
+  private final TableSchema schema;
+
+  /** The user and the password may be empty, if the URL has them. */
+  public ApplicationDatabase(String url, String user, String password, TableSchema schema) {
+    this.url = JdbcUrl.of(url);
+    this.schema = schema;
+    login.putAll(Map.of("user", user, "password", password));
+    login.values().removeIf(""::equals);
+    login.putAll(this.url.parameters());
+  }
+
+  /** Returns the cluster of each existing table, by the table's kind; empty if it has none. */
+  public Map<String, String> owners() {
+    return connect(connection -> {
+      Map<String, String> owners = new TreeMap<>();
+      if (exists(connection, JournalTable.NAME)) {
+        owners.put("journal", new JournalTable(schema, connection).owner().cluster());
+      }
+      if (exists(connection, "escrow_outbox_relay")) {
+        owners.put(
+            "outbox",
+            cluster(
+                connection,
+                "select sole_broker from %s where name = '%s'"
+                    .formatted(schema.qualify("escrow_outbox_relay"), OwnerRows.OWNER)));
+      }
+      if (exists(connection, "escrow_intake_state")) {
+        owners.put(
+            "intake",
+            cluster(connection, "select store from " + schema.qualify("escrow_intake_state")));
+      }
+      return owners;
+    });
+  }
+
+  private static String cluster(Connection connection, String query) throws SQLException {
+    return TableOwner.parse(Sql.on(connection).text(query).orElse("")).cluster();
+  }
+
+  /** Gives a copied intake a source of its own. */
+  public void separateIntake() {
+    boolean hasFunction = connect(it -> exists(it, "escrow_intake_mover"));
+    List<Integer> _ =
+        run(new OwnerScripts(schema).separateIntake(SourceRandomness.next(), hasFunction));
+  }
+
+  /** Runs statements in one transaction, and returns the number of rows that each has changed. */
+  public List<Integer> run(List<String> statements) {
+    return connect(connection -> {
+      connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+      connection.setAutoCommit(false);
+      List<Integer> rows = new ArrayList<>();
+      for (String statement : statements) {
+        rows.add(Sql.on(connection).update(statement));
+      }
+      connection.commit();
+      return rows;
+    });
+  }
+
+  private boolean exists(Connection connection, String table) throws SQLException {
+    return new TableLocator(schema, table).exists(connection);
+  }
+
+  private <T> T connect(Sql.Mapper<Connection, T> work) {
+    try (Connection connection = new PrimaryConnector(url).open(login, opened -> opened)) {
+      return work.apply(connection);
+    } catch (SQLException e) {
+      throw StorageException.fatal(
+          "the application's database cannot be used: " + SqlFailure.firstLine(e),
+          "Check the URL and the schema, and connect as the owner of the tables.");
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.escrowmq.storage.jdbc.owners;
+
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.OwnerRows;
+import io.escrowmq.tables.internal.TableOwner;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * The statements of {@code mq table}. They have no parameters, so that a DBA can run them on a
+ * database for which the command has no driver. Each method throws {@link IllegalArgumentException}
+ * for an invalid name.
+ */
+public record OwnerScripts(TableSchema schema) {
+
+  /** The relay of the new cluster resets the brokers' positions, so a wrong id destroys nothing. */
+  public List<String> moveOutbox(String cluster) {
+    String relay = schema.qualify("escrow_outbox_relay");
+    return List.of(
+        "update %s set %s".formatted(relay, OwnerRows.REVOKE_LEASE),
+        "delete from %s where name = '%s'".formatted(relay, OwnerRows.DATABASE),
+        "insert into %1$s (name, source_id, epoch, holder, heartbeat) select '%2$s', source_id, 0, 0, 0 from %1$s where name = 'lease' and not exists (select 1 from %1$s where name = '%2$s')"
+            .formatted(relay, OwnerRows.OWNER),
+        "update %s set sole_broker = '%s' where name = '%s'"
+            .formatted(relay, ownerText(cluster), OwnerRows.OWNER));
+  }
+
+  public List<String> moveJournal(String cluster) {
+    String journal = schema.qualify(ApplicationTable.JOURNAL);
+    return List.of(
+        "delete from %s where tx_id like '%s%%' and state = 'J'"
+            .formatted(journal, JournalTable.OWNER_ROW),
+        "insert into %s (tx_id, state) values ('%s%s', 'J')"
+            .formatted(journal, JournalTable.OWNER_ROW, ownerText(cluster)));
+  }
+
+  /** Frees an intake for the next server that starts. */
+  public List<String> moveIntake() {
+    return List.of("update %s set store = ''".formatted(schema.qualify("escrow_intake_state")));
+  }
+
+  /** Lets the rows that wait for a broker go to the other brokers. */
+  public List<String> releaseBroker(String broker) {
+    if (!broker.matches("[^'\\\\\\p{Cntrl}]{1,200}")) {
+      throw new IllegalArgumentException(
+          "A broker's name has 1 to 200 characters, without quotes and backslashes.");
+    }
+    String outbox = schema.qualify(ApplicationTable.OUTBOX);
+    return List.of(
+        "update %s_relay set %s".formatted(outbox, OwnerRows.REVOKE_LEASE),
+        "update %s_relay set sole_broker = null where name = 'lease' and sole_broker = '%s'"
+            .formatted(outbox, broker),
+        "update %s set state = 'new' where state = 'broker:%s'".formatted(outbox, broker));
+  }
+
+  List<String> separateIntake(long source, boolean hasFunction) {
+    String state =
+        "update %s set source = %s".formatted(schema.qualify("escrow_intake_state"), source);
+    String function =
+        "create or replace function %s() returns text immutable language sql as 'select ''%s''::text'"
+            .formatted(
+                schema.qualify("escrow_intake_source"),
+                HexFormat.of().withUpperCase().toHexDigits(source));
+    return hasFunction ? List.of(state, function) : List.of(state);
+  }
+
+  private static String ownerText(String cluster) {
+    if (!cluster.matches("[0-9a-f]{16}")) {
+      throw new IllegalArgumentException(
+          "A cluster id has 16 lower-case hexadecimal digits, as in the application's error. Got: '"
+              + cluster
+              + "'.");
+    }
+    return new TableOwner(cluster, "").text();
+  }
+}
