@@ -32,6 +32,11 @@ final class QueueOwnership {
    */
   private static final long COMMIT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+  /**
+   * Pulls with a gate carry no offset, so a commit is repeated in case the broker lacks the offset.
+   */
+  private static final long RECOMMIT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(15);
+
   /** How long the client relies on a lock. Brokers keep a lock for one minute. */
   private static final long LOCK_VALIDITY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -277,8 +282,10 @@ final class QueueOwnership {
    * interval, and every pull without a gate also carries the offset.
    */
   void commitIfDue(long offset, long nowNanos) {
+    boolean repeats =
+        !gate.equals(ProgressGate.NONE) && nowNanos - committedNanos >= RECOMMIT_INTERVAL_NANOS;
     if (!isBroadcast()
-        && offset != committed
+        && (offset != committed || repeats)
         && nowNanos - committedNanos >= COMMIT_INTERVAL_NANOS
         && commit.isDone()) {
       committedNanos = nowNanos;

@@ -111,7 +111,10 @@ final class BrokerComponents {
             new BrokerIdentity(
                 settings.cluster(), settings.name(), settings.region(), NOT_ADVERTISED));
     sending = new SendComponents(core, identity::get);
-    reading = new ReadComponents(core, sending.redelivery, this::readsAsStream);
+    senders = new SenderRegistry(core.storage(), time);
+    reading =
+        new ReadComponents(
+            core, sending.redelivery, this::readsAsStream, senders::longestKeepSentMs);
     deviceSupport = devices();
     rates = new CounterRates(core.counters(), time);
     links = linkFactory.create(core, sending, reading, deviceSupport, random);
@@ -120,7 +123,7 @@ final class BrokerComponents {
     streams = streams();
     cleaner = core.newTopicCleaner(links.withUncopiedMessages(core.unread()));
     RelayRegistry relays = new RelayRegistry(core.storage(), core.audit(), time);
-    senders = new SenderRegistry(core.storage(), time);
+
     senderRewinds =
         new SenderRewindReporter(core.storage(), core.runtime(), relays, core.recovery());
     outboxes = outboxes(relays);

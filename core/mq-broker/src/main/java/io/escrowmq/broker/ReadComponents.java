@@ -20,6 +20,7 @@ import io.escrowmq.broker.topics.GroupRateLimiter;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.function.BiPredicate;
+import java.util.function.LongSupplier;
 
 /** Creates and wires the components that serve consumer groups. */
 public final class ReadComponents {
@@ -35,7 +36,10 @@ public final class ReadComponents {
   private final StartOffsets startOffsets;
 
   ReadComponents(
-      BrokerCore core, RedeliveryService redelivery, BiPredicate<String, String> readsAsStream) {
+      BrokerCore core,
+      RedeliveryService redelivery,
+      BiPredicate<String, String> readsAsStream,
+      LongSupplier keepSentMs) {
     this.core = core;
     TimeSource time = core.runtime().time();
     ReplayTracker replays = new ReplayTracker(core.storage(), core.offsets(), core.recovery());
@@ -63,7 +67,7 @@ public final class ReadComponents {
         .setListener(topic -> core.topicManager().readQueues(topic).forEach(pullService::appended));
     membershipService =
         new MembershipService(core.registry(), core.topicManager(), filters, startOffsets);
-    offsetService = createOffsetService(createCheckpointService(replays, redelivery));
+    offsetService = createOffsetService(createCheckpointService(replays, redelivery), keepSentMs);
     resentMessageMover =
         new ResentMessageMover(
             core.storage(),
@@ -128,10 +132,11 @@ public final class ReadComponents {
     return service;
   }
 
-  private BrokerOffsetService createOffsetService(CheckpointService checkpoints) {
+  private BrokerOffsetService createOffsetService(
+      CheckpointService checkpoints, LongSupplier keepSentMs) {
     DeliveryHorizon horizon =
         new DeliveryHorizon(
-            core.storage(), core.topicManager(), core.offsets(), core.runtime().time());
+            core.storage(), core.topicManager(), core.offsets(), core.runtime().time(), keepSentMs);
     core.writes().setHoldListener(horizon::onHeld);
     return new BrokerOffsetService(
         core.storage(),

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.letters.DeadLetterChange;
+import io.escrowmq.spi.protocol.OutboxServices;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
@@ -165,5 +168,20 @@ final class DeliveryHorizonTest {
         .stream()
         .map(row -> row.key().asUtf8() + "=" + row.value().asUtf8())
         .toList();
+  }
+
+  @Test
+  void keptBatchesCountAlthoughTheTopicIsEmpty() {
+    OutboxLease lease = new OutboxLease("bank", 1, "relay");
+    OutboxServices outboxes = fixture.broker.outboxes();
+    long sequence = BrokerFixture.get(outboxes.claim(lease)).sequence();
+    BrokerFixture.get(
+        outboxes.reconcile(
+            lease,
+            new OutboxReconciliation(
+                sequence, "bank", Duration.ofDays(9).toMillis(), List.of(), List.of())));
+    fixture.restart();
+
+    assertThat(age()).hasDays(9);
   }
 }

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.sagas.SagaReplies;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.saga.coordinator.CommandReplay;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDetails;
@@ -18,10 +22,13 @@ import io.escrowmq.spi.protocol.sagas.StepState;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -435,5 +442,63 @@ final class SagaTest {
     fixture.pass(Duration.ofMillis(50));
 
     assertThat(asked("flight")).containsExactly("do");
+  }
+
+  @Test
+  void aReplayedStartOfALostSagaRepeatsTheIdsOfItsStepsAndItsEnd() {
+    for (int run = 0; run < 2; run++) {
+      fixture.send(
+          new SendRequestBuilder(SagaDesk.TOPIC)
+              .sender("travel", "", BrokerFixture.ADDRESS, fixture.time.nowMs())
+              .contents(
+                  MessageProperties.append(
+                      "", MessageProperties.UNIQUE_KEY, "F0DE21ED" + "A".repeat(24)),
+                  StandardCharsets.UTF_8.encode(startOf("t-1", STEPS)))
+              .build());
+      done("flight", "hotel", "pay", "mail");
+      String id =
+          desk()
+              .list(
+                  new SagaDesk.Query(
+                      Set.of(SagaStatus.values()), "travel", "t-1", 1, Optional.empty()))
+              .entries()
+              .getFirst()
+              .id();
+      StoreWrites.atomic(fixture.storage, new Mutation.Delete("saga", Bytes.utf8(id)));
+      assertThat(replayOf("pay")).isEqualTo(CommandReplay.REPORT);
+      fixture.restart();
+      pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(messages("pay"))
+        .hasSize(2)
+        .map(SampleMessages::textOf)
+        .containsOnly(SampleMessages.textOf(messages("pay").getFirst()));
+    assertThat(messages("travel-ended"))
+        .hasSize(2)
+        .map(it -> it.uniqueKey().orElseThrow())
+        .containsOnly(messages("travel-ended").getFirst().uniqueKey().orElseThrow());
+  }
+
+  @Test
+  void aRestoredServiceRepeatsOnlyTheStepsThatItsCommandsHaveDone() {
+    String id = start("t-1");
+    done("flight");
+    answer("hotel", "\"pending\":true");
+    assertThat(replayOf("hotel")).isEqualTo(CommandReplay.DELIVER);
+    done("hotel");
+    answer("pay", "\"refused\":\"no money\"");
+
+    assertThat(List.of("flight", "hotel", "pay"))
+        .map(this::replayOf)
+        .containsExactly(CommandReplay.DELIVER, CommandReplay.REPORT, CommandReplay.SKIP);
+    answer("flight", "\"refused\":\"full in the replay\"");
+    assertThat(desk().find(id).orElseThrow())
+        .asString()
+        .contains("step flight counts as done, and its service says: refused");
+  }
+
+  private CommandReplay replayOf(String step) {
+    return SagaReplies.replayOf(messages(step).getFirst(), fixture.storage.tables());
   }
 }

@@ -88,8 +88,9 @@ public interface OffsetServices {
 
   /**
    * Returns the age of the oldest message that a group can still receive from this broker: after an
-   * offset reset, from the archive, as a retry, or as a resent dead letter. A copy is as old as its
-   * original. The result may be too large, and is zero if there is no message.
+   * offset reset, from the archive, as a retry, as a resent dead letter, or from a batch that a
+   * relay keeps. A copy is as old as its original. The result may be too large, and is zero if
+   * there is no message.
    *
    * @param topics the group's topics, besides those in which the group has offsets
    */

@@ -112,6 +112,7 @@ interface StoredFeature {
         List.of(
             new StoredOutbox(clients),
             new StoredOutboxBatches(clients),
+            new StoredCheckpoints(clients),
             new StoredPause(clients),
             new StoredDeadLetters(clients),
             new StoredWaitingCommits(clients),

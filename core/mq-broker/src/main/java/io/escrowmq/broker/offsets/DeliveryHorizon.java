@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,7 +32,8 @@ import java.util.stream.Stream;
  * Finds the oldest message that a consumer group can still receive, so that applications know which
  * deduplication records they can delete. The result comes from the stored messages, including the
  * archive, instead of the retention settings. Failed messages of other groups count too, because an
- * operator can move them to their topic. Thread-safe; blocks.
+ * operator can move them to their topic. So do the batches that outbox relays keep. Thread-safe;
+ * blocks.
  */
 public final class DeliveryHorizon {
 
@@ -44,15 +46,21 @@ public final class DeliveryHorizon {
   private final TopicManager topicManager;
   private final OffsetTable offsets;
   private final TimeSource time;
+  private final LongSupplier keepSentMs;
   private final HeldRetrySummary heldRetries;
   private final Map<QueueId, FailedMessageSummary> summaries = new HashMap<>();
 
   public DeliveryHorizon(
-      Storage storage, TopicManager topicManager, OffsetTable offsets, TimeSource time) {
+      Storage storage,
+      TopicManager topicManager,
+      OffsetTable offsets,
+      TimeSource time,
+      LongSupplier keepSentMs) {
     this.storage = storage;
     this.topicManager = topicManager;
     this.offsets = offsets;
     this.time = time;
+    this.keepSentMs = keepSentMs;
     this.heldRetries =
         new HeldRetrySummary(storage, time, topic -> topicManager.find(topic) != null);
   }
@@ -70,7 +78,7 @@ public final class DeliveryHorizon {
     topics.add(TopicNames.deadLetterOf(group));
     topics.removeIf(topic -> topicManager.find(topic) == null);
     long oldestMs = oldestMs(topics);
-    return Duration.ofMillis(Math.max(0, time.nowMs() - oldestMs));
+    return Duration.ofMillis(Math.max(keepSentMs.getAsLong(), time.nowMs() - oldestMs));
   }
 
   private long oldestMs(Set<String> topics) {

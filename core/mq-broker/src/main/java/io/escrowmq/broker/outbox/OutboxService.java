@@ -78,13 +78,6 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
     this.reconciler = reconciler;
   }
 
-  /**
-   * Returns the longest time for which a relay can send a batch again; 0 if no relay keeps batches.
-   */
-  public long longestKeepSentMs() {
-    return senders.longestKeepSentMs();
-  }
-
   @Override
   public CompletionStage<OutboxPosition> claim(OutboxLease lease) {
     return decide(lease, writer::writeAndWait, row -> claim(lease, row));

@@ -67,7 +67,7 @@ final class EveryRequest {
                 + "recallHandle statsName statsKey filterGroups username saga reason site")) {
       fields.put(text, "x");
     }
-    fields.putAll(Map.of("source", "x", "epoch", "1", "holder", "x"));
+    fields.putAll(Map.of("source", "x", "epoch", "1", "holder", "x", "member", "x"));
     fields.putAll(Map.of("waitingRows", "0", "oldestAgeMs", "0", "rejectedRows", "0"));
     fields.put("readable", "false");
     fields.put("subject", "User:x");

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.dev.mariadb.DevMySql;
+import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.StepRefused;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
@@ -263,6 +266,22 @@ final class CheckpointsIT {
   }
 
   @Test
+  void aReplayWithOtherContentBecomesADeadLetterAndBlocksNoQueue() throws SQLException {
+    String id = DerivedIds.of("upstream", "", "1", name, 0);
+    for (String text : List.of("first", "changed")) {
+      client.send(Wire.with(Outgoing.to(name, text).orderedBy("ann"), PropertyCodec.ID, id));
+    }
+    send(0, 1);
+    Database database = postgres(name);
+
+    start(database, InOrder.class, "half");
+
+    until(() -> database.entries().size() == 2);
+    assertThat(database.entries()).containsExactly("first", "credit-0");
+    assertThat(running.server().get("/api/v1/dead-letters/" + name)).contains(id);
+  }
+
+  @Test
   void theSettingIsRefusedWithoutItsTableOrADatabase() {
     ApplicationContextRunner application =
         new ApplicationContextRunner()
@@ -286,7 +305,9 @@ final class CheckpointsIT {
   @Tag("campaign")
   @Tag("mysql")
   void twoInstancesRecoverOnMySql() throws SQLException {
-    Database database = closeLater(new Database(closeLater(DevMySql.start()).url(name)));
+    DevMySql server = closeLater(DevMySql.start());
+    server.execute("create database " + name);
+    Database database = closeLater(new Database(server.adminUrl(name)));
 
     assertThat(creditAcrossRestore(database, InOrder.class, "outbox", 2)).isEqualTo(texts(0, 15));
   }

@@ -1,6 +1,8 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.inbox.ReusedKeyException;
 import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
+import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
 import io.escrowmq.light.internal.CauseChain;
@@ -235,7 +237,11 @@ final class ListenerInvoker {
       return NextStep.DONE;
     }
     boolean last = !outage && attempt >= listenerConfig.listenerRetryPolicy().maxAttempts();
-    NextStep defaultStep = committed ? NextStep.DONE : stepAfterRollback(last, outage, failure);
+    // A replayed sender has changed the content. Retries would only block an ordered queue.
+    boolean changedInReplay =
+        failure instanceof ReusedKeyException && DerivedIds.isDerived(message.id());
+    NextStep defaultStep =
+        committed ? NextStep.DONE : stepAfterRollback(last || changedInReplay, outage, failure);
     try {
       NextStep wanted =
           collaborators
