@@ -1,5 +1,6 @@
 package io.escrowmq.links;
 
+import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.links.protocol.Incarnation;
 import io.escrowmq.links.protocol.LinkLimits;
@@ -32,13 +33,15 @@ final class IncarnationLog {
 
   private final Storage storage;
   private final LinkTables tables;
+  private final ShardHistory shard;
   private final long id;
   private final Map<String, List<Long>> endsAtStart = new TreeMap<>();
   private List<Incarnation> history = List.of();
 
-  IncarnationLog(Storage storage, LinkTables tables, long id) {
+  IncarnationLog(Storage storage, LinkTables tables, ShardHistory shard, long id) {
     this.storage = storage;
     this.tables = tables;
+    this.shard = shard;
     this.id = id;
   }
 
@@ -146,5 +149,18 @@ final class IncarnationLog {
       }
     }
     return ends;
+  }
+
+  /**
+   * Returns the queue's end at the last opening of the shard that precedes an offset, or -1. The
+   * result can be above the fork, which the receiver's {@link ForkVerifier} then notices.
+   */
+  long endAtOpeningBefore(QueueId queue, long offset) {
+    return shard
+        .beginningsSince(0)
+        .map(beganMs -> storage.log().offsetAt(queue, beganMs + 1))
+        .filter(end -> end < offset)
+        .findFirst()
+        .orElse(-1);
   }
 }

@@ -196,12 +196,26 @@ final class LinkSource {
             : outbound.acknowledgedOffset(peer.site(), queue);
     QueueBounds bounds = log.bounds(queue);
     long localStart = Math.clamp(storage.archivedBelow(queue), bounds.min(), bounds.max());
+    boolean unrecordedRestart = restarted && forkOffset < 0;
+    Comparison comparison =
+        position == null ? Comparison.UNAVAILABLE : compare(position, unrecordedRestart);
     return new SourceQueue(
         queue,
         new QueueBounds(localStart, bounds.max()),
-        forkOffset,
-        position == null ? Comparison.UNAVAILABLE : compare(position, restarted && forkOffset < 0),
+        position != null && needsUnrecordedFork(position, comparison, bounds, unrecordedRestart)
+            ? incarnations.endAtOpeningBefore(queue, position.next())
+            : forkOffset,
+        comparison,
         Math.min(start, bounds.max()));
+  }
+
+  /**
+   * Whether the position is lost, and the restored store dates from before the queue was linked.
+   */
+  private static boolean needsUnrecordedFork(
+      LinkPosition position, Comparison comparison, QueueBounds bounds, boolean unrecordedRestart) {
+    return (unrecordedRestart || position.state() == LinkPosition.State.UNVERIFIED)
+        && (comparison == Comparison.DIFFERS || position.next() > bounds.max());
   }
 
   private Map<String, String> refusals(LinkPeer peer, List<String> topics) {

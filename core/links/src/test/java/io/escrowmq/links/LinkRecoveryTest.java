@@ -225,12 +225,24 @@ final class LinkRecoveryTest {
   }
 
   @Test
-  void aDifferentMessageBeforeThePositionStopsTheQueue() {
+  void aSourceThatIsRestoredToATimeBeforeItsLinkResumes() {
     shop.send(SALES, "a");
     Storage beforeTheFirstLink = shop.backup();
     sendAndCopy("b");
     shop.startOn(beforeTheFirstLink);
     shop.time.advanceMs(10);
+    sendAndCopy("c", "d");
+    assertCentreHas("a", "b", "c", "d");
+  }
+
+  @Test
+  void aDifferentMessageBeforeThePositionStopsTheQueue() {
+    shop.send(SALES, "a");
+    Storage beforeTheFirstLink = shop.backup();
+    sendAndCopy("b");
+    // In the millisecond of the opening, the store's history cannot tell old from new messages.
+    shop.time.advanceMs(10);
+    shop.startOn(beforeTheFirstLink);
     sendAndCopy("c", "d");
     assertCentreHas("a", "b");
     assertThat(centre.stoppedQueue(shop).stopReason()).contains("no longer has the message");

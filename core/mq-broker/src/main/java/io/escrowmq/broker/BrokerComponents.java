@@ -231,7 +231,9 @@ final class BrokerComponents {
             core.topicManager(),
             sending.encoder,
             core.audit(),
-            core.counters());
+            core.counters(),
+            core.recovery(),
+            core.shardHistory());
     core.catalog()
         .beforeApply(next -> receiver.beforeCatalogChange(core.catalog().lastApplied(), next));
     return new ShardForwarder(core.storage(), core.runtime(), receiver);

@@ -13,7 +13,6 @@ import io.escrowmq.broker.recovery.Repair;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
-import io.escrowmq.broker.streams.StreamTaskFence;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.audit.Author;
@@ -37,9 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports rewinds, in which the store went back to an earlier state and lost writes. A rewind that
- * an engine or a command has recorded in the store also fences the stream tasks, and arms the
- * {@link RewindGuard} for all consumers for a day. A client's proof affects no other client.
- * Thread-safe.
+ * an engine or a command has recorded in the store also arms the {@link RewindGuard} for all
+ * consumers for a day. A client's proof affects no other client. Thread-safe.
  */
 public final class StoreRewinds {
 
@@ -133,17 +131,13 @@ public final class StoreRewinds {
     return guard;
   }
 
-  /**
-   * Loads the rewinds, and for each new rewind fences all stream tasks and writes audit records.
-   * Must be called before stream applications are loaded. Blocks.
-   */
+  /** Loads the recorded rewinds, and reports the new ones. Blocks. */
   void load(String broker) {
     List<StoreRewind> rewinds =
         RewindRows.decode(TableScan.all(storage.tables(), RewindRows.TABLE));
     for (StoreRewind rewind : rewinds) {
       RecoveryId _ = openEvent(rewind.keptUntilMs(), rewind.atMs());
       if (storage.tables().get(HANDLED, keyOf(rewind)).isEmpty()) {
-        StreamTaskFence.fenceAll(storage);
         List<Mutation> changes = auditRecords(broker, rewind);
         changes.add(new Mutation.Put(HANDLED, keyOf(rewind), Bytes.EMPTY));
         StoreWrites.inChunks(storage, changes);

@@ -79,4 +79,9 @@ public final class StoredAddresses {
     return new InetSocketAddress(
         text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
   }
+
+  /** Returns the mutation with which a copy forgets its original's addresses. */
+  public static Mutation deletion() {
+    return new Mutation.Delete(TABLE, KEY);
+  }
 }

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 
 /** Several brokers on memory stores, on one thread. Sleeping advances the clock and runs timers. */
 public final class CatalogCluster implements AutoCloseable {
-  private final ManualTimeSource manual = new ManualTimeSource();
+  final ManualTimeSource manual = new ManualTimeSource();
   private final ManualScheduler scheduler = new ManualScheduler(manual);
   private final List<Storage> stores = new ArrayList<>();
   private final Map<Integer, MessageBroker> brokers = new TreeMap<>();

@@ -130,6 +130,7 @@ final class ShardForwardingTest {
     assertInQueuesOf(layout(), "1", "2", "3", "4");
     assertThat(intake.rejected).isEmpty();
     assertThat(total("forward-waiting-messages")).isZero();
+    cluster.pass(Duration.ofSeconds(70));
     assertThat(TableScan.all(cluster.storage(0).tables(), "forward"))
         .extracting(it -> it.key().asUtf8())
         .containsExactly("sent/1", "sent/2");
@@ -239,11 +240,12 @@ final class ShardForwardingTest {
   }
 
   @Test
-  void aRestoredSourceLosesNoNewRowAndARestoredTargetReportsItsLoss() {
+  void aRestoredSourceLosesNoNewRowAndARestoredTargetRepairsOrReportsItsLoss() {
     open(BrokerSettings.DEFAULT, true);
     place("orders", 1, 1);
     Storage source = cluster.backUp(0);
     Storage target = cluster.backUp(1);
+    Storage oldTarget = cluster.backUp(1);
     enqueue("1");
     settle();
     cluster.restore(0, source);
@@ -254,11 +256,18 @@ final class ShardForwardingTest {
 
     cluster.restore(1, target);
     connect(1);
+    settle();
+    assertInQueuesOf(layout(), "2");
+
+    cluster.pass(Duration.ofSeconds(70));
+    cluster.restore(1, oldTarget);
+    connect(1);
+    settle();
+    assertThat(TableScan.all(cluster.storage(1).tables(), "audit"))
+        .anyMatch(it -> it.value().asUtf8().contains("forward.lost"));
     enqueue("3");
     settle();
     assertInQueuesOf(layout(), "3");
-    assertThat(TableScan.all(cluster.storage(1).tables(), "audit"))
-        .anyMatch(it -> it.value().asUtf8().contains("forward.lost"));
   }
 
   private void open(BrokerSettings settings, boolean upgraded) {

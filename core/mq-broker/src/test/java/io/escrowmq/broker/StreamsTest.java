@@ -22,8 +22,6 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
-import io.escrowmq.spi.storage.rewind.RewindRows;
-import io.escrowmq.spi.storage.rewind.StoreRewind;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
@@ -42,7 +40,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -219,10 +216,8 @@ final class StreamsTest {
   }
 
   @Test
-  void afterARewindOfTheStoreNoInstanceCommitsWhatItReadBefore() {
+  void afterAnOpeningOfTheStoreNoInstanceCommitsWhatItReadBefore() {
     Commit stale = commit("app", taken("app", SOURCE), List.of(), result("out", "", "stale"));
-    StoreRewind rewind = new StoreRewind(fixture.time.nowMs(), 1, 2, true, new TreeMap<>());
-    BrokerFixture.get(fixture.storage.write(WriteBatch.of(RewindRows.encode(rewind).getFirst())));
     fixture.restart();
     assertThat(send(stale)).isEqualTo(Commit.Verdict.FENCED);
     assertThat(fixture.bodies("out", 0)).isEmpty();

@@ -1,11 +1,16 @@
 package io.escrowmq.node;
 
 import io.escrowmq.archive.catalog.ArchiveIdentityRow;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException.Reason;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.ShardFiles;
+import io.escrowmq.spi.storage.ShardLeases;
+import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
@@ -20,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Opens the store of a stopped server, for commands that read or fill the store. */
@@ -31,6 +37,7 @@ public final class OfflineStore {
    */
   private static final Duration UNLIMITED_RETENTION = Duration.ofDays(36_500);
 
+  private static final Duration COMMAND_LEASE = Duration.ofMinutes(1);
   private static final String RETENTION_INTERVAL = "retention-interval-ms";
   private static final String WRITE_DEADLINE = "write-deadline-ms";
 
@@ -148,22 +155,106 @@ public final class OfflineStore {
    * archive's bucket, which the original store may still use.
    */
   public static void markArchiveAsCopy(StoreLocation location, StorageContext context) {
+    amend(
+        location, context, store -> ArchiveIdentityRow.copyMark(store.tables()).stream().toList());
+  }
+
+  /** Writes one batch to each shard of the location. Blocks. */
+  public static void amend(
+      StoreLocation location, StorageContext context, Function<Storage, List<Mutation>> change) {
     StorageProvider engine = engine(location);
     if (engine.shardFiles().isEmpty()) {
       try (Storage store = open(location, context)) {
-        ArchiveIdentityRow.markAsCopy(store);
+        amend(location, store, change);
       }
       return;
     }
     StorageSettings settings = offlineSettings(engine, location.settings());
-    for (int shard : shards(location)) {
-      Optional<Mutation> mark;
+    for (int shard :
+        location.shard() == StoreLocation.ONLY_SHARD
+            ? shards(location)
+            : List.of(location.shard())) {
+      List<Mutation> mutations;
       try (Storage store = read(location.withShard(shard), context)) {
-        mark = ArchiveIdentityRow.copyMark(store.tables());
+        mutations = change.apply(store);
       }
-      mark.ifPresent(it ->
-          engine.shardFiles().orElseThrow().write(settings, context, shard, WriteBatch.of(it)));
+      if (!mutations.isEmpty()) {
+        translateErrors(
+            location,
+            () -> {
+              engine
+                  .shardFiles()
+                  .orElseThrow()
+                  .write(settings, context, shard, new WriteBatch(mutations, Optional.empty()));
+              return shard;
+            });
+      }
     }
+  }
+
+  private static void amend(
+      StoreLocation location, Storage store, Function<Storage, List<Mutation>> change) {
+    try {
+      BrokerExceptions.run(() -> StoreWrites.inChunks(store, change.apply(store)));
+    } catch (BrokerException e) {
+      throw new StorageCopyException(
+          Reason.FAILED, location.name() + ": " + e.getMessage(), e.remedy(), e);
+    }
+  }
+
+  /**
+   * Like {@link #amend}, for a database that servers share. Refuses a database with a running
+   * server.
+   *
+   * @param lease the time after which the leases of stopped servers have expired
+   */
+  public static void amendShared(
+      StoreLocation location,
+      StorageContext context,
+      Duration lease,
+      Function<Storage, List<Mutation>> change) {
+    StorageProvider engine = engine(location);
+    translateErrors(
+        location,
+        () -> {
+          try (SharedStore store =
+              engine
+                  .share(offlineSettings(engine, location.settings()), context, 1)
+                  .orElseThrow(() ->
+                      StorageException.refused(
+                          "servers cannot share this store", "Set escrowmq.cluster.shards=0."))) {
+            if (hasServers(store)) {
+              context.time().sleep(lease);
+            }
+            if (hasServers(store)) {
+              throw inUse();
+            }
+            for (ShardLeases.ShardState shard : store.leases().shards()) {
+              var taken =
+                  store
+                      .leases()
+                      .acquire(shard.shard(), "command-" + context.time().nowMs(), COMMAND_LEASE)
+                      .orElseThrow(OfflineStore::inUse);
+              try (Storage opened = StoreFeatures.CURRENT.requireReadable(store.open(taken))) {
+                amend(location, opened, change);
+              } finally {
+                store.leases().release(taken);
+              }
+            }
+            return location;
+          }
+        });
+  }
+
+  private static boolean hasServers(SharedStore store) {
+    return !store.register().servers().isEmpty()
+        || store.leases().shards().stream().anyMatch(ShardLeases.ShardState::current);
+  }
+
+  private static StorageException inUse() {
+    return StorageException.refused(
+        "a server is running on this database",
+        "Check that the settings name the right database, and stop all of its servers.");
   }
 
   private static int shard(StoreLocation location, ShardFiles files) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.links.connector.SiteSettings;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.node.StorageCopyException.Reason;
@@ -22,6 +23,7 @@ import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.copy.CopyStep;
+import io.escrowmq.spi.storage.rewind.RewindRows;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -204,6 +206,9 @@ final class BackupsTest {
     assertThat(restored.records()).isGreaterThanOrEqualTo(MESSAGES);
     try (Storage storage = OfflineStore.open(storeLocation, StorageContext.system())) {
       assertThat(storage.log().bounds(QUEUE).max()).isEqualTo(MESSAGES);
+      assertThat(RewindRows.decode(TableScan.all(storage.tables(), RewindRows.TABLE)))
+          .extracting(it -> it.resumeOffset(QUEUE))
+          .containsExactly((long) MESSAGES);
       assertThat(storage.escrow().scan(HoldKind.TRANSACTION, Optional.empty(), 10)).hasSize(1);
     }
   }

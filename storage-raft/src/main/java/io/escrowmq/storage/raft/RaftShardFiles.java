@@ -1,6 +1,7 @@
 package io.escrowmq.storage.raft;
 
 import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.ShardFiles;
 import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
@@ -8,6 +9,7 @@ import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
 import io.escrowmq.storage.commitlog.CommitLogStorageProvider;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
@@ -15,7 +17,6 @@ import io.escrowmq.storage.raft.format.LogChunkCodec;
 import io.escrowmq.storage.raft.library.FolderTree;
 import io.escrowmq.storage.raft.members.MemberList;
 import io.escrowmq.storage.raft.standby.OfflineLeader;
-import io.escrowmq.storage.raft.standby.PromotionRewindFactory;
 import io.escrowmq.storage.raft.standby.StandbyFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -151,7 +152,7 @@ final class RaftShardFiles implements ShardFiles {
         if (store.end() == 0) {
           throw notReplicated();
         }
-        rewinds.add(PromotionRewindFactory.of(store.reads().log(), context.time().nowMs()));
+        rewinds.add(StoreRewind.atEndOf(store.reads().log(), 0, context.time().nowMs()));
       }
     }
     if (!preview) {
@@ -197,7 +198,11 @@ final class RaftShardFiles implements ShardFiles {
       for (int shard = 0; shard < rewinds.size(); shard++) {
         FolderTree.delete(raftDirectory(settings, shard));
         Disk.real().forceDirectory(RaftCluster.directory(settings, shard));
-        write(settings, context, shard, PromotionRewindFactory.batchOf(rewinds.get(shard)));
+        write(
+            settings,
+            context,
+            shard,
+            WriteBatch.of(RewindRows.encode(rewinds.get(shard)).toArray(Mutation[]::new)));
       }
       Files.deleteIfExists(members);
       Files.deleteIfExists(members.resolveSibling("witness"));

@@ -114,6 +114,7 @@ interface StoredFeature {
             new StoredOutboxBatches(clients),
             new StoredCheckpoints(clients),
             new StoredPause(clients),
+            new StoredIds(clients),
             new StoredDeadLetters(clients),
             new StoredWaitingCommits(clients),
             new StoredProposal(clients)));

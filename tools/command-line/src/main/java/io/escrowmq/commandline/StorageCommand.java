@@ -1,18 +1,25 @@
 package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ConfirmationOption;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.node.ClusterSettings;
+import io.escrowmq.node.backup.StoreAmendments;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.ShardGrants;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
+import io.escrowmq.tx.RandomBytesSource;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 import picocli.CommandLine.Unmatched;
 
 /** {@code mq storage}: operations on a store without a running server. */
@@ -22,6 +29,8 @@ import picocli.CommandLine.Unmatched;
     subcommands = {
       StorageCommand.DdlCommand.class,
       StorageCopyCommand.class,
+      StorageCommand.DeclareRewindCommand.class,
+      StorageCommand.NewIdsCommand.class,
       StorageCommand.CheckCommand.class
     })
 final class StorageCommand extends ParentCommand {
@@ -133,6 +142,57 @@ final class StorageCommand extends ParentCommand {
       throw CliException.usage(
           "the storage check is a separate program",
           "Run it with the same options: " + java + " -jar " + jar);
+    }
+  }
+
+  @Command(
+      name = "declare-rewind",
+      description =
+          "Records that the store went back in time, so that pull consumers that keep their own offsets skip no new message. Run it after a restore of the database, before a server starts.")
+  static final class DeclareRewindCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private StoppedStoreOptions store = new StoppedStoreOptions();
+
+    @Override
+    public Integer call() {
+      store.amend(shard -> StoreAmendments.rewind(shard, 0, TimeSource.system()));
+      spec.commandLine()
+          .getOut()
+          .println("recorded a rewind of " + store.name() + "; start the servers");
+      return ExitCode.OK;
+    }
+  }
+
+  @Command(
+      name = "new-ids",
+      description =
+          "Makes a copy of a store a cluster of its own, for example for staging. The copy gives up the original's outboxes, intakes, archive and links, and its SQL jobs with deliveries are stopped. Run it before a server starts on the copy.")
+  static final class NewIdsCommand implements Callable<Integer> {
+    @Spec private CommandSpec spec;
+    @Mixin private StoppedStoreOptions store = new StoppedStoreOptions();
+    @Mixin private ConfirmationOption confirmation = new ConfirmationOption();
+
+    @Option(
+        names = "--allow-links",
+        description =
+            "Lets the copy connect to the sites in its settings, which must be test sites.")
+    private boolean allowLinks;
+
+    @Override
+    public Integer call() {
+      String name = store.name();
+      confirmation.require(
+          "give " + name + " new ids? Applications of the original cluster will refuse this store.",
+          "the ids were not changed");
+      store.amend(shard ->
+          StoreAmendments.newIds(
+              shard, allowLinks, RandomBytesSource.system(), TimeSource.system()));
+      spec.commandLine()
+          .getOut()
+          .println(
+              name
+                  + " has new ids, and its SQL jobs with deliveries are stopped; start the servers");
+      return ExitCode.OK;
     }
   }
 }

@@ -151,14 +151,7 @@ public final class StoreOption {
                     + " to get messages into servers that share a database, send them as a producer")
                 .formatted(option, settings.cluster().shards()));
       }
-      NodeSettings node = NodeSettingsFactory.from(settings);
-      String url = node.storage().options().get("url");
-      String where =
-          url == null || hasSecretUrl(node.storageType())
-              ? node.storage().directory().toString()
-              : withoutSecrets(url);
-      return new StoreLocation(
-          node.storageType(), node.storage(), node.storageType() + " in " + where);
+      return location(settings);
     } catch (NodeStartException e) {
       throw new IllegalArgumentException(
           SettingsProblems.all(e)
@@ -166,6 +159,17 @@ public final class StoreOption {
               .collect(Collectors.joining("\n", option + ": ", "")),
           e);
     }
+  }
+
+  static StoreLocation location(EscrowSettings settings) {
+    NodeSettings node = NodeSettingsFactory.from(settings);
+    String url = node.storage().options().get("url");
+    String where =
+        url == null || hasSecretUrl(node.storageType())
+            ? node.storage().directory().toString()
+            : withoutSecrets(url);
+    return new StoreLocation(
+        node.storageType(), node.storage(), node.storageType() + " in " + where);
   }
 
   private static boolean hasSecretUrl(String engine) {

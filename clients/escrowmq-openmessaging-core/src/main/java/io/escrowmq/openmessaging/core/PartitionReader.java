@@ -6,6 +6,7 @@ import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.light.internal.StoredMessage;
 import io.escrowmq.light.internal.SubscriptionFilter;
 import java.time.Duration;
@@ -58,6 +59,9 @@ public final class PartitionReader {
      */
     private long processed = ConsumerGroupSpec.NO_OFFSET;
 
+    /** The incarnation of the broker's store in which {@code next} is valid. */
+    private String incarnation = StoreIdentity.NO_INCARNATION;
+
     private boolean paused;
     private boolean pulling;
     private @Nullable InboundFrame response;
@@ -99,7 +103,7 @@ public final class PartitionReader {
     synchronized (lock) {
       for (QueueName queue : List.copyOf(cursors.keySet())) {
         if (scope.test(queue) && !partitions.contains(queue)) {
-          commitAsync(queue, Objects.requireNonNull(cursors.remove(queue)).processed);
+          commitAsync(queue, Objects.requireNonNull(cursors.remove(queue)));
         }
       }
       partitions.forEach(
@@ -123,7 +127,7 @@ public final class PartitionReader {
       cursors.values().forEach(cursor -> cursor.processed = cursor.next);
       if (System.nanoTime() - committedNanos >= COMMIT_INTERVAL_NANOS) {
         committedNanos = System.nanoTime();
-        cursors.forEach((queue, cursor) -> commitAsync(queue, cursor.processed));
+        cursors.forEach((queue, cursor) -> commitAsync(queue, cursor));
       }
       try {
         List<T> found = take(mapping);
@@ -164,6 +168,10 @@ public final class PartitionReader {
 
   private <T> List<T> messagesOf(
       QueueName queue, Cursor cursor, InboundFrame response, Function<FetchedMessage, T> mapping) {
+    cursor.incarnation = StoreIdentity.incarnationOf(response);
+    if (response.code() == ProtocolCodes.OFFSET_MOVED) {
+      cursor.processed = Math.min(cursor.processed, response.number("nextBeginOffset"));
+    }
     List<T> found = new ArrayList<>();
     for (StoredMessage message :
         response.code() == ProtocolCodes.SUCCESS
@@ -191,6 +199,7 @@ public final class PartitionReader {
 
   private void pull(QueueName queue, Cursor cursor) {
     ConsumerGroupSpec of = consumerGroupSpec;
+    String incarnation = cursor.incarnation;
     cursor.pulling = true;
     CompletableFuture<Long> from =
         cursor.next == ConsumerGroupSpec.NO_OFFSET
@@ -201,11 +210,12 @@ public final class PartitionReader {
                 connection.sendAsync(
                     queue.broker(),
                     of.pull(
-                        queue,
-                        Math.max(0, offset),
-                        PopReceiver.MAX_BATCH_SIZE,
-                        ConsumerGroupSpec.NO_OFFSET,
-                        true),
+                            queue,
+                            Math.max(0, offset),
+                            PopReceiver.MAX_BATCH_SIZE,
+                            ConsumerGroupSpec.NO_OFFSET,
+                            true)
+                        .with(StoreIdentity.INCARNATION, incarnation),
                     ProtocolCodes.NOTHING_PULLED))
             .whenComplete((response, failure) -> {
               if (failure == null) {
@@ -271,6 +281,9 @@ public final class PartitionReader {
     Cursor cursor = new Cursor(offset);
     cursor.paused = previous.paused;
     cursor.processed = previous.processed;
+    if (offset <= previous.next) {
+      cursor.incarnation = previous.incarnation;
+    }
     return cursor;
   }
 
@@ -331,7 +344,7 @@ public final class PartitionReader {
     List<CompletableFuture<?>> responses = new ArrayList<>();
     synchronized (lock) {
       cursors.values().forEach(cursor -> cursor.processed = cursor.next);
-      cursors.forEach((queue, cursor) -> responses.add(commit(queue, cursor.processed)));
+      cursors.forEach((queue, cursor) -> responses.add(commit(queue, cursor)));
     }
     DriverException.forEach(
         responses, response -> connection.await("the offsets were not committed", response));
@@ -344,7 +357,7 @@ public final class PartitionReader {
   public void close() {
     List<CompletableFuture<?>> responses = new ArrayList<>();
     synchronized (lock) {
-      cursors.forEach((queue, cursor) -> responses.add(commit(queue, cursor.processed)));
+      cursors.forEach((queue, cursor) -> responses.add(commit(queue, cursor)));
       cursors.clear();
     }
     try {
@@ -355,9 +368,9 @@ public final class PartitionReader {
     }
   }
 
-  private void commitAsync(QueueName queue, long offset) {
+  private void commitAsync(QueueName queue, Cursor cursor) {
     CompletableFuture<?> unused =
-        commit(queue, offset)
+        commit(queue, cursor)
             .exceptionally(failure -> {
               log.warn(
                   "{}",
@@ -367,10 +380,15 @@ public final class PartitionReader {
             });
   }
 
-  private CompletableFuture<?> commit(QueueName queue, long offset) {
-    return offset == ConsumerGroupSpec.NO_OFFSET
+  private CompletableFuture<?> commit(QueueName queue, Cursor cursor) {
+    return cursor.processed == ConsumerGroupSpec.NO_OFFSET
         ? CompletableFuture.completedFuture(true)
-        : connection.sendAsync(queue.broker(), consumerGroupSpec.commit(queue, offset), Set.of());
+        : connection.sendAsync(
+            queue.broker(),
+            consumerGroupSpec
+                .commit(queue, cursor.processed)
+                .with(StoreIdentity.INCARNATION, cursor.incarnation),
+            Set.of());
   }
 
   private ConsumerGroupSpec consumerGroupSpec() {

@@ -397,7 +397,7 @@ final class TaskRunner {
 
   private void onFenced() {
     log.info(
-        "{} has lost tasks on {} to another instance, and requests its share again",
+        "{} has lost tasks on {} to another instance or through a restart of the broker, and requests its share again",
         runnerContext.application(),
         runnerContext.home());
     discardState();

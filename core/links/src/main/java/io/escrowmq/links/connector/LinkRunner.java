@@ -1,12 +1,15 @@
 package io.escrowmq.links.connector;
 
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.incarnations.StoreIds;
 import io.escrowmq.links.ConnectorState;
 import io.escrowmq.links.LinkEngine;
 import io.escrowmq.links.protocol.LinkEndpoint;
 import io.escrowmq.links.protocol.RemoteEndpoint;
 import io.escrowmq.links.session.LinkRoute;
 import io.escrowmq.links.session.TopicMapping;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -44,6 +47,12 @@ public final class LinkRunner implements ConnectorState {
 
   /** Applies the settings to a broker. Call before the broker accepts requests. */
   public static void configure(SiteSettings site, MessageBroker broker) {
+    if (!site.links().isEmpty() && StoreIds.hasLinkBan(broker.blocks().tables())) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "this store is a copy, and its links would replace those of its original",
+          "Delete the settings escrowmq.link.*. If they name only test sites, run './mq storage new-ids --allow-links'.");
+    }
     if (site.links().stream().anyMatch(it -> it.kind() == LinkSettings.Kind.ROCKETMQ)) {
       RocketMqLink.requireMigratedStore(LinkEngine.of(broker));
     }

@@ -92,15 +92,19 @@ public final class ResumeRules {
     return switch (position.state()) {
       case DIVERGED -> position;
       case RESUMING -> position.movedTo(queue.startOffset(), MessageFingerprint.NONE);
-      // A position that the source's store has recorded as acknowledged skips no message.
-      case UNVERIFIED ->
-          verify(
-              position.withState(State.ACTIVE, ""), queue, queue.startOffset() < position.next());
+      case UNVERIFIED -> resumeUnverified(position.withState(State.ACTIVE, ""), queue);
       case ACTIVE, REFUSED ->
           queue.forkOffset() >= 0 && queue.forkOffset() < position.next()
               ? position.movedTo(queue.forkOffset(), MessageFingerprint.NONE)
               : verify(position, queue, hasRestarted() && queue.forkOffset() < 0);
     };
+  }
+
+  /** A position that the source's store has recorded as acknowledged skips no message. */
+  private static LinkPosition resumeUnverified(LinkPosition position, SourceQueue queue) {
+    return queue.forkOffset() == 0
+        ? position.movedTo(0, MessageFingerprint.NONE)
+        : verify(position, queue, queue.startOffset() < position.next());
   }
 
   private boolean hasRestarted() {

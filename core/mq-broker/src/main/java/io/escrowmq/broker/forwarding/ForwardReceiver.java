@@ -2,7 +2,13 @@ package io.escrowmq.broker.forwarding;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.catalog.CatalogImage;
+import io.escrowmq.broker.incarnations.LostPeriod;
+import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.PeerShards;
@@ -11,6 +17,7 @@ import io.escrowmq.broker.sending.AdmittedMessage;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -35,6 +42,8 @@ public final class ForwardReceiver {
   private final SendRequestEncoder encoder;
   private final StoredAuditLog audit;
   private final BrokerCounters counters;
+  private final RecoveryLog recovery;
+  private final ShardHistory history;
 
   public ForwardReceiver(
       Storage storage,
@@ -42,13 +51,17 @@ public final class ForwardReceiver {
       TopicManager topics,
       SendRequestEncoder encoder,
       StoredAuditLog audit,
-      BrokerCounters counters) {
+      BrokerCounters counters,
+      RecoveryLog recovery,
+      ShardHistory history) {
     this.storage = storage;
     this.peers = peers;
     this.topics = topics;
     this.encoder = encoder;
     this.audit = audit;
     this.counters = counters;
+    this.recovery = recovery;
+    this.history = history;
   }
 
   /**
@@ -64,7 +77,8 @@ public final class ForwardReceiver {
   /** Stores all messages that the source holds for this shard. Returns whether it found any. */
   boolean catchUp(int source) {
     ForwardRows sourceRows = new ForwardRows(peers.tables(source));
-    long last = sourceRows.sentTo(peers.self()).sequence();
+    ForwardRows.Cursor sent = sourceRows.sentTo(peers.self());
+    long last = sent.sequence();
     boolean found = false;
     while (last > 0) {
       ForwardRows.Cursor cursor = new ForwardRows(storage.tables()).receivedFrom(source);
@@ -73,6 +87,9 @@ public final class ForwardReceiver {
               ? sourceRows.batches(peers.self(), cursor.sequence())
               : List.of();
       if (batches.isEmpty()) {
+        if (cursor.sequence() < last) {
+          skipLost(source, cursor, last, sent.total());
+        }
         break;
       }
       found = true;
@@ -95,8 +112,31 @@ public final class ForwardReceiver {
         sourceRows.messages(batches).stream().map(this::toWrite).toList();
     WriteBatch.Builder batch = WriteBatch.builder().durability(Durability.DURABLE);
     writes.forEach(it -> batch.add(it.mutation()));
+    if (first.previous() < cursor.sequence()) {
+      var period =
+          new LostPeriod(first.previous() / ForwardSender.SEQUENCES_PER_MS, first.sentAtMs());
+      batch.addAll(
+          unrepaired(
+              source,
+              period,
+              "Shard %s went back further than shard %s, and may have forwarded the enqueued messages of this period twice. Check the consumers that have no inbox."
+                  .formatted(source, peers.self())));
+    }
     batch.addAll(cursor.advanceTo(batches.getLast().sequence(), batches.getLast().total()));
     StoreWrites.atomic(storage, batch.build(), () -> writes.forEach(it -> it.onStored(counters)));
+  }
+
+  private List<Mutation> unrepaired(int source, LostPeriod period, String reason) {
+    RecoveryId event =
+        recovery.open(
+            RecoveryKind.BROKER_REWOUND,
+            "",
+            Long.toString(period.toMs()),
+            period.fromMs(),
+            period.toMs());
+    String subject = "forwards from shard " + source + " to shard " + peers.self();
+    return recovery.unrepaired(
+        event, new UnrepairedPeriod(subject, period.fromMs(), period.toMs(), reason));
   }
 
   /** Returns the leading batches that fit one write and have no gap between them. */
@@ -118,8 +158,17 @@ public final class ForwardReceiver {
   /** The source deletes only what this shard has stored, so a gap means that this shard lost it. */
   private void skipLost(int source, ForwardRows.Cursor cursor, long sequence, long total) {
 
+    if (!cursor.equals(new ForwardRows(storage.tables()).receivedFrom(source))) {
+      return; // another thread has stored the batches meanwhile
+    }
     long lost = Math.max(1, total - cursor.total());
     WriteBatch.Builder batch = WriteBatch.builder().addAll(cursor.advanceTo(sequence, total));
+    batch.addAll(
+        unrepaired(
+            source,
+            history.lostPeriod(""),
+            "Shard %s has lost %s enqueued messages, saga starts or step replies that shard %s had forwarded. Enqueue the messages of this period again, and check its sagas."
+                .formatted(peers.self(), lost, source)));
     batch.add(audit.record("forward.lost", "shard " + source, Map.of(), Map.of("messages", lost)));
     StoreWrites.atomic(
         storage,

@@ -10,7 +10,10 @@ import java.util.List;
 /** Keeps the batches for one other shard until that shard has stored them. Thread-safe; blocks. */
 final class ForwardSender {
 
-  private static final long SEQUENCES_PER_MS = 1_000;
+  static final long SEQUENCES_PER_MS = 1_000;
+
+  /** A target that has gone back further than this shard reads the kept batches again. */
+  private static final long KEEP_RECEIVED_MS = 60_000;
 
   private final int target;
   private final Storage storage;
@@ -70,10 +73,14 @@ final class ForwardSender {
   }
 
   private void deleteThrough(long sequence) {
+    long nowMs = runtime.time().nowMs();
     long deleted = 0;
     while (deleted < sequence) {
       List<ForwardRows.BatchHeader> received =
-          rows.batches(target, deleted).stream().filter(it -> it.sequence() <= sequence).toList();
+          rows.batches(target, deleted).stream()
+              .takeWhile(it ->
+                  it.sequence() <= sequence && Math.abs(nowMs - it.sentAtMs()) >= KEEP_RECEIVED_MS)
+              .toList();
       for (var part :
           StoreWrites.splitByDeletedBytes(received, ForwardRows.BatchHeader::sizeBytes)) {
         StoreWrites.inChunks(

@@ -14,6 +14,7 @@ import java.util.Optional;
  */
 public final class StoreIds {
   private static final Bytes SALT = Bytes.utf8("id-salt");
+  private static final Bytes LINK_BAN = Bytes.utf8("link-ban");
   private static final int ID_BYTES = 8;
 
   private StoreIds() {}
@@ -28,8 +29,7 @@ public final class StoreIds {
     return derived(firstShard, "cluster id").map(StoreIds::text);
   }
 
-  /** Returns the bytes of an id, which {@link #renewal} changes. */
-  public static Optional<byte[]> derived(Tables shard, String purpose) {
+  private static Optional<byte[]> derived(Tables shard, String purpose) {
     String salt = shard.get(ShardHistory.TABLE, SALT).map(it -> it.value().asUtf8()).orElse("");
     return ServerSecret.derived(shard, purpose + salt);
   }
@@ -37,6 +37,17 @@ public final class StoreIds {
   /** Returns the row that gives a closed shard new ids. */
   public static Mutation renewal(RandomBytesSource random) {
     return new Mutation.Put(ShardHistory.TABLE, SALT, Bytes.utf8(text(random.bytes(ID_BYTES))));
+  }
+
+  /** Returns the row that forbids or allows a copy to connect to other sites. */
+  public static Mutation linkBan(boolean banned) {
+    return banned
+        ? new Mutation.Put(ShardHistory.TABLE, LINK_BAN, Bytes.EMPTY)
+        : new Mutation.Delete(ShardHistory.TABLE, LINK_BAN);
+  }
+
+  public static boolean hasLinkBan(Tables shard) {
+    return shard.get(ShardHistory.TABLE, LINK_BAN).isPresent();
   }
 
   private static String text(byte[] id) {

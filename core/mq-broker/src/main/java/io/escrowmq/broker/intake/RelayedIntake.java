@@ -182,4 +182,9 @@ public final class RelayedIntake implements StoreIntake {
   public void close() {
     foreign.close();
   }
+
+  /** Returns the mutation with which a copy gives up its original's intake tables. */
+  public static Mutation nameDeletion() {
+    return new Mutation.Delete(TABLE, STORE);
+  }
 }

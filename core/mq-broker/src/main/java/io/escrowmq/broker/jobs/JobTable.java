@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,6 +79,22 @@ public final class JobTable implements JobAdmin {
       logins.put(name, login);
     }
     return Optional.of(login.principal());
+  }
+
+  /** Returns the rows that stop the jobs with external destinations in a closed shard. Blocks. */
+  public static List<Mutation> stopDeliveries(Tables shard) {
+    List<Mutation> rows = new ArrayList<>();
+    for (TableRow row : TableScan.all(shard, TABLE)) {
+      StoredJob job = JobCodec.decode(row.key().asUtf8(), row.value());
+      if (!job.plan().deliveries().isEmpty()) {
+        rows.add(
+            new Mutation.Put(
+                TABLE,
+                row.key(),
+                JobCodec.encode(job.withControl(job.control().withStopped(true)))));
+      }
+    }
+    return rows;
   }
 
   /** Gives an added shard the cluster's jobs, which run only if every shard has them. Blocks. */

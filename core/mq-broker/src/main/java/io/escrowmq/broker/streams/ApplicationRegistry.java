@@ -89,7 +89,7 @@ final class ApplicationRegistry {
     this.inputQueues = inputQueues;
     this.audit = audit;
     for (ApplicationRow row : tables.applications()) {
-      tables.tasks(row.name()).forEach(add(row)::stored);
+      tables.tasks(row.name()).forEach(add(row)::loaded);
     }
   }
 

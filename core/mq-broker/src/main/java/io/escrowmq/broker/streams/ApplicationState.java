@@ -47,6 +47,7 @@ final class ApplicationState {
   private final Map<String, WriterWatermarkGate> writerGates = new ConcurrentHashMap<>();
   private final Map<TaskName, TaskRow> rows = new ConcurrentHashMap<>();
   private final Map<QueueId, Long> publishedOffsets = new ConcurrentHashMap<>();
+  private final Map<TaskName, Long> epochsAtOpening = new ConcurrentHashMap<>();
   private volatile ApplicationRow row;
   private volatile long version;
   private volatile Refusal refusal = new Refusal("", 0);
@@ -76,6 +77,24 @@ final class ApplicationState {
     row = next;
     version = next.plan().version();
     assign(TaskAssignment::incrementRevision);
+  }
+
+  void loaded(TaskRow task) {
+    epochsAtOpening.put(task.name(), task.epoch());
+    stored(task);
+  }
+
+  /**
+   * Whether the task's owner dates from before this opening of the shard. Such an owner is fenced:
+   * the store may have gone back in time, and the owner's next commit would then skip new messages.
+   */
+  boolean hasEarlierOwner(TaskRow task) {
+    return epochsAtOpening.getOrDefault(task.name(), -1L) == task.epoch();
+  }
+
+  /** Whether no task has been taken since this opening, so that fetches may have lost positions. */
+  boolean hasOnlyEarlierOwners() {
+    return !rows.isEmpty() && rows.values().stream().allMatch(this::hasEarlierOwner);
   }
 
   void stored(TaskRow task) {

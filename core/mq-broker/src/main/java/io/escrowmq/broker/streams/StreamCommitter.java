@@ -97,6 +97,9 @@ final class StreamCommitter {
             stored.rows().values().forEach(application::stored);
             return new Step.Complete<>(verdict);
           }
+          if (stored.rows().values().stream().anyMatch(application::hasEarlierOwner)) {
+            return new Step.Complete<>(Commit.Verdict.FENCED);
+          }
           if (reportedSizesMatch(application, commit)) {
             return write(application, commit, stored, from);
           }

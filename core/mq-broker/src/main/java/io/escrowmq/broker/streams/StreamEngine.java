@@ -296,8 +296,11 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
       TaskRow row =
           Optional.ofNullable(stored.rows().get(name))
               .orElseGet(() -> initialRow(application, name, activeMs));
-      if (!held.contains(Take.Held.of(row))) {
-        row = row.takenOver();
+      boolean earlierOwner = application.hasEarlierOwner(row);
+      if (earlierOwner || !held.contains(Take.Held.of(row))) {
+        // The time exceeds the epochs that lost writes may have assigned.
+        row =
+            earlierOwner ? row.withEpoch(Math.max(row.epoch() + 1, time.nowMs())) : row.takenOver();
         changes.addAll(stored.replacing(application.name(), row));
       }
       rows.add(row);

@@ -140,12 +140,15 @@ final class StreamEventReader {
     Map<String, String> steps = new HashMap<>();
     Map<String, String> inputs = new HashMap<>();
     List<QueueId> queues = new ArrayList<>(cursors.size());
+    boolean current = !application.hasOnlyEarlierOwners();
     for (ReadEvents.Cursor cursor : cursors) {
       String topic =
           (cursor.handedOver() ? steps : inputs)
               .computeIfAbsent(cursor.name(), _ -> topic(application.row(), cursor));
       QueueId queue = new QueueId(topic, cursor.queue());
-      if (cursor.committed() > 0 && cursor.committed() <= storage.log().bounds(queue).max()) {
+      if (current
+          && cursor.committed() > 0
+          && cursor.committed() <= storage.log().bounds(queue).max()) {
         application.publishOffset(queue, cursor.committed(), offsets);
       }
       queues.add(queue);

@@ -68,6 +68,8 @@ final class DeniedTopicTest {
           "OffsetServices.bounds",
           "OffsetServices.offsetAt",
           "Operations.isReady",
+          "PositionServices.identity",
+          "PositionServices.incarnation",
           "Operations.rates",
           "Operations.startedAtMs",
           "Operations.statistics",

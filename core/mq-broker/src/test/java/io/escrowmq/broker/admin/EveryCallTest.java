@@ -28,6 +28,8 @@ final class EveryCallTest {
           "BrokerServices.isNameServer",
           // Load balancers do not log in.
           "Operations.isReady",
+          "PositionServices.identity",
+          "PositionServices.incarnation",
           // Says whether there is something to hide, and nothing about it.
           "SendPipeline.flush",
           "TransactionServices.hasOwnCheck",

@@ -99,6 +99,7 @@ public final class BackupRestore {
       StoreLocation restored = new StoreLocation(to.type(), inDirectory(fresh), to.name());
       Verification verified = OfflineStore.verify(restored, context);
       OfflineStore.markArchiveAsCopy(restored, context);
+      recordRewind(restored, folder);
       Files.deleteIfExists(directory);
       Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
       FileTree.sync(directory);
@@ -106,6 +107,12 @@ public final class BackupRestore {
     } finally {
       FileTree.delete(fresh);
     }
+  }
+
+  private void recordRewind(StoreLocation restored, BackupFolder folder) {
+    long takenAtMs = folder.manifest().takenAt().toEpochMilli();
+    OfflineStore.amend(
+        restored, context, it -> StoreAmendments.rewind(it, takenAtMs, context.time()));
   }
 
   private StorageSettings inDirectory(Path directory) {
@@ -132,6 +139,7 @@ public final class BackupRestore {
           BackupFolder.location(folder.manifest().engine(), scratch, "the backup " + backup)
               .withShard(shard);
       CopyFigures copied = new StorageCopy(from, to, true, context).run(progress);
+      recordRewind(OfflineStore.isSharded(to) ? to.withShard(Math.max(to.shard(), 0)) : to, folder);
       long records = copied.messages() + copied.holds() + copied.decisions() + copied.rows();
       return new Restored(folder.manifest().takenAt(), records, copied.messageBytes());
     } finally {

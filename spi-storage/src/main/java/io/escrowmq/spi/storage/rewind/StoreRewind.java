@@ -1,7 +1,12 @@
 package io.escrowmq.spi.storage.rewind;
 
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueListing;
+import io.escrowmq.spi.storage.ReadLimits;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Locale;
@@ -31,6 +36,26 @@ public record StoreRewind(
 
   public StoreRewind {
     queues = Collections.unmodifiableSortedMap(new TreeMap<>(queues));
+  }
+
+  /**
+   * Describes a restored or promoted store, which may lack any number of later messages. Blocks,
+   * and reads the last message of each queue.
+   *
+   * @param keptUntilMs a time before which the store has all writes; 0 if none is known
+   */
+  public static StoreRewind atEndOf(MessageLog log, long keptUntilMs, long nowMs) {
+    SortedMap<QueueId, QueueBounds> ends = new TreeMap<>();
+    long newestMs = keptUntilMs;
+    for (QueueId queue : QueueListing.all(log).toList()) {
+      long end = log.bounds(queue).max();
+      ends.put(queue, new QueueBounds(end, end));
+      try (MessageBatch last = log.read(queue, end - 1, new ReadLimits(1, 1))) {
+        newestMs =
+            last.messages().stream().mapToLong(Message::storeTimeMs).reduce(newestMs, Math::max);
+      }
+    }
+    return new StoreRewind(Math.max(nowMs, newestMs), newestMs, newestMs, false, ends);
   }
 
   /** Returns the number of messages that are known to be lost. */

@@ -1,0 +1,57 @@
+package io.escrowmq.node.backup;
+
+import io.escrowmq.archive.catalog.ArchiveIdentityRow;
+import io.escrowmq.broker.StoredAddresses;
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.incarnations.StoreIds;
+import io.escrowmq.broker.intake.RelayedIntake;
+import io.escrowmq.broker.jobs.JobTable;
+import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.rewind.RewindRows;
+import io.escrowmq.spi.storage.rewind.StoreRewind;
+import io.escrowmq.tx.RandomBytesSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The rows with which commands mark a closed shard as restored, or as a copy. The methods block.
+ */
+public final class StoreAmendments {
+  private StoreAmendments() {}
+
+  /**
+   * Returns the rows that record a rewind at the shard's present end.
+   *
+   * @param keptUntilMs a time before which the shard has all writes; 0 if none is known
+   */
+  public static List<Mutation> rewind(Storage shard, long keptUntilMs, TimeSource time) {
+    return List.copyOf(
+        RewindRows.encode(StoreRewind.atEndOf(shard.log(), keptUntilMs, time.nowMs())));
+  }
+
+  /** Returns the rows that give a copy new ids, and keep it from acting for its original. */
+  public static List<Mutation> newIds(
+      Storage shard, boolean allowLinks, RandomBytesSource random, TimeSource time) {
+    Tables tables = shard.tables();
+    List<Mutation> rows = new ArrayList<>(JobTable.stopDeliveries(tables));
+    ArchiveIdentityRow.copyMark(tables).ifPresent(rows::add);
+    rows.add(StoredAddresses.deletion());
+    rows.add(RelayedIntake.nameDeletion());
+    rows.add(StoreIds.linkBan(!allowLinks));
+    rows.add(StoreIds.renewal(random));
+    rows.add(
+        new StoredAuditLog(shard, time, 0)
+            .record(
+                Author.of("", "command"),
+                "storage.new-ids",
+                StoreIds.shardId(tables).orElse(""),
+                Map.of(),
+                Map.of("allowLinks", allowLinks)));
+    return rows;
+  }
+}
