@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -34,6 +35,7 @@ final class OutboxRecoveryTest {
   private final BrokerFixture fixture = BrokerFixture.withDefaults();
   private OutboxLease lease = new OutboxLease("bank", 1, "a");
   private long sequence;
+  private Supplier<MessageBroker> broker = () -> fixture.broker;
 
   @AfterEach
   void close() {
@@ -99,6 +101,24 @@ final class OutboxRecoveryTest {
   }
 
   @Test
+  void aMessageThatReturnsOnAnotherShardIsRemovedFromTheList() {
+    try (CatalogCluster cluster = new CatalogCluster(2)) {
+      broker = () -> cluster.broker(0);
+      claim("bank", KEEP_MS);
+      send("moved", "lost");
+      restoreSender("second", 0);
+      cluster.pass(Duration.ofSeconds(16));
+      assertThat(listed()).containsOnlyKeys("moved", "lost");
+
+      broker = () -> cluster.broker(1);
+      claim("bank", KEEP_MS);
+      send("moved");
+      cluster.pass(Duration.ofSeconds(4));
+      assertThat(listed()).containsOnlyKeys("lost");
+    }
+  }
+
+  @Test
   void aLiveOriginalShowsThatTheDatabaseIsACopy() {
     claim("bank", KEEP_MS);
     send("a");
@@ -159,17 +179,17 @@ final class OutboxRecoveryTest {
   }
 
   private RecoveryEvent event() {
-    return assertThat(fixture.broker.recovery().events().list()).singleElement().actual();
+    return assertThat(broker.get().recovery().events().list()).singleElement().actual();
   }
 
   private Map<String, Reason> listed() {
-    return fixture.broker.recovery().events().messages(event().id(), "", 100).messages().stream()
+    return broker.get().recovery().events().messages(event().id(), "", 100).messages().stream()
         .collect(Collectors.toMap(it -> it.message().messageId(), it -> it.message().reason()));
   }
 
   private void claim(String source, long keepMs) {
     lease = new OutboxLease(source, lease.epoch() + 1, "a");
-    sequence = get(fixture.broker.outboxes().claim(lease)).sequence();
+    sequence = get(broker.get().outboxes().claim(lease)).sequence();
     reconcile(keepMs, List.of());
   }
 
@@ -180,8 +200,8 @@ final class OutboxRecoveryTest {
 
   private Optional<List<Boolean>> reconcile(long keepMs, List<SentBatch> batches, Loss... losses) {
     return get(
-        fixture
-            .broker
+        broker
+            .get()
             .outboxes()
             .reconcile(
                 lease,
@@ -199,8 +219,8 @@ final class OutboxRecoveryTest {
   private void append(String identity, List<SendRequest> messages) {
     assertThat(
             get(
-                fixture
-                    .broker
+                broker
+                    .get()
                     .outboxes()
                     .append(new OutboxBatch(lease, sequence++, Bytes.utf8(identity), messages))))
         .isInstanceOf(OutboxAppendResult.Stored.class);

@@ -158,4 +158,28 @@ class OutboxModeIT {
               .until(() -> ApplicationHealth.of(context).status(), "UP"::equals);
         });
   }
+
+  @Test
+  void keepSentIsRefusedWithoutItsModeItsUnitOrItsTable(TestServer.Running server) {
+    ApplicationContextRunner runner =
+        new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
+            .withPropertyValues(
+                "escrowmq.client.servers=" + server.address(),
+                "escrowmq.client.transactions=outbox",
+                "escrowmq.client.create-tables=never",
+                "escrowmq.client.recovery.keep-sent=24h")
+            .withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:h2:mem:unkept"));
+    runner
+        .withPropertyValues("escrowmq.client.transactions=half")
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("needs the mode outbox"));
+    runner
+        .withPropertyValues("escrowmq.client.recovery.keep-sent=24")
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("1 second to 30 days"));
+    runner.run(context ->
+        assertThatThrownBy(context.getBean(Outbox.class)::resume)
+            .hasMessageContaining("escrow_outbox_sent is missing"));
+  }
 }
