@@ -25,11 +25,6 @@ import io.escrowmq.broker.operating.CheckRulesCatalogTable;
 import io.escrowmq.broker.operating.StoredValues;
 import io.escrowmq.broker.operating.UserCatalogTable;
 import io.escrowmq.broker.operating.UserTable;
-import io.escrowmq.broker.outbox.OutboxReconciler;
-import io.escrowmq.broker.outbox.OutboxService;
-import io.escrowmq.broker.outbox.RelayRegistry;
-import io.escrowmq.broker.outbox.SenderRegistry;
-import io.escrowmq.broker.outbox.SenderRewindReporter;
 import io.escrowmq.broker.quotas.QuotaCatalogTable;
 import io.escrowmq.broker.retention.TopicCleaner;
 import io.escrowmq.broker.runtime.AppendPoller;
@@ -83,14 +78,13 @@ final class BrokerComponents {
   final Operations operations;
   final StreamComponents streams;
   final LinkFeature links;
-  final OutboxService outboxes;
+  final OutboxComponents outboxes;
   final ShardForwarder forwarder;
   final DeviceSupport deviceSupport;
   private final PeriodicTaskRunner periodicTaskRunner;
   private final CounterRates rates;
   private final SagaEngine sagas;
-  private final SenderRegistry senders;
-  private final SenderRewindReporter senderRewinds;
+
   private final TopicCleaner cleaner;
   private final List<BrokerFeature> features;
   private final BrokerFeature.QueueWatcher[] queueWatchers;
@@ -111,10 +105,10 @@ final class BrokerComponents {
             new BrokerIdentity(
                 settings.cluster(), settings.name(), settings.region(), NOT_ADVERTISED));
     sending = new SendComponents(core, identity::get);
-    senders = new SenderRegistry(core.storage(), time);
+    outboxes = new OutboxComponents(core, sending);
     reading =
         new ReadComponents(
-            core, sending.redelivery, this::readsAsStream, senders::longestKeepSentMs);
+            core, sending.redelivery, this::readsAsStream, outboxes.senders::longestKeepSentMs);
     deviceSupport = devices();
     rates = new CounterRates(core.counters(), time);
     links = linkFactory.create(core, sending, reading, deviceSupport, random);
@@ -122,11 +116,7 @@ final class BrokerComponents {
     sagas = sagas();
     streams = streams();
     cleaner = core.newTopicCleaner(links.withUncopiedMessages(core.unread()));
-    RelayRegistry relays = new RelayRegistry(core.storage(), core.audit(), time);
 
-    senderRewinds =
-        new SenderRewindReporter(core.storage(), core.runtime(), relays, core.recovery());
-    outboxes = outboxes(relays);
     operations = operations();
     var readers =
         new ClusterReaders(core.runtime().peers(), time, ClusterReaders.MAX_AGE_FOR_CHANGES);
@@ -146,7 +136,7 @@ final class BrokerComponents {
             core.admissionControl(),
             streams.engine,
             links,
-            outboxes,
+            outboxes.service,
             reading.pullService,
             deviceSupport,
             core.topicManager().layouts(),
@@ -205,22 +195,6 @@ final class BrokerComponents {
         core.clock(),
         core.audit(),
         core.counters());
-  }
-
-  private OutboxService outboxes(RelayRegistry relays) {
-    return new OutboxService(
-        sending.messageWriter,
-        sending.admission,
-        core.counters(),
-        core.runtime(),
-        relays,
-        senders,
-        new OutboxReconciler(
-            core.storage().tables(),
-            core.runtime().time(),
-            senders,
-            senderRewinds,
-            core.recovery()));
   }
 
   private ShardForwarder forwarder() {
@@ -407,10 +381,7 @@ final class BrokerComponents {
         TopicLayouts.UPDATE_INTERVAL_MS,
         "updating resized topics",
         core.topicManager().layouts()::update);
-    periodicTaskRunner.every(
-        SenderRegistry.EXPIRY_INTERVAL_MS, "deleting old outbox batches", senders::deleteExpired);
-    periodicTaskRunner.every(
-        SenderRewindReporter.UPDATE_INTERVAL_MS, "reporting senders", senderRewinds::update);
+    outboxes.schedule(periodicTaskRunner);
     periodicTaskRunner.every(
         AddedQueueInitializer.RETRY_INTERVAL_MS,
         "starting groups in added queues",

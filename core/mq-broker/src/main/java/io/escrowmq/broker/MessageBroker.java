@@ -79,7 +79,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
     this.sending = quotas.throttled(components.sending.service);
     this.consuming = quotas.throttled(components.reading.pullService);
     this.streams = quotas.throttled(components.streams.engine);
-    this.outboxes = quotas.throttled(components.outboxes);
+    this.outboxes = quotas.throttled(components.outboxes.service);
   }
 
   /**

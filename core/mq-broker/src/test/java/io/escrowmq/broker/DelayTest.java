@@ -154,8 +154,11 @@ final class DelayTest {
 
   @Test
   void sleepsWhenNothingIsDue() {
+    int timers = fixture.scheduler.pending();
     fixture.pass(Duration.ofMinutes(10));
-    assertThat(fixture.scheduler.pending()).as("one timer for each periodic task").isLessThan(8);
+    assertThat(fixture.scheduler.pending())
+        .as("one timer for each periodic task")
+        .isEqualTo(timers);
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.recovery.UnresolvedMessage.Reason;
 import io.escrowmq.spi.protocol.OutboxBatch;
 import io.escrowmq.spi.protocol.SendRequest;
+import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
@@ -103,6 +104,8 @@ final class OutboxRecoveryTest {
   @Test
   void aMessageThatReturnsOnAnotherShardIsRemovedFromTheList() {
     try (CatalogCluster cluster = new CatalogCluster(2)) {
+      cluster.broker(1).topics().createOrUpdate(TopicConfig.of("orders", 1));
+      cluster.broker(0).topics().createOrUpdate(TopicConfig.of("orders", 1));
       broker = () -> cluster.broker(0);
       claim("bank", KEEP_MS);
       send("moved", "lost");
@@ -115,6 +118,22 @@ final class OutboxRecoveryTest {
       send("moved");
       cluster.pass(Duration.ofSeconds(4));
       assertThat(listed()).containsOnlyKeys("lost");
+    }
+  }
+
+  @Test
+  void aRouteFromBeforeARestoreCausesOnlyATemporaryRefusal() {
+    try (CatalogCluster cluster = new CatalogCluster(2)) {
+      cluster.broker(0).topics().createOrUpdate(TopicConfig.of("orders", 1));
+      cluster.settle();
+      broker = () -> cluster.broker(1);
+      claim("bank", KEEP_MS);
+      OutboxBatch batch =
+          new OutboxBatch(lease, sequence, Bytes.EMPTY, List.of(message("a").queue(-1).build()));
+      var refused = (OutboxAppendResult.Refused) get(broker.get().outboxes().append(batch));
+      assertThat(refused.refusals())
+          .extracting(OutboxAppendResult.Refusal::permanent)
+          .containsExactly(false);
     }
   }
 

@@ -175,7 +175,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
     for (int i = 0; i < messages.size(); i++) {
       SendRequest message = OutboxChecks.withoutSender(messages.get(i));
       try {
-        admission.fence().check(message);
+        admission.checkRoute(message);
       } catch (BrokerException e) {
         refusals.add(new Refusal(i, false, e.describe()));
         continue;

@@ -136,6 +136,14 @@ public final class MessageAdmission {
             () -> then.apply(request, topicManager.configured(topic.name()).orElse(topic)));
   }
 
+  /** Rejects a message that an outdated route has brought to this broker. */
+  public void checkRoute(SendRequest request) {
+    fence().check(request);
+    if (topicManager.find(request.topic()) == null) {
+      topicManager.requireNotPlacedElsewhere(request.topic());
+    }
+  }
+
   public LayoutFence fence() {
     return topicManager.layouts().fence();
   }

@@ -86,6 +86,9 @@ final class EveryRequest {
     if (code == RequestCodes.OUTBOX_APPEND) {
       return new byte[8]; // an empty identity and no messages
     }
+    if (code == RequestCodes.OUTBOX_RECONCILE) {
+      return new byte[21]; // an empty origin and empty lists
+    }
     if (code >= RequestCodes.TAKE_TASKS && code <= RequestCodes.OPEN_STREAMS) {
       return ofStreams(code);
     }

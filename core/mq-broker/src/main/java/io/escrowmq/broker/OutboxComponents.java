@@ -1,0 +1,45 @@
+package io.escrowmq.broker;
+
+import io.escrowmq.broker.outbox.OutboxReconciler;
+import io.escrowmq.broker.outbox.OutboxService;
+import io.escrowmq.broker.outbox.RelayRegistry;
+import io.escrowmq.broker.outbox.SenderRegistry;
+import io.escrowmq.broker.outbox.SenderRewindReporter;
+import io.escrowmq.spi.storage.TimeSource;
+
+/** Creates and wires the components that serve outbox relays. */
+final class OutboxComponents {
+
+  final OutboxService service;
+  final SenderRegistry senders;
+  private final SenderRewindReporter senderRewinds;
+
+  OutboxComponents(BrokerCore core, SendComponents sending) {
+    TimeSource time = core.runtime().time();
+    RelayRegistry relays = new RelayRegistry(core.storage(), core.audit(), time);
+    senders = new SenderRegistry(core.storage(), time);
+    senderRewinds =
+        new SenderRewindReporter(core.storage(), core.runtime(), relays, core.recovery());
+    OutboxReconciler reconciler =
+        new OutboxReconciler(
+            core.storage().tables(), time, senders, senderRewinds, core.recovery());
+    service =
+        new OutboxService(
+            sending.messageWriter,
+            sending.admission,
+            core.counters(),
+            core.runtime(),
+            relays,
+            senders,
+            reconciler);
+  }
+
+  void schedule(PeriodicTaskRunner tasks) {
+    tasks.every(
+        SenderRegistry.EXPIRY_INTERVAL_MS, "deleting old outbox batches", senders::deleteExpired);
+    tasks.every(
+        SenderRewindReporter.UPDATE_INTERVAL_MS,
+        "reporting restored senders",
+        senderRewinds::update);
+  }
+}
