@@ -56,7 +56,7 @@ public final class OutboxReconciler {
   }
 
   SourceUse probe(OutboxLease lease, long undecidedMs, RelayRegistry relays) {
-    if (!relays.hasReportedAfter(lease.source(), time.steadyMs() - MAX_SILENCE_MS)) {
+    if (!relays.mayBeAliveAfter(lease.source(), time.steadyMs() - MAX_SILENCE_MS)) {
       return SourceUse.FREE;
     }
     if (undecidedMs < MAX_UNDECIDED_MS) {

@@ -130,6 +130,12 @@ public final class RelayRegistry implements OutboxAdmin {
     return reportedMsByPosition.getOrDefault(positionKey, Long.MIN_VALUE) > steadyMs;
   }
 
+  /** Whether a source has reported after a time, or this broker has started too late to know. */
+  boolean mayBeAliveAfter(String source, long steadyMs) {
+    Relay relay = relays.get(source);
+    return relay != null && relay.heardMs() > steadyMs;
+  }
+
   void wakeAll() {
     relays.values().forEach(relay -> relay.signal().wake());
   }

@@ -46,7 +46,7 @@ final class OutboxRequestHandler {
               .thenApply(OutboxRequestHandler::result);
       case RequestCodes.OUTBOX_PROBE ->
           outboxes
-              .probe(lease(fields), fields.longNumber("undecidedMs"))
+              .probe(lease(fields), fields.longOr("undecidedMs", 0))
               .thenApply(use -> RemotingResponse.success(Map.of("result", use.name())));
       case RequestCodes.OUTBOX_RECONCILE ->
           outboxes
