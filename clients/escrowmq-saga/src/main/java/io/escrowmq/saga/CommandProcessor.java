@@ -1,5 +1,6 @@
 package io.escrowmq.saga;
 
+import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import java.util.List;
@@ -103,6 +104,9 @@ record CommandProcessor(
   }
 
   private StepReply failed(StepInterceptor.Command call, JsonMembers command, Throwable failure) {
+    if (failure instanceof CheckpointPendingException pending) {
+      throw pending; // without a reply, the server counts no attempt
+    }
     log.warn(
         "Step {} of saga {} with the key {} failed to {}; the server will retry",
         call.step(),

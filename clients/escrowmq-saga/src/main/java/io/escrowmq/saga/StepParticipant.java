@@ -2,6 +2,7 @@ package io.escrowmq.saga;
 
 import io.escrowmq.inbox.Fence;
 import io.escrowmq.inbox.PostgresFence;
+import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.saga.LocalTransactions.Purpose;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -64,7 +65,7 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
       return replyFor(run(attempt));
     } catch (Exception | Error e) { // any exception from the application
       Optional<String> reason = mayRefuse ? refusalIn(attempt, e) : Optional.empty();
-      if (reason.isEmpty()) {
+      if (reason.isEmpty() || e instanceof CheckpointPendingException) {
         throw e;
       }
       return replyFor(close(attempt, StepReply.reason(reason.get()), false));

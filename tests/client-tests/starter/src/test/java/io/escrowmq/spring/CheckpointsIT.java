@@ -341,6 +341,10 @@ final class CheckpointsIT {
     until(() ->
         staging.problems().toString().contains("is a copy") && production.entries().size() == 5);
     assertThat(copy.entries()).isEmpty();
+    assertThat(Thread.getAllStackTraces().keySet())
+        .as("both keep their JVM running")
+        .filteredOn(it -> it.getName().equals("escrowmq-checkpoints-" + name) && !it.isDaemon())
+        .hasSize(2);
   }
 
   @Test

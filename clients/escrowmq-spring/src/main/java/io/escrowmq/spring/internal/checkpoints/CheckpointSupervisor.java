@@ -7,7 +7,7 @@ import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ClientClock;
-import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import java.sql.SQLException;
@@ -110,10 +110,15 @@ public final class CheckpointSupervisor {
     return brokers.computeIfAbsent(broker, brokerFactory).remote().returnedAtMs();
   }
 
-  /** Starts the supervisor's thread. Further calls have no effect. */
+  /**
+   * Starts the supervisor's thread, which keeps the JVM running between subscriptions. Further
+   * calls have no effect.
+   */
   public void start(Subscriber subscriber) {
     if (running.compareAndSet(false, true)) {
-      DaemonThreads.start("checkpoints", () -> run(subscriber));
+      Thread thread = ListenerOptions.PLATFORM_THREADS.newThread(() -> run(subscriber));
+      thread.setName("escrowmq-checkpoints-" + group);
+      thread.start();
     }
   }
 
@@ -168,13 +173,17 @@ public final class CheckpointSupervisor {
    * A process that began on a copy stays out, even if the original stops. Any other process may be
    * seeing a failover before the other instances do.
    */
-  private void onCopy() {
+  private void onCopy() throws InterruptedException {
     if (!problem.equals(Optional.of(COPY))) {
       log.error("Group {} receives no messages: {}", group, COPY);
     }
     problem = Optional.of(COPY);
-    if (!everAccepted || !ClientClock.SYSTEM.trySleep(POLL_INTERVAL_MS)) {
-      stopped = true;
+    started.complete(false);
+    if (everAccepted) {
+      ClientClock.SYSTEM.sleep(POLL_INTERVAL_MS);
+    }
+    while (!everAccepted && !stopped) {
+      wakeUps.acquire();
     }
   }
 

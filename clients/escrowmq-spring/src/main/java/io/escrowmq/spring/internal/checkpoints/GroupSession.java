@@ -1,20 +1,33 @@
 package io.escrowmq.spring.internal.checkpoints;
 
+import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.inbox.checkpoint.CheckpointSession.State;
+import io.escrowmq.light.FailureHandler;
 import io.escrowmq.light.Received;
+import io.escrowmq.light.Verdict;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.ProgressGate;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The checkpoint sessions of one subscription, one for each broker. They end together. Thread-safe.
  */
 public final class GroupSession implements ProgressGate {
 
+  private static final Logger log = LoggerFactory.getLogger(GroupSession.class);
+  private static final Duration PENDING_PAUSE = Duration.ofSeconds(1);
+
   private final CheckpointSupervisor supervisor;
+  private final AtomicReference<String> loggedReason = new AtomicReference<>("");
   private final Map<String, CheckpointWorker> workers = new ConcurrentHashMap<>();
   private volatile boolean closed;
   private volatile boolean sendsFromBatch;
@@ -62,6 +75,26 @@ public final class GroupSession implements ProgressGate {
   /** Whether the listener's batches must be split, because no id can be derived from a batch. */
   public boolean sendsFromBatch() {
     return sendsFromBatch;
+  }
+
+  /**
+   * Returns a handler that postpones a message which waits for a checkpoint, and counts no attempt.
+   */
+  public FailureHandler postponing(FailureHandler otherwise) {
+    return (message, failure) -> {
+      Optional<String> reason =
+          CauseChain.of(failure)
+              .filter(CheckpointPendingException.class::isInstance)
+              .findFirst()
+              .map(Throwable::getMessage);
+      if (reason.isEmpty()) {
+        return otherwise.failed(message, failure);
+      }
+      if (!reason.get().equals(loggedReason.getAndSet(reason.get()))) {
+        log.warn("Group {} postpones messages, first {}: {}", group(), message.id(), reason.get());
+      }
+      return Verdict.postpone(PENDING_PAUSE);
+    };
   }
 
   void onSendFromBatch() {

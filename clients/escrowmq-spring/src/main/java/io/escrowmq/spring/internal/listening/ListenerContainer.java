@@ -73,7 +73,13 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
     if (checkpoints != null && current == null) {
       checkpoints.start(this);
     } else if (!stopped && enabled && receiving == null) {
-      Listening listening = listenerConfig().listening().onFailure(listenerInvoker::onFailure);
+      Listening listening =
+          listenerConfig()
+              .listening()
+              .onFailure(
+                  current == null
+                      ? listenerInvoker::onFailure
+                      : current.postponing(listenerInvoker::onFailure));
       receiving =
           client
               .wire()

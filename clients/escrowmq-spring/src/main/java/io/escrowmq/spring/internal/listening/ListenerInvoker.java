@@ -1,11 +1,9 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.ReusedKeyException;
-import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
-import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.NextStep;
@@ -33,7 +31,6 @@ final class ListenerInvoker {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerInvoker.class);
   private static final Duration OUTAGE_PAUSE = Duration.ofSeconds(5);
-  private static final Duration CHECKPOINT_PAUSE = Duration.ofSeconds(1);
 
   private final ListenerConfig listenerConfig;
   private final ListenerMethod method;
@@ -176,10 +173,7 @@ final class ListenerInvoker {
 
   /** Returns the verdict for a message on which {@link #call} has failed. */
   Verdict onFailure(Received message, Throwable thrown) {
-    if (CauseChain.of(thrown).anyMatch(CheckpointPendingException.class::isInstance)) {
-      log.warn("{} postpones message {}: {}", method, message.id(), thrown.getMessage());
-      return Verdict.postpone(CHECKPOINT_PAUSE);
-    }
+
     if (thrown instanceof ListenerAttempt.Failure failure) {
       ListenerAttempt attempt = failure.attempt;
       Throwable cause = Objects.requireNonNull(failure.getCause());

@@ -4,10 +4,12 @@ import io.escrowmq.inbox.Fence;
 import io.escrowmq.inbox.Work;
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.FailureHandler;
 import io.escrowmq.light.Listener;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
+import io.escrowmq.light.Verdict;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.saga.CheckpointedTransactions;
@@ -19,11 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Registers the transactions of a step with the checkpoints of one session. Thread-safe. */
 record CheckpointedStepTransactions(LocalTransactions plain, GroupSession session)
     implements CheckpointedTransactions {
 
+  private static final Logger log = LoggerFactory.getLogger(CheckpointedStepTransactions.class);
   private static final ThreadLocal<Command> CURRENT = new ThreadLocal<>();
 
   private record Command(String broker, String stepId) {}
@@ -31,9 +36,14 @@ record CheckpointedStepTransactions(LocalTransactions plain, GroupSession sessio
   @Override
   public Subscription listen(
       EscrowClient client, Listening listening, Listener<Received> listener) {
+    FailureHandler retrying =
+        (command, failure) -> {
+          log.warn("The command in {} is retried", command, failure);
+          return Verdict.retry();
+        };
     return new Wire(client)
         .listen(
-            listening,
+            listening.onFailure(session.postponing(retrying)),
             new ListenerOptions(1, false, ListenerOptions.PLATFORM_THREADS, session),
             messages -> listener.handle(messages.get(0)));
   }
