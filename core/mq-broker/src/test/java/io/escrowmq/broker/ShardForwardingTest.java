@@ -137,6 +137,21 @@ final class ShardForwardingTest {
   }
 
   @Test
+  void aPageOfWaitingRowsDelaysNoOtherTopic() {
+    open(NO_AUTO_CREATION, true);
+    place("waiting", 1, 2);
+    cluster.stop(2);
+    place("orders", 2, 0, 1);
+    IntStream.range(0, 1_001).forEach(_ -> intake.add("waiting", "a", "x"));
+
+    enqueue("1");
+    settle();
+
+    assertInQueuesOf(layout(), "1");
+    assertThat(intake.rows).hasSize(1_001);
+  }
+
+  @Test
   void aShardStoresItsForwardsBeforeItResizes() {
     // Only shard 0 polls, so nothing but the resize makes the others store their messages.
     cluster = new CatalogCluster(3);
@@ -386,7 +401,12 @@ final class ShardForwardingTest {
 
     @Override
     public List<IntakeRow> read(int maxRows, long maxBytes) {
-      return List.copyOf(rows);
+      return readExcept(Set.of(), maxRows, maxBytes);
+    }
+
+    @Override
+    public List<IntakeRow> readExcept(Set<String> topics, int maxRows, long maxBytes) {
+      return rows.stream().filter(it -> !topics.contains(it.topic())).limit(maxRows).toList();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.escrowmq.spi.storage;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /**
  * A relational table into which applications insert messages within their own transactions. The
@@ -33,6 +34,18 @@ public interface IntakeTable extends AutoCloseable {
    * @param maxBytes the limit on the total body size; one row is returned regardless of its size
    */
   List<IntakeRow> read(int maxRows, long maxBytes);
+
+  /**
+   * Repeats the preceding {@link #read} without the rows of some topics, which must wait. The
+   * default returns nothing, so that the other rows wait too.
+   *
+   * <p>Cost: a page, plus the skipped rows.
+   *
+   * @param topics at least one topic
+   */
+  default List<IntakeRow> readExcept(Set<String> topics, int maxRows, long maxBytes) {
+    return List.of();
+  }
 
   /**
    * Sets aside a row that can never be sent, with the reason. Does nothing if the row no longer

@@ -16,9 +16,11 @@ import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -38,6 +40,7 @@ public final class IntakeMover implements Runnable {
   private static final int BACKLOG_ROWS = 500;
   private static final long MAX_BATCH_BYTES = 4L << 20;
   private static final int MAX_SKIPPED_ROWS = 1000;
+  private static final int MAX_SKIPPED_TOPICS = 32;
   private static final Duration POSTPONE_DELAY = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
@@ -229,7 +232,7 @@ public final class IntakeMover implements Runnable {
         table.read(maxRows, MAX_BATCH_BYTES).stream().filter(this::isEligible).toList();
     IntakeRouter.Round round = router.newRound();
     long rejected = metrics.rejected.sum();
-    List<PlannedRow> planned = plan(rows, round);
+    List<PlannedRow> planned = planAnyTopic(rows, round, maxRows);
     round.reportWaiting(name);
     if (planned.isEmpty() && rejected == metrics.rejected.sum()) {
       boolean idle = nowNs - lastActiveNs >= IDLE_AFTER.toNanos();
@@ -245,6 +248,22 @@ public final class IntakeMover implements Runnable {
     // Called even with a zero timeout, because the call also ends idle mode, in which applications
     // notify the mover of new rows.
     table.await(Duration.ofNanos(Math.max(0, leftNs)), false);
+  }
+
+  /**
+   * Reads past the topics that wait for a shard. Continuing after the last id instead could miss a
+   * key's row that was committed in between.
+   */
+  private List<PlannedRow> planAnyTopic(
+      List<IntakeRow> rows, IntakeRouter.Round round, int maxRows) {
+    List<PlannedRow> planned = plan(rows, round);
+    Set<String> skipped = new HashSet<>();
+    while (planned.isEmpty()
+        && skipped.addAll(round.waitingTopics())
+        && skipped.size() <= MAX_SKIPPED_TOPICS) {
+      planned = plan(table.readExcept(skipped, maxRows, MAX_BATCH_BYTES), round);
+    }
+    return planned;
   }
 
   private boolean isEligible(IntakeRow row) {

@@ -38,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /**
  * Chooses the shard and the queue of enqueued messages, as the light client does. Rows stay on this
@@ -222,6 +223,10 @@ public final class IntakeRouter {
               new TopicShard(topic, target.shard()),
               _ -> topics.layouts().openQueues(target.shard(), topic, target.version()))
           .test(target.queue());
+    }
+
+    Set<String> waitingTopics() {
+      return waitingKeys.stream().map(List::getFirst).collect(Collectors.toSet());
     }
 
     boolean isLocal(Route route) {

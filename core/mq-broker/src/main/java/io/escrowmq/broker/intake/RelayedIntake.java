@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -96,7 +97,10 @@ public final class RelayedIntake implements StoreIntake {
   public List<IntakeRow> read(int maxRows, long maxBytes) {
     guard.verifyIfDue();
     removeMoved();
-    List<IntakeRow> rows = foreign.read(maxRows, maxBytes);
+    return rememberTimes(foreign.read(maxRows, maxBytes));
+  }
+
+  private List<IntakeRow> rememberTimes(List<IntakeRow> rows) {
     enqueuedAtById.clear();
     rows.forEach(row -> enqueuedAtById.put(row.id(), row.enqueuedAtMs()));
     return rows;
@@ -154,6 +158,11 @@ public final class RelayedIntake implements StoreIntake {
     long[] numbers = new long[value.size() / Long.BYTES];
     ByteBuffer.wrap(value.toArray()).asLongBuffer().get(numbers);
     return Arrays.stream(numbers).boxed().toList();
+  }
+
+  @Override
+  public List<IntakeRow> readExcept(Set<String> topics, int maxRows, long maxBytes) {
+    return rememberTimes(foreign.readExcept(topics, maxRows, maxBytes));
   }
 
   @Override

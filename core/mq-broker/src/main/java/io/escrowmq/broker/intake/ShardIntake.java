@@ -10,6 +10,7 @@ import io.escrowmq.spi.storage.WriteReceipt;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -62,6 +63,11 @@ public final class ShardIntake implements StoreIntake {
   @Override
   public CompletionStage<WriteReceipt> move(WriteBatch batch, MovedRows rows) {
     return current.orElseThrow().move(batch, rows);
+  }
+
+  @Override
+  public List<IntakeRow> readExcept(Set<String> topics, int maxRows, long maxBytes) {
+    return current.orElseThrow().readExcept(topics, maxRows, maxBytes);
   }
 
   @Override

@@ -16,11 +16,13 @@ import io.escrowmq.tables.internal.TableOwner;
 import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
@@ -251,6 +253,13 @@ public final class IntakeRows {
           .read(handle -> dialect().intake().writers(handle, table("")))
           .ifPresent(lowWatermark::onWriters);
     }
+    List<IntakeRow> found = readExcept(Set.of(), maxRows, maxBytes);
+    lowWatermark.endPoll(found);
+    return found;
+  }
+
+  /** Reads a page, and leaves the watermark below the skipped rows. */
+  List<IntakeRow> readExcept(Set<String> topics, int maxRows, long maxBytes) {
     String page =
         "select "
             + READABLE
@@ -259,15 +268,14 @@ public final class IntakeRows {
             + " as defect from "
             + table("")
             + where()
+            + " and topic <> ?".repeat(topics.size())
             + " order by id limit ?) sized) counted where bytes - octet_length(body) < ? order by id";
-    List<IntakeRow> found =
-        readerPool.read(handle ->
-            handle
-                .select(page, lowWatermark.number(), maxRows, maxBytes)
-                .map((row, _) -> row(row))
-                .list());
-    lowWatermark.endPoll(found);
-    return found;
+    List<Object> values = new ArrayList<>(List.of(lowWatermark.number()));
+    values.addAll(topics);
+    values.add(maxRows);
+    values.add(maxBytes);
+    return readerPool.read(
+        handle -> handle.select(page, values.toArray()).map((row, _) -> row(row)).list());
   }
 
   /**

@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.IntakeRow;
 import io.escrowmq.spi.storage.IntakeTable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /** An intake table in a database, regardless of where its messages are stored. */
 abstract sealed class JdbcIntakeTable implements IntakeTable
@@ -26,6 +27,11 @@ abstract sealed class JdbcIntakeTable implements IntakeTable
   @Override
   public final List<IntakeRow> read(int maxRows, long maxBytes) {
     return rows.read(maxRows, maxBytes);
+  }
+
+  @Override
+  public final List<IntakeRow> readExcept(Set<String> topics, int maxRows, long maxBytes) {
+    return rows.readExcept(topics, maxRows, maxBytes);
   }
 
   @Override

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Measures the server's statements on an application's tables: the intake and the journal. */
 final class ApplicationTableSteps {
@@ -84,6 +85,13 @@ final class ApplicationTableSteps {
     run.measure(
         "count intake rows", () -> assertThat(table.figures()).isNotEqualTo(IntakeFigures.NONE));
     run.allowGrowth("count intake rows", "count(*)", "counts up to IntakeFigures.MAX_COUNTED rows");
+    run.measure(
+        "skip intake rows",
+        () -> {
+          assertThat(table.readExcept(Set.of("orders"), PAGE, 1 << 20)).isEmpty();
+          assertThat(table.readExcept(Set.of("other"), PAGE, 1 << 20)).hasSize(PAGE);
+        });
+    run.allowGrowth("skip intake rows", "and topic", "passes the rows that wait for a shard");
     MovedRows rows = MovedRows.of(table.read(PAGE, 1 << 20));
     run.execute("update escrow_intake_state set store = ''");
     try (ForeignIntake foreign =
