@@ -49,7 +49,7 @@ public final class RecoveryInspection {
               inspection.add(
                   codeOf(kind),
                   kind == RecoveryKind.BROKER_REWOUND ? lostHere : it.unresolvedMessages(),
-                  it.subject().isEmpty() ? null : it.subject(),
+                  it.subjectName().isEmpty() ? null : it.subjectName(),
                   it.noticedAtMs(),
                   causeOf(it) + ". " + nextStepOf(it),
                   new DetailsLink(PAGE_PREFIX + it.id(), "recovery show " + it.id())));
@@ -83,9 +83,10 @@ public final class RecoveryInspection {
     return switch (event.kind()) {
       case BROKER_REWOUND -> "The store went back in time, and may have lost acknowledged writes";
       case RECEIVER_REWOUND ->
-          "The database of the receiver " + event.subject() + " went back in time";
-      case SENDER_REWOUND -> "The database of the sender " + event.subject() + " went back in time";
-      case COPY_REFUSED -> "A copy of the database of " + event.subject() + " was refused";
+          "The database of the receiver " + event.subjectName() + " went back in time";
+      case SENDER_REWOUND ->
+          "The database of the sender " + event.subjectName() + " went back in time";
+      case COPY_REFUSED -> "A copy of the database of " + event.subjectName() + " was refused";
     };
   }
 

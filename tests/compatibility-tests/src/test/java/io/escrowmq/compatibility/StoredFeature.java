@@ -113,7 +113,7 @@ interface StoredFeature {
             new StoredOutbox(clients),
             new StoredOutboxBatches(clients),
             new StoredCheckpoints(clients),
-            new StoredPause(clients),
+            new StoredPause(clients), new StoredRecoveryEvent(clients),
             new StoredIds(clients),
             new StoredDeadLetters(clients),
             new StoredWaitingCommits(clients),

@@ -153,6 +153,7 @@ public final class SenderRewindReporter {
         recovery.open(
             RecoveryKind.SENDER_REWOUND,
             rewind.origin(),
+            relays.descriptionOf(PositionRow.sourceOf(rewind.positionKey())),
             rewind.successorKey(),
             rewind.fromMs(),
             rewind.noticedAtMs());

@@ -35,17 +35,12 @@ final class MessageListMerge {
       merge.advance(index.rows(list, RecoveryRows.MESSAGE, after).iterator());
     }
     return Stream.iterate(merge.nextRows(), rows -> !rows.isEmpty(), _ -> merge.nextRows())
-        .flatMap(rows -> unresolved(rows).stream());
+        .flatMap(rows -> mostSpecific(rows).stream());
   }
 
-  /**
-   * A tombstone applies only to its own report, because a later rewind can lose the message again.
-   */
-  private static Optional<ListedMessage> unresolved(List<TableRow> rows) {
-    List<Bytes> removed =
-        rows.stream().filter(RecoveryRows::isTombstone).map(TableRow::key).toList();
+  /** Several reports can list one message. */
+  private static Optional<ListedMessage> mostSpecific(List<TableRow> rows) {
     return rows.stream()
-        .filter(it -> !removed.contains(it.key()))
         .map(RecoveryRows::message)
         .max(
             Comparator.comparing((ListedMessage it) -> it.message().reason())

@@ -50,6 +50,15 @@ public record RecoveryEvent(
     return reports.getFirst().subject();
   }
 
+  /** Returns the subject as operators know it. */
+  public String subjectName() {
+    return reports.stream()
+        .map(RecoveryReport::name)
+        .filter(it -> !it.isEmpty())
+        .findFirst()
+        .orElse(subject());
+  }
+
   public long noticedAtMs() {
     return reports.getFirst().noticedAtMs();
   }

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,7 +40,7 @@ public final class RecoveryLog {
   private final RecoveryEventService events;
   private final Map<RecoveryId, RecoveryReport> reports = new ConcurrentHashMap<>();
 
-  /** The senders for which a shard may list messages. */
+  /** The senders for which this shard may list messages. */
   private final Set<String> rewoundSenders = ConcurrentHashMap.newKeySet();
 
   /** Loads the shard's reports. Blocks. */
@@ -64,6 +63,15 @@ public final class RecoveryLog {
    */
   public RecoveryId open(
       RecoveryKind kind, String subject, String occurrence, long fromMs, long toMs) {
+    return open(kind, subject, "", occurrence, fromMs, toMs);
+  }
+
+  /**
+   * Stores a report whose subject is an id, with a name that operators know; empty if there is
+   * none.
+   */
+  public RecoveryId open(
+      RecoveryKind kind, String subject, String name, String occurrence, long fromMs, long toMs) {
     RecoveryId id = RecoveryId.of(kind, subject, occurrence);
     boolean full = reports.size() >= MAX_REPORTS && !reports.containsKey(id);
     long nowMs = time.nowMs();
@@ -73,10 +81,18 @@ public final class RecoveryLog {
                 RecoveryId.of(kind, OVERFLOW_SUBJECT, ""),
                 kind,
                 OVERFLOW_SUBJECT,
+                "",
                 fromMs,
                 toMs,
                 nowMs)
-            : new RecoveryReport(id, kind, RecoveryRows.bounded(subject), fromMs, toMs, nowMs);
+            : new RecoveryReport(
+                id,
+                kind,
+                RecoveryRows.bounded(subject),
+                RecoveryRows.bounded(name),
+                fromMs,
+                toMs,
+                nowMs);
     if (!reports.containsKey(report.id())) {
       StoreWrites.atomic(storage, WriteBatch.of(RecoveryRows.put(report)), () -> remember(report));
       LOG.warn("recovery event {}: {} {}", report.id().text(), kind, report.subject());
@@ -117,25 +133,13 @@ public final class RecoveryLog {
         id, messages.stream().map(it -> RecoveryRows.put(id, new ListedMessage(peers.self(), it))));
   }
 
-  /** Removes a message that this shard has listed. */
-  public List<Mutation> strikeOff(RecoveryId id, String messageId) {
-    return changes(
-        id,
-        Stream.of(
-            new Mutation.Delete(
-                RecoveryRows.DETAILS_TABLE, RecoveryRows.messageKey(id, messageId))));
-  }
-
-  /**
-   * Whether {@link #sentAgain} may find a listed message. Does not block, and knows the reports of
-   * other shards only from the sender's last call of {@link #sentAgain}.
-   */
+  /** Whether {@link #sentAgain} may find a listed message. Does not block. */
   public boolean awaitsMessages(String sender) {
     return rewoundSenders.contains(sender);
   }
 
   /**
-   * Removes the messages that a rewound sender has sent again from the lists of all shards, and
+   * Removes the messages that a rewound sender has sent again from this shard's open lists, and
    * marks those whose content differs. Blocks.
    *
    * @param contentHashes the hashes by message id
@@ -143,30 +147,19 @@ public final class RecoveryLog {
   public List<Mutation> sentAgain(String sender, Map<String, String> contentHashes) {
     ReportIndex index = index();
     List<RecoveryId> open =
-        index.reports().stream()
+        reports.values().stream()
             .filter(it -> it.kind() == RecoveryKind.SENDER_REWOUND && it.subject().equals(sender))
             .map(RecoveryReport::id)
-            .distinct()
             .filter(it -> index.closure(it).isEmpty())
             .toList();
     if (open.isEmpty()) {
       rewoundSenders.remove(sender);
-    } else {
-      rewoundSenders.add(sender);
     }
     List<Mutation> changes = new ArrayList<>();
     for (RecoveryId id : open) {
       List<Bytes> keys =
           contentHashes.keySet().stream().map(it -> RecoveryRows.messageKey(id, it)).toList();
-      Map<Bytes, TableRow> rows = new TreeMap<>();
-      for (ReportIndex.Details list : index.details(id)) {
-        index
-            .tables(list.shard())
-            .getAll(RecoveryRows.DETAILS_TABLE, keys)
-            .forEach(
-                (key, row) -> rows.merge(key, row, (a, b) -> RecoveryRows.isTombstone(a) ? a : b));
-      }
-      rows.values().removeIf(RecoveryRows::isTombstone);
+      Map<Bytes, TableRow> rows = storage.tables().getAll(RecoveryRows.DETAILS_TABLE, keys);
       if (!rows.isEmpty()) {
         changes.addAll(
             changes(id, rows.values().stream().map(row -> compare(id, row, contentHashes))));
@@ -179,7 +172,7 @@ public final class RecoveryLog {
     ListedMessage listed = RecoveryRows.message(row);
     UnresolvedMessage message = listed.message();
     return message.contentHash().equals(contentHashes.get(message.messageId()))
-        ? RecoveryRows.tombstone(row.key())
+        ? new Mutation.Delete(RecoveryRows.DETAILS_TABLE, row.key())
         : RecoveryRows.put(
             id,
             new ListedMessage(
@@ -205,15 +198,9 @@ public final class RecoveryLog {
     return new ReportIndex(storage.tables(), peers);
   }
 
-  /**
-   * Deletes this shard's part of a report, except the tombstones and closures that other shards'
-   * parts need.
-   */
+  /** Deletes this shard's part of a report, except the closure that other shards' parts need. */
   void delete(RecoveryId id) {
-    StoreWrites.deleteRows(
-        storage,
-        RecoveryRows.DETAILS_TABLE,
-        detailsOf(id).filter(it -> !RecoveryRows.isTombstone(it)));
+    StoreWrites.deleteRows(storage, RecoveryRows.DETAILS_TABLE, detailsOf(id));
     StoreWrites.inChunks(
         storage,
         changes(

@@ -83,6 +83,7 @@ final class RecoveryRows {
         writer()
             .text(it.kind().name())
             .text(it.subject())
+            .text(it.name())
             .number(it.fromMs())
             .number(it.toMs())
             .number(it.noticedAtMs()));
@@ -140,20 +141,12 @@ final class RecoveryRows {
     return new Mutation.Put(table, key, Bytes.wrap(value.toArray()));
   }
 
-  /** Returns the row that removes a message from another shard's list. */
-  static Mutation.Put tombstone(Bytes messageKey) {
-    return new Mutation.Put(DETAILS_TABLE, messageKey, Bytes.EMPTY);
-  }
-
-  static boolean isTombstone(TableRow row) {
-    return row.value().size() == 0;
-  }
-
   static RecoveryReport report(TableRow row) {
     ByteReader in = reader(row);
     return new RecoveryReport(
         idOf(row),
         constant(in, RecoveryKind.class),
+        in.text(),
         in.text(),
         in.number(),
         in.number(),

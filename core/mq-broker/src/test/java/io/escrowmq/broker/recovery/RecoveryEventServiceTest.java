@@ -66,14 +66,14 @@ final class RecoveryEventServiceTest {
   }
 
   @Test
-  void aMessageThatIsSentAgainToAnyShardLeavesTheList() {
+  void aMessageThatIsSentAgainLeavesTheList() {
     list(0, "first", "a", "b", "c", "d");
     assertThat(event().unresolvedMessages()).isEqualTo(4);
 
     sendAgain(0, Map.of("a", "hash", "new", "hash"));
-    sendAgain(2, Map.of("b", "hash", "c", "other"));
+    sendAgain(0, Map.of("b", "hash", "c", "other"));
 
-    assertThat(log(2).awaitsMessages("bank")).isTrue();
+    assertThat(log(0).awaitsMessages("bank")).isTrue();
     assertThat(event().unresolvedMessages()).isEqualTo(2);
     assertThat(messages(1))
         .containsExactly(
@@ -117,7 +117,7 @@ final class RecoveryEventServiceTest {
   @Test
   void anEventThatNeedsAPersonExpiresOnlyAfterItsClosure() {
     RecoveryId id = list(2, "first", "a", "b");
-    sendAgain(1, Map.of("a", "hash"));
+    sendAgain(2, Map.of("a", "hash"));
     IntStream.range(0, 3).forEach(it -> log(it).events().deleteSettledBefore(Long.MAX_VALUE));
     assertThat(event().unresolvedMessages()).isEqualTo(1);
 
@@ -156,6 +156,7 @@ final class RecoveryEventServiceTest {
                         new RecoveryReport(
                             RecoveryId.of(BROKER_REWOUND, "", "r" + it),
                             BROKER_REWOUND,
+                            "",
                             "",
                             0,
                             now(),

@@ -29,7 +29,8 @@ final class RecoveryRowsTest {
     for (int round = 0; round < 50; round++) {
       String text = "款,\"\n".repeat(random.nextInt(50));
       long n = random.nextLong();
-      var report = new RecoveryReport(ID, RecoveryKind.SENDER_REWOUND, text, n, n / 2, n / 3);
+      var report =
+          new RecoveryReport(ID, RecoveryKind.SENDER_REWOUND, "bank", text, n, n / 2, n / 3);
       var closure = new RecoveryEvent.Closure(ID.text(), n, "ann", text, n / 2, n / 3);
       var period = new UnrepairedPeriod("bank", n, n / 2, text);
       var message =

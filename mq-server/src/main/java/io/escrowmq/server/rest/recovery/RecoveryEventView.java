@@ -50,7 +50,7 @@ record RecoveryEventView(
     return new RecoveryEventView(
         event.id(),
         event.kind(),
-        event.subject(),
+        event.subjectName(),
         event.state(),
         Instant.ofEpochMilli(event.noticedAtMs()),
         timeIfKnown(event.fromMs()),

@@ -44,6 +44,7 @@ final class ConsoleIT {
           Map.entry("quotas", "No quotas"),
           Map.entry("outboxes", "No outboxes"),
           Map.entry("links", "No linked sites"),
+          Map.entry("recovery", "No recovery events"),
           Map.entry("archive", "No archive"),
           Map.entry("audit", "Export"));
 

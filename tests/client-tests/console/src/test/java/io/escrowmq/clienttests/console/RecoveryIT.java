@@ -1,0 +1,151 @@
+package io.escrowmq.clienttests.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.server.process.ServerProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.rocketmq.remoting.netty.NettyClientConfig;
+import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.openqa.selenium.By;
+
+/**
+ * An operator reconciles a sender's restore. The test is the relay; see {@code
+ * docs/formats/outbox.md}.
+ */
+@Tag("campaign")
+final class RecoveryIT {
+
+  private static final int CLAIM = 30_040;
+  private static final int APPEND = 30_041;
+  private static final int REPORT = 30_042;
+  private static final int RECONCILE = 30_120;
+  private static final int SENDER_LOSS = 2;
+  private static final int MESSAGES = 60;
+  private static final String SOURCE = "before-restore";
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  private final NettyRemotingClient relay = new NettyRemotingClient(new NettyClientConfig());
+  private String broker = "";
+
+  @Test
+  void followsTheFindingExportsTheMessagesAndClosesTheEvent() throws Exception {
+    try (Browser browser = Browser.start();
+        ServerProcess server =
+            ServerProcess.start(
+                ServerProcess.newFolder("recovery"), "--escrowmq.topics.auto-create=true")) {
+      broker = server.remoting();
+      relay.start();
+      sendAndRestore();
+      browser.at(server.http() + "/console/");
+      browser.open("overview");
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> browser.text().contains("The database of sender payments went back in time"));
+      browser.click(By.cssSelector(".findings a[href*='recovery/']"));
+      browser.sees(
+          "Needs attention",
+          "Unrepaired periods (1)",
+          "Messages to reconcile (60)",
+          "<b>transfer-0</b>");
+      browser.screenshot("recovery");
+      browser.click(By.cssSelector(".more button"));
+      browser.sees("transfer-59");
+
+      Path export = Path.of("target", "downloads", browser.page().replace('/', '-') + ".csv");
+      Files.deleteIfExists(export);
+      browser.click("Export as CSV");
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> assertThat(export).content(UTF_8).hasLineCount(MESSAGES + 1));
+
+      browser.click("Close the event");
+      browser.enter("reason", "booked again");
+      browser.sees("Event closed", "“booked again”");
+      browser.click("%032X".formatted(1));
+      browser.sees("cents");
+      browser.open("recovery");
+      browser.sees("Noticed", "Closed");
+    } finally {
+      relay.shutdown();
+    }
+  }
+
+  /** The first batch is not kept, so the broker knows only its period. */
+  private void sendAndRestore() throws Exception {
+    long backupMs = System.currentTimeMillis() - 30_000;
+    append(1);
+    reconcile(SOURCE, new ByteWriter().int8(0));
+    append(MESSAGES);
+    call(
+        REPORT,
+        SOURCE,
+        Map.of(
+            "description", "payments", "waitingRows", "0", "oldestAgeMs", "0", "rejectedRows", "0"),
+        new ByteWriter());
+    reconcile(
+        "after-restore",
+        new ByteWriter()
+            .int8(1)
+            .int8(SENDER_LOSS)
+            .text16(SOURCE)
+            .int64(0)
+            .int64(backupMs)
+            .int64(backupMs)
+            .int64(0));
+  }
+
+  private void append(int messages) throws Exception {
+    ByteWriter batch = new ByteWriter().bytes32(new byte[] {1}).int32(messages);
+    for (int i = 0; i < messages; i++) {
+      batch
+          .bytes32("transfers".getBytes(UTF_8))
+          .int32(0)
+          .int64(1)
+          .bytes32(
+              "UNIQ_KEY\u0001%032X\u0002KEYS\u0001<b>transfer-%d</b>\u0002"
+                  .formatted(i, i)
+                  .getBytes(UTF_8))
+          .bytes32("{\"cents\":5}".getBytes(UTF_8));
+    }
+    assertThat(call(APPEND, SOURCE, Map.of("sequence", claim(SOURCE)), batch))
+        .containsEntry("result", "STORED");
+  }
+
+  private void reconcile(String source, ByteWriter losses) throws Exception {
+    call(
+        RECONCILE,
+        source,
+        Map.of(),
+        new ByteWriter()
+            .int64(Long.parseLong(claim(source)))
+            .text16(SOURCE)
+            .int64(Duration.ofDays(1).toMillis())
+            .int16(0)
+            .raw(losses.toArray()));
+  }
+
+  private String claim(String source) throws Exception {
+    return call(CLAIM, source, Map.of(), new ByteWriter()).get("sequence");
+  }
+
+  private Map<String, String> call(
+      int code, String source, Map<String, String> fields, ByteWriter body) throws Exception {
+    RemotingCommand request = RemotingCommand.createRequestCommand(code, null);
+    Map.of("source", source, "epoch", "1", "holder", "relay").forEach(request::addExtField);
+    fields.forEach(request::addExtField);
+    request.setBody(body.toArray());
+    RemotingCommand response = relay.invokeSync(broker, request, TIMEOUT.toMillis());
+    assertThat(response.getCode()).as(response.getRemark()).isZero();
+    return response.getExtFields();
+  }
+}
