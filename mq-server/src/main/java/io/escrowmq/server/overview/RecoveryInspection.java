@@ -64,7 +64,7 @@ public final class RecoveryInspection {
       case RECEIVER_REWOUND ->
           "The listeners process the period again. Check their effects outside the database";
       case SENDER_REWOUND ->
-          "Receivers get messages whose transactions are lost. Book each transaction again without sending, or reverse its effect at the receiver";
+          "Wait until the sender's listeners have no lag, because the list shrinks until then. Then book each listed message's transaction again without sending, or reverse its effect at the receiver";
       case COPY_REFUSED ->
           "Stop the application that uses the copy, or connect it to its own cluster";
     };

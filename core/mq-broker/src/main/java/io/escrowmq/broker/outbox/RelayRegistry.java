@@ -136,8 +136,11 @@ public final class RelayRegistry implements OutboxAdmin {
     return relay != null && relay.heardMs() > steadyMs;
   }
 
-/** Returns the description in the source's last report; empty if there is none. */
-String descriptionOf(String source) { Relay relay = relays.get(source); return relay == null ? "" : relay.row().report().description(); }
+  /** Returns the description in the source's last report; empty if there is none. */
+  String descriptionOf(String source) {
+    Relay relay = relays.get(source);
+    return relay == null ? "" : relay.row().report().description();
+  }
 
   void wakeAll() {
     relays.values().forEach(relay -> relay.signal().wake());

@@ -6,8 +6,6 @@ public enum Repair {
   MESSAGES_RESENT,
   /** Messages that a consumer group reads again. */
   MESSAGES_REREAD,
-  /** Positions of consumers that returned to their group's stored offset. */
-  CONSUMERS_RETURNED,
-  /** Queues of links that have resumed. */
-  LINKS_RESUMED
+  /** Groups that returned to their stored offsets, counted on each shard. */
+  CONSUMERS_RETURNED
 }

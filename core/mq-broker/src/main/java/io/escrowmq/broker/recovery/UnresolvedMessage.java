@@ -22,11 +22,9 @@ public record UnresolvedMessage(
   public enum Reason {
     /** The broker has the message, but the sender's database has lost its transaction. */
     NO_TRANSACTION,
-    /** The sender has sent the id again with other content, which inboxes drop. */
+    /** The sender has sent the id again with other content. */
     CONTENT_DIFFERS,
-    /** The broker has lost the message, and the relay could not send it again. */
-    NOT_RESENT,
-    /** A replayed listener has started a saga again, and the saga was not run. */
+    /** A saga step's database has lost a command that cannot run again. */
     SAGA_NOT_REPLAYED
   }
 

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param subject the affected database, outbox or group; empty for the broker's store
  * @param from the time of the last surviving write, if known
  * @param to the latest time at which a write may have been lost
- * @param repaired the counts MESSAGES_RESENT, MESSAGES_REREAD, CONSUMERS_RETURNED and
- *     LINKS_RESUMED, unless 0
+ * @param repaired the counts MESSAGES_RESENT, MESSAGES_REREAD and CONSUMERS_RETURNED, unless 0
  * @param unrepaired the first 200 periods whose losses can be neither repaired nor listed
  * @param unrepairedPeriods the number of all such periods
  * @param unresolvedMessages the number of messages that a person must reconcile
