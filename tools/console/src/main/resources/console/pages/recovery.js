@@ -72,9 +72,9 @@ function EventPage({id}) {
         <p>${t(`recovery.advice.${event.kind}`)}</p>
         ${may('OPERATE') && html`<button type="button" onClick=${() => setClosing(true)}>${t('recovery.close')}…</button>`}
       </div>`}
-    ${repairs.length > 0 && html`<h2>${t('recovery.repaired')}</h2>
+    ${repairs.length > 0 && html`<h2 class="section">${t('recovery.repaired')}</h2>
       <p class="facts">${repairs.map(([repair, count]) => html`<span>${t(`recovery.repair.${repair}`, {count})}</span>`)}</p>`}
-    ${unrepaired.length > 0 && html`<h2>${t('recovery.unrepaired')} (${number(event.unrepairedPeriods)})</h2>
+    ${unrepaired.length > 0 && html`<h2 class="section">${t('recovery.unrepaired')} (${number(event.unrepairedPeriods)})</h2>
       <div class="stacked">${table({
         label: t('recovery.unrepaired'),
         rows: unrepaired,
@@ -92,7 +92,7 @@ function EventPage({id}) {
 /** @param {{id: string, count: number}} props */
 function UnresolvedMessages({id, count}) {
   const list = /** @type {Listing<UnresolvedMessage>} */ (useList(path(EVENTS, id, 'messages'), 'messages', {every: REFRESH_MS}));
-  return html`<h2>${t('recovery.messages')} (${number(count)})</h2>
+  return html`<h2 class="section">${t('recovery.messages')} (${number(count)})</h2>
     <p><a class="button" href=${address('GET', path(EVENTS, id, 'export'), {bom: true})} download="recovery-${id}.csv">${t('export')}</a></p>
     <${Listed} list=${list}>
       <div class="stacked">${table({
