@@ -104,16 +104,12 @@ record BrokerScenario(long seed, Configuration configuration, List<BrokerStep> s
 
   @Override
   public Scenario without(int from, int count) {
-    return new BrokerScenario(
-        seed,
-        configuration,
-        Stream.concat(steps.stream().limit(from), steps.stream().skip((long) from + count))
-            .toList());
+    return new BrokerScenario(seed, configuration, Scenario.without(steps, from, count));
   }
 
   @Override
   public String options() {
-    return "--seed " + seed;
+    return "--brokers --seed " + seed;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.escrowmq.simulation;
 
+import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.simulation.cluster.ClusterStep;
+import io.escrowmq.simulation.cluster.RestoreStep;
 import io.escrowmq.simulation.steps.StepKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,21 +49,33 @@ final class Campaign {
   private final SortedMap<String, Integer> events = new TreeMap<>();
   private int seeds;
 
-  /** The two kinds of scenario that a seed has. */
+  /** The kinds of scenario that a seed has. */
   enum Target {
     BROKERS,
-    CLUSTERS;
+    CLUSTERS,
+    RESTORES;
 
     Scenario scenario(long seed) {
-      return this == BROKERS ? BrokerScenario.of(seed) : ClusterScenario.of(seed);
+      return switch (this) {
+        case BROKERS -> BrokerScenario.of(seed);
+        case CLUSTERS -> ClusterScenario.of(seed);
+        case RESTORES -> RestoreScenario.of(seed);
+      };
     }
 
     private Stream<String> requiredEvents() {
-      return this == BROKERS
-          ? Stream.concat(StepKind.all().stream().map(StepKind::name), REQUIRED_EVENTS.stream())
-          : Stream.concat(
-              Stream.of(ClusterStep.Kind.values()).map(Enum::name),
-              REQUIRED_CLUSTER_EVENTS.stream());
+      return switch (this) {
+        case BROKERS ->
+            Stream.concat(StepKind.all().stream().map(StepKind::name), REQUIRED_EVENTS.stream());
+        case CLUSTERS ->
+            Stream.concat(
+                Stream.of(ClusterStep.Kind.values()).map(Enum::name),
+                REQUIRED_CLUSTER_EVENTS.stream());
+        case RESTORES ->
+            Stream.concat(
+                Stream.of(RestoreStep.Kind.values()).map(Enum::name),
+                Stream.of(RecoveryKind.values()).map(Enum::name));
+      };
     }
   }
 

@@ -47,11 +47,7 @@ record ClusterScenario(long seed, ClusterRun.Configuration configuration, List<C
 
   @Override
   public Scenario without(int from, int count) {
-    return new ClusterScenario(
-        seed,
-        configuration,
-        Stream.concat(steps.stream().limit(from), steps.stream().skip((long) from + count))
-            .toList());
+    return new ClusterScenario(seed, configuration, Scenario.without(steps, from, count));
   }
 
   @Override

@@ -24,6 +24,11 @@ interface Scenario {
   /** Returns this scenario without a range of its steps, which may reach beyond the end. */
   Scenario without(int from, int count);
 
+  static <T> List<T> without(List<T> steps, int from, int count) {
+    return Stream.concat(steps.stream().limit(from), steps.stream().skip((long) from + count))
+        .toList();
+  }
+
   /** Returns the scenarios that have one feature less. */
   Stream<Scenario> simplifications();
 

@@ -4,8 +4,10 @@ import io.escrowmq.simulation.model.Violation;
 import io.escrowmq.spi.storage.TimeSource;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
 /** The program behind {@code ./mq test --simulate}. Exits with 1 after a failure. */
 public final class SimulationMain {
   private static final String USAGE =
-      "usage: ./mq test --simulate [--clusters] [--seed N] [--minutes M]; N and M are whole numbers";
+      "usage: ./mq test --simulate [--brokers] [--clusters] [--restores] [--seed N] [--minutes M]; N and M are whole numbers";
   private static final String SEED = "--seed";
   private static final String MINUTES = "--minutes";
   private static final long DEFAULT_MINUTES = 1;
@@ -39,12 +41,13 @@ public final class SimulationMain {
 
   /** Returns the exit code. */
   int run(String... given) {
-    String[] arguments =
-        Stream.of(given).filter(it -> !it.equals("--clusters")).toArray(String[]::new);
-    List<Campaign.Target> targets =
-        arguments.length < given.length
-            ? List.of(Campaign.Target.CLUSTERS)
-            : List.of(Campaign.Target.values());
+    List<String> rest = new ArrayList<>(List.of(given));
+    List<Campaign.Target> named =
+        Stream.of(Campaign.Target.values())
+            .filter(it -> rest.remove("--" + it.name().toLowerCase(Locale.ROOT)))
+            .toList();
+    List<Campaign.Target> targets = named.isEmpty() ? List.of(Campaign.Target.values()) : named;
+    String[] arguments = rest.toArray(String[]::new);
     Map<String, Long> options = new HashMap<>();
     for (int i = 0; i < arguments.length; i += 2) {
       if (!List.of(SEED, MINUTES).contains(arguments[i])

@@ -17,7 +17,7 @@ class SimulationMainTest {
 
   @Test
   void oneSeedPrintsItsHistory() {
-    assertThat(main.run("--seed", "1")).isZero();
+    assertThat(main.run("--brokers", "--seed", "1")).isZero();
     assertThat(output.toString(UTF_8)).contains("step a: ", "seed 1 passed");
   }
 

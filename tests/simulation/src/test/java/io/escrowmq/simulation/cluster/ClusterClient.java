@@ -87,6 +87,11 @@ final class ClusterClient {
         });
   }
 
+  /** Like {@link #ask}, with the usual timeout. Returns empty after any failure. */
+  <T> Optional<T> attempt(int shard, Function<MessageBroker, T> request) {
+    return ask(shard, SimulatedServer.REQUEST_TIMEOUT_MS, it -> request.apply(it.broker())).value();
+  }
+
   /** Makes a request to a server that believes, or has believed, that it owns the shard. */
   <T> Response<T> ask(int shard, int timeoutMs, Function<Endpoint, T> request) {
     Response<T> response =

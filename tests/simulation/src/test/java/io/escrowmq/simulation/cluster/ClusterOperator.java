@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /** Changes the catalog and the number of shards, and checks that all servers follow. */
 final class ClusterOperator {
-  private static final int TIMEOUT_MS = 30_000;
+  static final int TIMEOUT_MS = 30_000;
   private static final int MAX_RETRIES = 1_000;
 
   private final SimulatedCluster cluster;

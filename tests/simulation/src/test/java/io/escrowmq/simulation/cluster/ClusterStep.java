@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  */
 public record ClusterStep(Kind kind, int subject, int amount, int thenWaitMs) {
   static final int MAX_AMOUNT = 6;
-  private static final int SUBJECTS = 240;
+  static final int SUBJECTS = 240;
 
   /** The kinds of steps, with their relative frequencies. */
   public enum Kind {

@@ -6,6 +6,7 @@ import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.simulation.nodes.SimulatedConnection;
 import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PullAnswer;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -39,7 +41,9 @@ final class GroupReaders {
   private final long[] stalledUntilMs = new long[SimulatedCluster.MAX_SHARDS];
   private final SimulatedConnection puller = ClusterClient.connection(ORDERED_PULL);
 
-  private record Leased(Message message, Delivery delivery) {}
+  record Pulled(List<Message> messages, long nextOffset, boolean moved) {}
+
+  record Leased(Message message, Delivery delivery) {}
 
   GroupReaders(SimulatedCluster cluster, MessageLedger ledger) {
     this.cluster = cluster;
@@ -64,21 +68,70 @@ final class GroupReaders {
         .toList();
   }
 
-  void startPopping(String group, String topic, Consumer<Message> listener) {
-    PopRequest request =
-        new PopRequest(
-            ClusterClient.connection(group),
+  static PopRequest popRequest(String client, String group, String topic, boolean ordered) {
+    return new PopRequest(
+        ClusterClient.connection(client),
+        group,
+        topic,
+        PopRequest.ANY_QUEUE,
+        QueueStride.ALL,
+        BATCH_SIZE,
+        LEASE_MS,
+        WAIT_MS,
+        false,
+        Optional.of(everything(topic)),
+        ordered,
+        "");
+  }
+
+  static List<QueueId> queuesOf(MessageBroker broker, String topic) {
+    int count = broker.topics().route(topic).map(TopicConfig::readQueues).orElse(0);
+    return IntStream.range(0, count).mapToObj(it -> new QueueId(topic, it)).toList();
+  }
+
+  /** Pulls without waiting, and returns a response that need not be closed. */
+  static Pulled pull(
+      MessageBroker broker,
+      SimulatedConnection client,
+      String group,
+      QueueId queue,
+      long offset,
+      OptionalLong commit) {
+    PullRequest request =
+        new PullRequest(
+            client,
+            client.id(),
             group,
-            topic,
-            PopRequest.ANY_QUEUE,
-            QueueStride.ALL,
+            queue,
+            offset,
             BATCH_SIZE,
-            LEASE_MS,
-            WAIT_MS,
-            false,
-            Optional.of(everything(topic)),
-            group.equals(ORDERED_POP),
-            "");
+            Integer.MAX_VALUE,
+            commit,
+            0,
+            Optional.of(everything(queue.topic())),
+            1);
+    try (PullAnswer answer = BrokerExceptions.await(broker.consuming().pull(request))) {
+      return new Pulled(
+          answer.messages().stream().map(Message::copy).toList(),
+          answer.nextOffset(),
+          answer.status() == PullAnswer.Status.OFFSET_MOVED);
+    }
+  }
+
+  static void heartbeat(
+      MessageBroker broker, SimulatedConnection client, String group, String topic) {
+    var membership =
+        new Heartbeat.Consumer(
+            group,
+            Heartbeat.ConsumeType.PASSIVELY,
+            Heartbeat.MessageModel.CLUSTERING,
+            Heartbeat.ConsumeFrom.FIRST_OFFSET,
+            Set.of(everything(topic)));
+    broker.groups().heartbeat(client, new Heartbeat(client.id(), Set.of(), List.of(membership)));
+  }
+
+  void startPopping(String group, String topic, Consumer<Message> listener) {
+    PopRequest request = popRequest(group, group, topic, group.equals(ORDERED_POP));
     cluster.repeatOnEachShard(
         group,
         500,
@@ -98,7 +151,7 @@ final class GroupReaders {
         });
   }
 
-  private static List<Leased> copy(PopAnswer answer) {
+  static List<Leased> copy(PopAnswer answer) {
     try (answer) {
       return answer.messages().stream()
           .map(it -> new Leased(it.copy(), Delivery.of(it, answer.lease())))
@@ -127,9 +180,7 @@ final class GroupReaders {
   }
 
   private List<Message> lockAndPull(MessageBroker broker) {
-    int count = broker.topics().route(TOPIC).map(TopicConfig::readQueues).orElse(0);
-    List<QueueId> queues =
-        IntStream.range(0, count).mapToObj(it -> new QueueId(TOPIC, it)).toList();
+    List<QueueId> queues = queuesOf(broker, TOPIC);
     List<Message> messages = new ArrayList<>();
     for (QueueId queue :
         new TreeSet<>(broker.consuming().lock(ORDERED_PULL, puller.id(), queues))) {
@@ -137,22 +188,8 @@ final class GroupReaders {
           Math.max(
               broker.offsets().bounds(queue).min(),
               broker.offsets().committed(ORDERED_PULL, queue, true).orElse(0));
-      PullRequest request =
-          new PullRequest(
-              puller,
-              puller.id(),
-              ORDERED_PULL,
-              queue,
-              offset,
-              BATCH_SIZE,
-              Integer.MAX_VALUE,
-              OptionalLong.empty(),
-              0,
-              Optional.of(everything(TOPIC)),
-              1);
-      try (PullAnswer answer = BrokerExceptions.await(broker.consuming().pull(request))) {
-        answer.messages().forEach(it -> messages.add(it.copy()));
-      }
+      messages.addAll(
+          pull(broker, puller, ORDERED_PULL, queue, offset, OptionalLong.empty()).messages());
     }
     return messages;
   }
@@ -161,7 +198,7 @@ final class GroupReaders {
     cluster.clients().sleepMs(stalledUntilMs[shard] - cluster.clients().steadyMs());
   }
 
-  private static Subscription everything(String topic) {
+  static Subscription everything(String topic) {
     return new Subscription(topic, Subscription.TAG, Subscription.ALL, 1);
   }
 }

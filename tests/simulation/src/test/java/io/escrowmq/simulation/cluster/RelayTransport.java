@@ -1,7 +1,11 @@
 package io.escrowmq.simulation.cluster;
 
+import io.escrowmq.light.ClientLogin;
+import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.node.ClusterServer;
+import io.escrowmq.outbox.OutboxTable;
+import io.escrowmq.outbox.RelaySteps;
 import io.escrowmq.simulation.nodes.SimulatedConnection;
 import io.escrowmq.simulation.threads.SimulatedProcess;
 import io.escrowmq.spi.protocol.OutboxBatch;
@@ -14,11 +18,14 @@ import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
+import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.SourceUse;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -26,12 +33,57 @@ import java.util.function.Supplier;
 
 /** Carries a relay's requests to the simulated brokers, in place of {@code RemoteOutboxBrokers}. */
 final class RelayTransport implements OutboxBrokers {
+  private static final int MAX_STEP_INTERVAL_MS = 200;
+
   private final SimulatedProcess process;
+  private final SimulatedCluster cluster;
   private final ClusterClient client;
 
-  RelayTransport(SimulatedCluster cluster, SimulatedProcess process) {
+  private RelayTransport(SimulatedCluster cluster, SimulatedProcess process) {
     this.process = process;
+    this.cluster = cluster;
     this.client = new ClusterClient(cluster, process.toString());
+  }
+
+  /** Runs a real relay until its process is killed. */
+  static void startRelay(
+      SimulatedCluster cluster,
+      SimulatedProcess process,
+      ApplicationDatabase database,
+      OutboxTable table) {
+    Runnable step =
+        RelaySteps.of(
+            database.pool(() -> {}), table, new RelayTransport(cluster, process), process);
+    process.repeat("relay", MAX_STEP_INTERVAL_MS, () -> process.runAtomically(step));
+  }
+
+  @Override
+  public ClientLogin login() {
+    return new ClientLogin(List.of(cluster.name()), "");
+  }
+
+  @Override
+  public CompletableFuture<String> clusterId() {
+    return store(SimulatedServer.brokerOf(cluster.anyShard()))
+        .thenApply(it -> it.orElseThrow().clusterId());
+  }
+
+  @Override
+  public CompletableFuture<Optional<StoreIdentity>> store(String broker) {
+    return inBackground(() ->
+            client.attempt(
+                SimulatedServer.shardOf(broker), it -> it.offsets().positions().identity()))
+        .thenApply(Optional::orElseThrow)
+        .thenApply(it ->
+            Optional.of(new StoreIdentity(it.clusterId(), it.shardId(), it.incarnation(), broker)));
+  }
+
+  @Override
+  public CompletableFuture<Optional<Boolean>> isInUse(
+      String broker, Lease lease, long undecidedMs) {
+    return call(broker, it -> it.probe(leaseOf(lease), undecidedMs))
+        .thenApply(use ->
+            use == SourceUse.UNDECIDED ? Optional.empty() : Optional.of(use == SourceUse.IN_USE));
   }
 
   @Override
@@ -139,7 +191,8 @@ final class RelayTransport implements OutboxBrokers {
 
   @Override
   public CompletableFuture<Void> report(String broker, Lease lease, Report report) {
-    return CompletableFuture.completedFuture(null);
+    return call(broker, it -> it.report(leaseOf(lease), OutboxReport.NONE).thenApply(_ -> true))
+        .thenAccept(_ -> {});
   }
 
   @Override

@@ -28,6 +28,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The contents, leases and server register of a cluster's store. Never blocks or fails. */
 final class SharedDatabase implements ShardLeases, ServerRegister {
@@ -41,7 +43,7 @@ final class SharedDatabase implements ShardLeases, ServerRegister {
   private record Registered(ServerState state, long untilMs) {}
 
   private final class Shard {
-    private final InMemoryStorage contents = InMemoryStorage.openInline(SETTINGS, context);
+    private InMemoryStorage contents = InMemoryStorage.openInline(SETTINGS, context);
     private final Map<QueueId, Long> reportedUntil = new HashMap<>();
     private ShardLease lease = new ShardLease(shards.size(), "", 0);
     private String address = "";
@@ -49,6 +51,15 @@ final class SharedDatabase implements ShardLeases, ServerRegister {
 
     /** As in a database, the former owner can write until the next owner opens the shard. */
     private long writerEpoch;
+
+    void copyFrom(Shard other) {
+      contents = other.contents.copyInline(SETTINGS, context);
+      reportedUntil.putAll(other.reportedUntil);
+      lease = other.lease;
+      address = other.address;
+      untilMs = other.untilMs;
+      writerEpoch = other.writerEpoch;
+    }
 
     ShardState state() {
       return new ShardState(
@@ -60,6 +71,14 @@ final class SharedDatabase implements ShardLeases, ServerRegister {
     this.context = new StorageContext(time, Disk.real());
     this.onStored = onStored;
     grow(shards);
+  }
+
+  /** Returns a physical copy, which includes the leases and the register. */
+  SharedDatabase copy(BiConsumer<Integer, Message> onStoredInCopy) {
+    SharedDatabase copy = new SharedDatabase(context.time(), shards.size(), onStoredInCopy);
+    copy.servers.putAll(servers);
+    shards.forEach(it -> copy.shards.get(it.lease.shard()).copyFrom(it));
+    return copy;
   }
 
   Storage contents(int shard) {
@@ -103,10 +122,12 @@ final class SharedDatabase implements ShardLeases, ServerRegister {
 
   /** Returns the visible messages of all shards. */
   List<Message> messages() {
-    List<Message> all = new ArrayList<>();
-    shards.forEach(
-        shard -> shard.reportedUntil.keySet().forEach(queue -> all.addAll(read(shard, queue, 0))));
-    return all;
+    return IntStream.range(0, shards.size()).boxed().flatMap(this::messages).toList();
+  }
+
+  Stream<Message> messages(int number) {
+    Shard shard = shards.get(number);
+    return shard.reportedUntil.keySet().stream().flatMap(queue -> read(shard, queue, 0).stream());
   }
 
   private static List<Message> read(Shard shard, QueueId queue, long from) {

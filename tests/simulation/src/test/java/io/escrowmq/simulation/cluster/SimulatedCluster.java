@@ -24,10 +24,11 @@ final class SimulatedCluster {
   private final ClusterRun.Configuration configuration;
   private final History history;
   private final SimulatedProcess clients;
-  private final SharedDatabase database;
+  private final String name;
   private final Map<Integer, SimulatedServer> servers = new TreeMap<>();
   private final Map<String, Executor> workers = new HashMap<>();
   private final List<String> unfinishedWork = new ArrayList<>();
+  private SharedDatabase database;
 
   SimulatedCluster(
       long seed,
@@ -38,6 +39,16 @@ final class SimulatedCluster {
     this.history = history;
     this.clients = new SimulatedProcess(new SeededScheduler(seed), "clients", _ -> false);
     this.database = new SharedDatabase(clients, configuration.shards(), onStored);
+    this.name = "s";
+  }
+
+  /** Creates a cluster of one server on a copy of another cluster's store. */
+  SimulatedCluster(SimulatedCluster original, SharedDatabase copy) {
+    this.configuration = new ClusterRun.Configuration(1, original.shards());
+    this.history = original.history;
+    this.clients = original.newProcess("staging");
+    this.database = copy;
+    this.name = "staging";
   }
 
   void start() {
@@ -52,12 +63,31 @@ final class SimulatedCluster {
   private void supervise(int machine) {
     for (int run = 1; ; run++) {
       SimulatedServer server =
-          new SimulatedServer("s" + machine + "." + run, clients.scheduler(), database, history);
+          new SimulatedServer(name + machine + "." + run, clients.scheduler(), database, history);
       servers.put(machine, server);
       server.start(configuration.shards());
       clients.await(() -> !server.process().isAlive(), Long.MAX_VALUE);
       clients.sleepMs(clients.random().nextInt(MAX_RESTART_DELAY_MS));
     }
+  }
+
+  /** Kills all servers. Their successors start on the given store, and have no local state. */
+  void replaceStore(SharedDatabase replacement) {
+    servers.values().forEach(it -> it.process().kill());
+    database = replacement;
+  }
+
+  void kill() {
+    servers.values().forEach(it -> it.process().kill());
+    clients.kill();
+  }
+
+  String name() {
+    return name;
+  }
+
+  SimulatedProcess newProcess(String process) {
+    return new SimulatedProcess(clients.scheduler(), process, _ -> false);
   }
 
   SimulatedProcess clients() {
@@ -127,7 +157,11 @@ final class SimulatedCluster {
 
   /** Waits until nothing remains, and fails if that takes far longer than any fault lasts. */
   void awaitNone(Invariant invariant, String symptom, Supplier<List<?>> remaining) {
-    long deadlineMs = clients.steadyMs() + RECOVERY_TIMEOUT_MS;
+    awaitNone(invariant, symptom, RECOVERY_TIMEOUT_MS, remaining);
+  }
+
+  void awaitNone(Invariant invariant, String symptom, long timeoutMs, Supplier<List<?>> remaining) {
+    long deadlineMs = clients.steadyMs() + timeoutMs;
     for (List<?> left = remaining.get(); !left.isEmpty(); left = remaining.get()) {
       invariant.require(clients.steadyMs() < deadlineMs, symptom, left);
       clients.sleepMs(500);

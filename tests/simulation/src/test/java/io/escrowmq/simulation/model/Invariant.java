@@ -34,6 +34,10 @@ public enum Invariant {
   OWNERSHIP,
   /** All servers follow the catalog, and a change is in force where its result says so. */
   CATALOG,
+  /** After restores and copies, each surviving debit is credited once. */
+  TRANSFER,
+  /** Recovery events report every difference that remains, and nothing else. */
+  RECOVERY_EVENT,
   /** A saga ends once, and each of its steps has its effect once. */
   SAGA,
   /** A request succeeds if and only if it is permitted and its data is reachable. */

@@ -42,6 +42,18 @@ public final class SimulatedProcess implements TimeSource {
     return scheduler.start(this, name + "/" + thread, () -> runTolerantly(body));
   }
 
+  /** Starts a thread that repeats a round after random pauses. */
+  public void repeat(String thread, int maxPauseMs, Runnable round) {
+    start(
+        thread,
+        () -> {
+          while (true) {
+            sleepMs(random().nextInt(1, maxPauseMs));
+            round.run();
+          }
+        });
+  }
+
   private void runTolerantly(Runnable body) {
     try {
       body.run();

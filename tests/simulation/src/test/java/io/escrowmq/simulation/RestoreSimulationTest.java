@@ -1,0 +1,85 @@
+package io.escrowmq.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.simulation.cluster.ClusterRun;
+import io.escrowmq.simulation.cluster.RestoreConfiguration;
+import io.escrowmq.simulation.cluster.RestoreConfiguration.Listening;
+import io.escrowmq.simulation.cluster.RestoreConfiguration.Safeguard;
+import io.escrowmq.simulation.cluster.RestoreStep;
+import io.escrowmq.simulation.cluster.RestoreStep.Kind;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs fixed scenarios. {@code ./mq test --simulate --restores} runs new ones. */
+class RestoreSimulationTest {
+  @Test
+  void everyStoreIsRestoredAndCopiedWithoutALoss() {
+    ScenarioRunner.Result result =
+        ScenarioRunner.run(duringTransfers(Kind.restoresAndCopies(), Set.of()));
+
+    result
+        .failure()
+        .ifPresent(it -> {
+          throw new AssertionError(it.report(), it.cause());
+        });
+    assertThat(result.history().counts().keySet())
+        .containsAll(Stream.of(RecoveryKind.values()).map(Enum::name).toList());
+  }
+
+  @Tag("campaign")
+  @ParameterizedTest
+  @CsvSource({
+    "KEPT_BATCHES, RESTORE_BROKER, debits were never credited",
+    "KEPT_BATCHES, RESTORE_SENDER, credits without a debit are not reported",
+    "CHECKPOINTS, RESTORE_RECEIVER, debits were never credited",
+    "CHECKPOINTS, COPY_RECEIVER, has taken production",
+    "DERIVED_IDS, RESTORE_MIDDLE, was credited twice",
+    "OFFSET_CHECK, RESTORE_BROKER, the official consumer has skipped",
+    "NEW_CLUSTER_ID, COPY_BROKER, has taken a transfer"
+  })
+  void theChecksFailWithoutASafeguard(Safeguard safeguard, Kind fault, String symptom) {
+    ScenarioRunner.Result with = ScenarioRunner.run(duringTransfers(List.of(fault), Set.of()));
+    ScenarioRunner.Result without =
+        ScenarioRunner.run(duringTransfers(List.of(fault), Set.of(safeguard)));
+
+    assertThat(with.failure().map(Failure::report)).isEmpty();
+    assertThat(without.failure().map(Failure::report).orElse("passed")).contains(symptom);
+  }
+
+  @Tag("campaign")
+  @Test
+  void theSameSeedGivesTheSameHistory() {
+    Scenario scenario = duringTransfers(List.of(Kind.values()), Set.of());
+
+    assertThat(ScenarioRunner.run(scenario).history().events())
+        .containsExactlyElementsOf(ScenarioRunner.run(scenario).history().events());
+  }
+
+  /** A pause of the middle service makes a restored broker lose undelivered messages. */
+  private static Scenario duringTransfers(List<Kind> faults, Set<Safeguard> disabled) {
+    return new RestoreScenario(
+        1,
+        new RestoreConfiguration(
+            new ClusterRun.Configuration(1, 1), 1, Listening.ORDERED_POP, false, disabled),
+        faults.stream()
+            .flatMap(fault ->
+                Stream.of(
+                        new RestoreStep(Kind.BACK_UP, 0, 1, 0),
+                        new RestoreStep(Kind.TRANSFER, 0, 4, 6_000),
+                        new RestoreStep(
+                            Kind.PAUSE_INSTANCE, 1, fault == Kind.RESTORE_BROKER ? 2 : 0, 0),
+                        new RestoreStep(Kind.TRANSFER, 0, 4, 1_500),
+                        new RestoreStep(Kind.TRANSFER, 0, 4, 1_500),
+                        new RestoreStep(fault, 0, 6, 11_000),
+                        new RestoreStep(Kind.TRANSFER, 0, 6, 14_000))
+                    .filter(it -> it.amount() > 0))
+            .toList());
+  }
+}

@@ -1,0 +1,315 @@
+package io.escrowmq.simulation.cluster;
+
+import io.escrowmq.broker.catalog.CatalogDraft;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogResult;
+import io.escrowmq.broker.recovery.RecoveryEvent;
+import io.escrowmq.broker.recovery.RecoveryEvents;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.node.backup.StoreAmendments;
+import io.escrowmq.simulation.cluster.RestoreConfiguration.Safeguard;
+import io.escrowmq.simulation.cluster.TransferService.Role;
+import io.escrowmq.simulation.driver.History;
+import io.escrowmq.simulation.model.Invariant;
+import io.escrowmq.simulation.model.Violation;
+import io.escrowmq.simulation.threads.SimulatedProcess;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.TopicChanges;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Passes transfers through three services and a cluster, whose stores are restored and copied. */
+public final class RestoreRun implements AutoCloseable {
+  private static final int ACCOUNTS = 4;
+  private static final int MAX_RETRIES = 1_000;
+  private static final int MAX_LISTED_MESSAGES = 1_000;
+  private static final long WARM_UP_MS = 3_000;
+  private static final long CHECK_INTERVAL_MS = 4_000;
+
+  /** Longer than a broker takes to tell a restore from a copy, so that a wrong event appears. */
+  private static final long QUIET_PERIOD_MS = 24_000;
+
+  private static final long RECOVERY_TIMEOUT_MS = 150_000;
+
+  private final RestoreConfiguration configuration;
+  private final TransferLedger ledger;
+  private final SimulatedCluster cluster;
+  private final SimulatedProcess clients;
+  private final ClusterClient operator;
+  private final OfficialConsumer official;
+  private final Backups<SharedDatabase> backups = new Backups<>();
+  private final Map<Role, TransferService> services = new EnumMap<>(Role.class);
+  private final List<TransferService> copies = new ArrayList<>();
+
+  public RestoreRun(long seed, RestoreConfiguration configuration, History history) {
+    this.configuration = configuration;
+    ledger = new TransferLedger(configuration, history);
+    cluster = new SimulatedCluster(seed, configuration.cluster(), history, ledger::onStored);
+    clients = cluster.clients();
+    operator = new ClusterClient(cluster, "operator");
+    official = new OfficialConsumer(cluster, configuration);
+  }
+
+  public void run(List<RestoreStep> steps, IntConsumer onProgress) {
+    clients
+        .scheduler()
+        .run(
+            clients,
+            () -> {
+              setUp();
+              for (int index = 0; index < steps.size(); index++) {
+                RestoreStep step = steps.get(index);
+                cluster.record("step", step);
+                ledger.onStep(step.kind());
+                apply(step);
+                cluster.history().record(step.kind().name(), "took effect");
+                clients.sleepMs(step.thenWaitMs());
+                onProgress.accept(index + 1);
+              }
+              recover();
+            });
+  }
+
+  private void setUp() {
+    cluster.start();
+    operator.retry(() ->
+        change(draft -> {
+          draft.put(
+              CatalogKind.GROUP,
+              OfficialConsumer.GROUP,
+              GroupConfig.of(OfficialConsumer.GROUP, MAX_RETRIES));
+          for (Role role : Role.listeners()) {
+            draft.put(CatalogKind.TOPIC, role.input(), TopicConfig.of(role.input(), 2));
+            draft.put(CatalogKind.GROUP, role.group(), GroupConfig.of(role.group(), MAX_RETRIES));
+          }
+        }));
+    for (Role role : Role.values()) {
+      services.put(role, TransferService.create(cluster, configuration, role));
+    }
+    services.values().forEach(TransferService::start);
+    official.start();
+    clients.sleepMs(WARM_UP_MS);
+    backUp();
+  }
+
+  private Response<CatalogResult> change(Consumer<CatalogDraft> edits) {
+    return operator.ask(0, ClusterOperator.TIMEOUT_MS, it -> it.broker().catalog().change(edits));
+  }
+
+  private void apply(RestoreStep step) {
+    SimulatedServer server = cluster.server(step.subject());
+    TransferService service = List.copyOf(services.values()).get(step.subject() % services.size());
+    int instance = step.subject() % configuration.instances();
+    switch (step.kind()) {
+      case TRANSFER ->
+          IntStream.range(step.subject(), step.subject() + step.amount())
+              .forEach(it ->
+                  services
+                      .get(Role.SENDER)
+                      .debit(ledger.create("a" + it % ACCOUNTS, clients.nowMs())));
+      case BACK_UP -> backUp();
+      case RESTORE_BROKER -> restoreBroker(step);
+      case RESTORE_SENDER -> restore(Role.SENDER, step);
+      case RESTORE_MIDDLE -> restore(Role.MIDDLE, step);
+      case RESTORE_RECEIVER -> restore(Role.RECEIVER, step);
+      case COPY_BROKER -> cluster.submit("staging", () -> runStagingBroker(step));
+      case COPY_SENDER -> runCopy(Role.SENDER, step);
+      case COPY_RECEIVER -> runCopy(Role.RECEIVER, step);
+      case RESTART_INSTANCE -> service.restart(instance, step.durationMs());
+      case PAUSE_INSTANCE -> service.pause(instance, 3 * step.durationMs());
+      case KILL_SERVER -> server.process().kill();
+      case PAUSE_SERVER -> server.process().pause(step.durationMs());
+      case FAIL_STORE -> server.connection().failWrites(step.durationMs());
+      case RESIZE_TOPIC -> resize(service.role().output(), step.amount());
+    }
+  }
+
+  private void backUp() {
+    backups.add(cluster.database().copy(ledger::onStored));
+    services.values().forEach(TransferService::backUp);
+  }
+
+  /** The official consumer may return after new messages have reused its offsets. */
+  private void restoreBroker(RestoreStep step) {
+    cluster.replaceStore(backups.returnTo(step.subject()).copy(ledger::onStored));
+    cluster.record(
+        "restored",
+        "the brokers with "
+            + cluster.database().messages().stream()
+                .filter(it -> it.topic().equals(Role.SENDER.output()))
+                .map(Transfer::of)
+                .toList());
+    official.pause(3 * step.durationMs());
+  }
+
+  private void restore(Role role, RestoreStep step) {
+    if (step.amount() % 2 == 0) {
+      services.get(role).database().moveToNewServer();
+    }
+    if (services.get(role).restore(step.subject()) && role != Role.SENDER) {
+      ledger.onLoss(RecoveryKind.RECEIVER_REWOUND);
+    }
+  }
+
+  /** Connects a relay with production's database to a copy of the brokers, and frees the lease. */
+  private void runStagingBroker(RestoreStep step) {
+    SharedDatabase copy =
+        cluster
+            .database()
+            .copy((shard, message) ->
+                Invariant.TRANSFER.require(
+                    !message.topic().equals(Role.SENDER.output()),
+                    "shard %s of a staging cluster has taken a transfer",
+                    shard));
+    for (int shard = 0;
+        configuration.has(Safeguard.NEW_CLUSTER_ID) && shard < cluster.shards();
+        shard++) {
+      Storage store = copy.contents(shard);
+      List<Mutation> newIds =
+          StoreAmendments.newIds(store, false, cluster.server(0).random(), clients);
+      BrokerExceptions.await(store.write(WriteBatch.builder().addAll(newIds).build()));
+    }
+    SimulatedCluster staging = new SimulatedCluster(cluster, copy);
+    staging.start();
+    TransferService sender = services.get(Role.SENDER);
+    sender.startRelay(staging, staging.clients());
+    IntStream.range(0, configuration.instances())
+        .forEach(it -> sender.pause(it, 2 * step.durationMs()));
+    clients.sleepMs(3 * step.durationMs());
+    staging.kill();
+  }
+
+  /** Runs a copy of a service and its database with production's brokers. */
+  private void runCopy(Role role, RestoreStep step) {
+    String name = role.group() + "-copy" + copies.size();
+    TransferService copy = services.get(role).copy(name);
+    copies.add(copy);
+    cluster.submit(
+        name,
+        () -> {
+          if (role == Role.SENDER) {
+            copy.debit(ledger.create(TransferLedger.ACCOUNT_OF_COPIES, clients.nowMs()));
+          }
+          List<Transfer> before = copy.bookings();
+          clients.sleepMs(step.subject() % 3 * step.durationMs());
+          cluster.record("started", name);
+          copy.start();
+          clients.sleepMs(6 * step.durationMs());
+          copy.kill();
+          cluster.record("stopped", name);
+          Invariant.TRANSFER.require(
+              ledger.mayAdmitCopy(role) || copy.bookings().equals(before),
+              "%s has taken production's messages",
+              name);
+        });
+  }
+
+  private void resize(String topic, int queues) {
+    cluster.submit(
+        "resize",
+        () ->
+            change(draft ->
+                draft.updateTopic(
+                    topic,
+                    _ -> TopicConfig.of(topic, queues),
+                    Optional.empty(),
+                    TopicChanges.RemovedQueues.DRAIN,
+                    0)));
+  }
+
+  private void recover() {
+    cluster.record("recovery", "begins");
+    cluster.awaitNone(
+        Invariant.AVAILABILITY, "clients have not finished: %s", cluster::unfinishedWork);
+    long deadlineMs = clients.steadyMs() + RECOVERY_TIMEOUT_MS;
+    clients.sleepMs(QUIET_PERIOD_MS);
+    TransferLedger.Reports reports;
+    Optional<Violation> difference;
+    do {
+      clients.sleepMs(CHECK_INTERVAL_MS);
+      reports =
+          operator.retry(() ->
+              operator.ask(
+                  cluster.anyShard(),
+                  ClusterOperator.TIMEOUT_MS,
+                  it -> reportsOf(it.broker().recovery().events())));
+      difference = recount(reports);
+    } while (difference.isPresent() && clients.steadyMs() < deadlineMs);
+    reports.events().forEach(this::record);
+    if (difference.isPresent()) {
+      throw difference.get();
+    }
+    ledger.checkEvents(reports);
+    cluster.awaitNone(
+        Invariant.DELIVERY,
+        "the official consumer has skipped %s",
+        RECOVERY_TIMEOUT_MS,
+        official::skipped);
+  }
+
+  private static TransferLedger.Reports reportsOf(RecoveryEvents recovery) {
+    List<RecoveryEvent> events = recovery.list();
+    return new TransferLedger.Reports(
+        events,
+        events.stream()
+            .flatMap(it -> recovery.messages(it.id(), "", MAX_LISTED_MESSAGES).messages().stream())
+            .map(RecoveryEvents.ListedMessage::message)
+            .toList());
+  }
+
+  private Optional<Violation> recount(TransferLedger.Reports reports) {
+    List<Transfer> sender = services.get(Role.SENDER).bookings();
+    List<Transfer> middle = services.get(Role.MIDDLE).bookings();
+    List<Transfer> receiver = services.get(Role.RECEIVER).bookings();
+    ledger.checkCredits(sender, middle);
+    ledger.checkCredits(sender, receiver);
+    return ledger
+        .compare(Role.MIDDLE.input(), sender, middle, reports)
+        .or(() -> ledger.compare(Role.RECEIVER.input(), middle, receiver, reports));
+  }
+
+  private void record(RecoveryEvent event) {
+    cluster
+        .history()
+        .record(
+            event.kind().name(),
+            "%s %s: repaired %s, %d messages and the periods %s remain"
+                .formatted(
+                    event.subject(),
+                    period(event.fromMs(), event.toMs()),
+                    new TreeMap<>(event.repaired()),
+                    event.unresolvedMessages(),
+                    event.unrepaired().stream()
+                        .map(it -> period(it.fromMs(), it.toMs()))
+                        .toList()));
+  }
+
+  private static String period(long fromMs, long toMs) {
+    return "@%d-%d"
+        .formatted(
+            Math.max(0, fromMs - ManualTimeSource.START_MS), toMs - ManualTimeSource.START_MS);
+  }
+
+  @Override
+  public void close() throws SQLException {
+    for (TransferService service :
+        Stream.concat(services.values().stream(), copies.stream()).toList()) {
+      service.close();
+    }
+  }
+}

@@ -1,0 +1,230 @@
+package io.escrowmq.simulation.cluster;
+
+import io.escrowmq.broker.recovery.RecoveryEvent;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.UnrepairedPeriod;
+import io.escrowmq.broker.recovery.UnresolvedMessage;
+import io.escrowmq.simulation.cluster.RestoreConfiguration.Listening;
+import io.escrowmq.simulation.cluster.RestoreStep.Kind;
+import io.escrowmq.simulation.cluster.TransferService.Role;
+import io.escrowmq.simulation.driver.History;
+import io.escrowmq.simulation.model.Invariant;
+import io.escrowmq.simulation.model.Violation;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.testkit.ManualTimeSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Compares the bookings of the services with each other, and with the recovery events. */
+final class TransferLedger {
+  static final String ACCOUNT_OF_COPIES = "copy";
+
+  private final RestoreConfiguration configuration;
+  private final History history;
+  private final Set<Kind> applied = EnumSet.noneOf(Kind.class);
+  private final Set<RecoveryKind> losses = EnumSet.noneOf(RecoveryKind.class);
+  private final List<Long> debitedAtMs = new ArrayList<>();
+  private final Map<String, Sent> byMessageId = new HashMap<>();
+  private final Map<Sent, Long> lastStoredAtMs = new HashMap<>();
+
+  private boolean copyHasSent;
+
+  /** A transfer on one hop. */
+  private record Sent(String topic, Transfer transfer) {
+    @Override
+    public String toString() {
+      return transfer + " " + topic;
+    }
+  }
+
+  /** Everything that an operator is told. */
+  record Reports(List<RecoveryEvent> events, List<UnresolvedMessage> messages) {
+    Stream<UnrepairedPeriod> periods() {
+      return events.stream().flatMap(it -> it.unrepaired().stream());
+    }
+  }
+
+  TransferLedger(RestoreConfiguration configuration, History history) {
+    this.configuration = configuration;
+    this.history = history;
+  }
+
+  static String describe(int shard, Message message) {
+    return "%s at shard %d, %s-%d @%d"
+        .formatted(
+            Transfer.of(message),
+            shard,
+            message.queueId(),
+            message.queueOffset(),
+            message.storeTimeMs() - ManualTimeSource.START_MS);
+  }
+
+  Transfer create(String account, long nowMs) {
+    debitedAtMs.add(nowMs);
+    return new Transfer(debitedAtMs.size() - 1, account);
+  }
+
+  void onStep(Kind kind) {
+    applied.add(kind);
+  }
+
+  /** Records a loss that needs an event even if it is repaired. */
+  void onLoss(RecoveryKind kind) {
+    losses.add(kind);
+  }
+
+  void onStored(int shard, Message message) {
+    if (Role.listeners().stream().anyMatch(it -> it.input().equals(message.topic()))) {
+      Sent sent = new Sent(message.topic(), Transfer.of(message));
+      byMessageId.put(message.uniqueKey().orElseThrow(), sent);
+      lastStoredAtMs.put(sent, message.storeTimeMs());
+      history.record("stored", describe(shard, message));
+      copyHasSent |= sent.transfer().account().equals(ACCOUNT_OF_COPIES);
+      Invariant.TRANSFER.require(
+          !copyHasSent || mayAdmitCopy(Role.SENDER), "a copy has sent %s in production", sent);
+    }
+  }
+
+  /** Whether only one store went back or was copied, and the relays have kept all batches. */
+  private boolean isExact() {
+    return !copyHasSent
+        && !configuration.batchesExpire()
+        && Kind.restoresAndCopies().stream().filter(applied::contains).count() <= 1;
+  }
+
+  /** Whether, in addition, all processes were alive throughout. */
+  private boolean isUndisturbed() {
+    return isExact() && Collections.disjoint(applied, Kind.disturbances());
+  }
+
+  /** A copy counts as a restore if its original is silent, or is being restored itself. */
+  boolean mayAdmitCopy(Role role) {
+    boolean silent =
+        !Collections.disjoint(applied, Kind.disturbances()) || hasApplied(Kind.RESTORE_BROKER);
+    return role == Role.SENDER
+        ? hasApplied(Kind.COPY_SENDER) && (silent || hasApplied(Kind.COPY_BROKER))
+        : hasApplied(Kind.COPY_RECEIVER) && (silent || hasApplied(Kind.RESTORE_RECEIVER));
+  }
+
+  private boolean hasApplied(Kind... any) {
+    return Stream.of(any).anyMatch(applied::contains);
+  }
+
+  /** Checks the rules that hold at any time. */
+  void checkCredits(List<Transfer> debits, List<Transfer> credits) {
+    Set<Transfer> seen = new HashSet<>();
+    Map<String, Transfer> last = new HashMap<>();
+    for (Transfer credit : credits) {
+      Invariant.TRANSFER.require(seen.add(credit), "%s was credited twice", credit);
+      if (configuration.listening() != Listening.UNORDERED_POP && debits.contains(credit)) {
+        Transfer before = last.put(credit.account(), credit);
+        Invariant.KEY_ORDER.require(
+            before == null || debits.indexOf(before) < debits.indexOf(credit),
+            "%s was credited before %s",
+            before,
+            credit);
+      }
+    }
+  }
+
+  /** Returns the first difference on a hop that is neither repaired nor reported yet. */
+  Optional<Violation> compare(
+      String topic, List<Transfer> debits, List<Transfer> credits, Reports reports) {
+    List<Sent> listed =
+        reports.messages().stream()
+            .map(it -> byMessageId.get(it.messageId()))
+            .filter(it -> it.topic().equals(topic))
+            .toList();
+    boolean mayBeLost = configuration.batchesExpire() && hasApplied(Kind.RESTORE_BROKER);
+    Optional<Violation> lost =
+        unlessEmpty(
+            Invariant.TRANSFER,
+            "debits were never credited: %s",
+            difference(topic, debits, credits)
+                .filter(it -> !(mayBeLost && isInReportedPeriod(it, reports))));
+    // The reports cannot be right for both of two databases that have sent.
+    return copyHasSent
+        ? lost
+        : lost.or(() ->
+                unlessEmpty(
+                    Invariant.RECOVERY_EVENT,
+                    "credits without a debit are not reported: %s",
+                    difference(topic, credits, debits)
+                        .filter(it ->
+                            !listed.contains(it)
+                                && (isExact() || !isInReportedPeriod(it, reports)))))
+            .or(() ->
+                unlessEmpty(
+                    Invariant.RECOVERY_EVENT,
+                    "listed messages are no credits without a debit: %s",
+                    listed.stream()
+                        .filter(it ->
+                            isExact()
+                                && (debits.contains(it.transfer())
+                                    || !credits.contains(it.transfer())))));
+  }
+
+  private static Stream<Sent> difference(String topic, List<Transfer> all, List<Transfer> except) {
+    return all.stream().filter(it -> !except.contains(it)).map(it -> new Sent(topic, it));
+  }
+
+  /** A broker's event reports its whole period if the sender has forgotten the message too. */
+  private boolean isInReportedPeriod(Sent sent, Reports reports) {
+    long fromMs = debitedAtMs.get(sent.transfer().number());
+    long toMs = lastStoredAtMs.getOrDefault(sent, -1L);
+    boolean senderWentBack =
+        hasApplied(
+            sent.topic().equals(Role.SENDER.output()) ? Kind.RESTORE_SENDER : Kind.RESTORE_MIDDLE);
+    return reports.periods().anyMatch(it -> it.fromMs() <= toMs && fromMs <= it.toMs())
+        || (senderWentBack
+            && reports.events().stream()
+                .anyMatch(it ->
+                    it.kind() == RecoveryKind.BROKER_REWOUND
+                        && it.fromMs() <= toMs
+                        && fromMs <= it.toMs()));
+  }
+
+  private static Optional<Violation> unlessEmpty(
+      Invariant invariant, String symptom, Stream<Sent> found) {
+    return Optional.of(found.toList())
+        .filter(it -> !it.isEmpty())
+        .map(it -> invariant.violation(symptom, it));
+  }
+
+  void checkEvents(Reports reports) {
+    for (RecoveryEvent event : reports.events()) {
+      Invariant.RECOVERY_EVENT.require(
+          hasCause(event), event.kind() + " has no cause: %s", event.reports());
+      Invariant.RECOVERY_EVENT.require(
+          !isExact() || event.unrepaired().isEmpty(),
+          event.kind() + " leaves periods to a person: %s",
+          event.unrepaired());
+    }
+    for (RecoveryKind loss : losses) {
+      Invariant.RECOVERY_EVENT.require(
+          !isUndisturbed() || reports.events().stream().anyMatch(it -> it.kind() == loss),
+          "there is no event " + loss);
+    }
+  }
+
+  private boolean hasCause(RecoveryEvent event) {
+    return switch (event.kind()) {
+      case BROKER_REWOUND -> hasApplied(Kind.RESTORE_BROKER);
+      case SENDER_REWOUND ->
+          hasApplied(Kind.RESTORE_SENDER, Kind.RESTORE_MIDDLE) || mayAdmitCopy(Role.SENDER);
+      case RECEIVER_REWOUND ->
+          event.subject().contains(Role.MIDDLE.name())
+              ? hasApplied(Kind.RESTORE_MIDDLE)
+              : hasApplied(Kind.RESTORE_RECEIVER) || mayAdmitCopy(Role.RECEIVER);
+      case COPY_REFUSED -> hasApplied(Kind.COPY_SENDER, Kind.COPY_RECEIVER);
+    };
+  }
+}

@@ -1,0 +1,271 @@
+package io.escrowmq.simulation.cluster;
+
+import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
+import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
+import io.escrowmq.inbox.checkpoint.CheckpointSession;
+import io.escrowmq.inbox.checkpoint.Checkpointer;
+import io.escrowmq.simulation.cluster.RestoreConfiguration.Listening;
+import io.escrowmq.simulation.cluster.RestoreConfiguration.Safeguard;
+import io.escrowmq.simulation.nodes.SimulatedConnection;
+import io.escrowmq.simulation.threads.SimulatedProcess;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.positions.ConsumerPosition;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import java.io.UncheckedIOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * One instance's listener at one shard. Replaces the light client and the Spring container around
+ * the real {@link Checkpointer} and inbox.
+ */
+final class TransferListener {
+  private static final int MAX_PAUSE_MS = 800;
+
+  private final SimulatedCluster cluster;
+  private final RestoreConfiguration configuration;
+  private final TransferService service;
+  private final SimulatedProcess process;
+  private final int shard;
+  private final String group;
+  private final ClusterClient client;
+  private final SimulatedConnection connection;
+  private final Checkpointer checkpointer;
+  private Session current;
+
+  /** The state that a listener drops when its database goes back in time. */
+  private record Session(
+      CheckpointSession checkpoints,
+      Map<QueueId, Reader> readers,
+      Queue<Runnable> afterCheckpoint) {}
+
+  private static final class Reader {
+    private ConsumerPosition position;
+    private long committed = -1;
+    private boolean open;
+  }
+
+  TransferListener(
+      SimulatedCluster cluster,
+      RestoreConfiguration configuration,
+      TransferService service,
+      SimulatedProcess process,
+      int shard) {
+    this.cluster = cluster;
+    this.configuration = configuration;
+    this.service = service;
+    this.process = process;
+    this.shard = shard;
+    this.group = service.role().group();
+    this.client = new ClusterClient(cluster, process.toString());
+    this.connection = ClusterClient.connection(process.toString());
+    this.checkpointer =
+        new Checkpointer(
+            group,
+            SimulatedServer.brokerOf(shard),
+            Long.toHexString(process.random().nextLong()),
+            CheckpointDatabase.of(service.database().pool(process::delay)),
+            new CheckpointTransport(client, service.role(), shard),
+            process::nanos);
+    this.current = newSession();
+  }
+
+  private Session newSession() {
+    return new Session(checkpointer.newSession(), new TreeMap<>(), new ArrayDeque<>());
+  }
+
+  void start(int instance) {
+    process.repeat("checkpoints", MAX_PAUSE_MS, this::checkpoint);
+    process.repeat(
+        "listener",
+        MAX_PAUSE_MS,
+        () -> {
+          if (configuration.has(Safeguard.CHECKPOINTS)
+              && current.checkpoints().state() != CheckpointSession.State.OPEN) {
+            return;
+          }
+          if (configuration.listening() == Listening.ORDERED_PULL) {
+            pullQueues(current, instance);
+          } else {
+            pop(current);
+          }
+        });
+  }
+
+  private void checkpoint() {
+    int covered = current.afterCheckpoint().size();
+    try {
+      if (!configuration.has(Safeguard.CHECKPOINTS) || current.checkpoints().checkpoint()) {
+        for (int action = 0; action < covered; action++) {
+          process.start("progress", current.afterCheckpoint().remove());
+        }
+      }
+    } catch (UncheckedIOException _) {
+      client.backOff();
+    } catch (SQLException e) {
+      throw new IllegalStateException("a checkpoint's statement has failed", e);
+    }
+    if (!current.checkpoints().isValid()) {
+      cluster.record(
+          "session-ended",
+          "%s at shard %d: %s".formatted(process, shard, current.checkpoints().state()));
+      current = newSession();
+    }
+  }
+
+  private void pop(Session session) {
+    PopRequest request =
+        GroupReaders.popRequest(
+            connection.id(),
+            group,
+            service.role().input(),
+            configuration.listening() == Listening.ORDERED_POP);
+    for (GroupReaders.Leased leased :
+        client
+            .call(shard, it -> it.consuming().popping().pop(request).thenApply(GroupReaders::copy))
+            .value()
+            .orElse(List.of())) {
+      process(session.checkpoints(), leased.message());
+      session
+          .afterCheckpoint()
+          .add(() ->
+              client.call(
+                  shard, it -> it.consuming().popping().ack(group, List.of(leased.delivery()))));
+    }
+  }
+
+  private void pullQueues(Session session, int instance) {
+    client
+        .attempt(shard, it -> lock(it, instance))
+        .ifPresent(locked -> {
+          session.readers().keySet().retainAll(locked);
+          for (QueueId queue : new TreeSet<>(locked)) {
+            Reader reader = session.readers().get(queue);
+            if (reader == null) {
+              acquire(session, queue);
+            } else if (reader.open && session.checkpoints().isValid()) {
+              pull(session, reader);
+            }
+          }
+        });
+  }
+
+  private Set<QueueId> lock(MessageBroker broker, int instance) {
+    String topic = service.role().input();
+    GroupReaders.heartbeat(broker, connection, group, topic);
+    return broker
+        .consuming()
+        .lock(
+            group,
+            connection.id(),
+            GroupReaders.queuesOf(broker, topic).stream()
+                .filter(it -> it.queue() % configuration.instances() == instance)
+                .toList());
+  }
+
+  private void acquire(Session session, QueueId queue) {
+    client
+        .attempt(
+            shard,
+            it -> positionAt(it, queue, it.offsets().committed(group, queue, true).orElse(0)))
+        .ifPresent(position -> {
+          Reader reader = new Reader();
+          reader.position = position;
+          session.readers().put(queue, reader);
+          session.afterCheckpoint().add(() -> reader.open = true);
+        });
+  }
+
+  private ConsumerPosition positionAt(MessageBroker broker, QueueId queue, long offset) {
+    return new ConsumerPosition(
+        connection.id(), group, queue, offset, broker.offsets().positions().incarnation());
+  }
+
+  private void pull(Session session, Reader reader) {
+    ConsumerPosition from = reader.position;
+    client
+        .attempt(
+            shard,
+            broker -> {
+              GroupReaders.Pulled pulled =
+                  broker.offsets().positions().correction(from).isPresent()
+                      ? new GroupReaders.Pulled(List.of(), 0, true)
+                      : GroupReaders.pull(
+                          broker,
+                          connection,
+                          group,
+                          from.queue(),
+                          from.offset(),
+                          OptionalLong.empty());
+              return Map.entry(pulled, positionAt(broker, from.queue(), pulled.nextOffset()));
+            })
+        .ifPresent(response -> {
+          ConsumerPosition next = response.getValue();
+          if (response.getKey().moved()) {
+            cluster.record(
+                "moved",
+                "%s at shard %d from %s-%d".formatted(process, shard, from.queue(), from.offset()));
+            session.readers().remove(from.queue());
+            return;
+          }
+          response.getKey().messages().forEach(it -> process(session.checkpoints(), it));
+          reader.position = next;
+          if (next.offset() != reader.committed) {
+            session.afterCheckpoint().add(() -> commit(reader, next));
+          }
+        });
+  }
+
+  private void commit(Reader reader, ConsumerPosition position) {
+    client
+        .attempt(
+            shard,
+            broker -> {
+              boolean valid = broker.offsets().positions().correction(position).isEmpty();
+              if (valid) {
+                broker.offsets().commit(group, position.queue(), position.offset());
+              }
+              return valid;
+            })
+        .filter(valid -> valid)
+        .ifPresent(_ -> reader.committed = position.offset());
+  }
+
+  /** Repeats the message's transaction until it commits, or until the session ends. */
+  private void process(CheckpointSession session, Message message) {
+    while (session.isValid()) {
+      process.delay();
+      try {
+        boolean first = service.database().transact(it -> credit(session, it, message));
+        cluster.record(
+            first ? "delivered" : "deduplicated", Transfer.of(message) + " to " + process);
+        return;
+      } catch (CheckpointPendingException _) {
+        client.backOff();
+      }
+    }
+  }
+
+  private boolean credit(CheckpointSession session, Connection database, Message message)
+      throws SQLException {
+    if (!configuration.has(Safeguard.CHECKPOINTS)) {
+      return service.credit(database, message);
+    }
+    CheckpointSession.Transaction transaction = session.begin(database);
+    boolean first = service.credit(database, message);
+    transaction.verify(database);
+    database.commit();
+    transaction.committed(List.of(message.uniqueKey().orElseThrow()));
+    return first;
+  }
+}
