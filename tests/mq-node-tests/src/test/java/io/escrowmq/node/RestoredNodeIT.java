@@ -90,7 +90,7 @@ final class RestoredNodeIT {
   private static List<String> idsOf(EscrowNode node) {
     try (EscrowClient client = clientOf(node)) {
       var identity = Wire.await(new Wire(client).storeIdentity()).orElseThrow();
-      return List.of(identity.clusterId(), identity.shardId(), node.broker().storeName());
+      return List.of(identity.clusterId(), identity.shardId(), node.broker().storeName(id -> id));
     }
   }
 

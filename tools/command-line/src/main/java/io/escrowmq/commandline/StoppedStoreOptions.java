@@ -1,11 +1,11 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.broker.incarnations.StoreIds;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.machine.InstalledDefaults;
 import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy.StoreLocation;
+import io.escrowmq.node.backup.StoreAmendments;
 import io.escrowmq.server.settings.CommandSettingsBinder;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.server.settings.SettingsReport;
@@ -56,7 +56,7 @@ final class StoppedStoreOptions {
     StorageContext context = StorageContext.system();
     Function<Storage, List<Mutation>> checked =
         shard -> {
-          if (StoreIds.shardId(shard.tables()).isEmpty()) {
+          if (!StoreAmendments.hasIds(shard)) {
             throw noStore(store);
           }
           return change.apply(shard);

@@ -10,7 +10,6 @@ import io.escrowmq.node.backup.StoreAmendments;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.ShardGrants;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
-import io.escrowmq.tx.RandomBytesSource;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -184,9 +183,7 @@ final class StorageCommand extends ParentCommand {
       confirmation.require(
           "give " + name + " new ids? Applications of the original cluster will refuse this store.",
           "the ids were not changed");
-      store.amend(shard ->
-          StoreAmendments.newIds(
-              shard, allowLinks, RandomBytesSource.system(), TimeSource.system()));
+      store.amend(shard -> StoreAmendments.newIds(shard, allowLinks));
       spec.commandLine()
           .getOut()
           .println(

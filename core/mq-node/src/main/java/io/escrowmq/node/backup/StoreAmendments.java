@@ -24,6 +24,11 @@ import java.util.Map;
 public final class StoreAmendments {
   private StoreAmendments() {}
 
+  /** Whether a broker has ever opened the shard. */
+  public static boolean hasIds(Storage shard) {
+    return StoreIds.shardId(shard.tables()).isPresent();
+  }
+
   /**
    * Returns the rows that record a rewind at the shard's present end.
    *
@@ -53,5 +58,10 @@ public final class StoreAmendments {
                 Map.of(),
                 Map.of("allowLinks", allowLinks)));
     return rows;
+  }
+
+  /** Like the other {@code newIds}, with the machine's clock and randomness. */
+  public static List<Mutation> newIds(Storage shard, boolean allowLinks) {
+    return newIds(shard, allowLinks, RandomBytesSource.system(), TimeSource.system());
   }
 }
