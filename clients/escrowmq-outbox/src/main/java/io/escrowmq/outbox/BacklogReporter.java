@@ -27,7 +27,7 @@ final class BacklogReporter {
     this.context = context;
   }
 
-  void reportIfDue(RowDispatcher dispatcher, String problem) {
+  void reportIfDue(RowDispatcher dispatcher, String problem, boolean failed) {
     if (context.nowMs() < nextReportMs || !running.isDone()) {
       return;
     }
@@ -35,7 +35,7 @@ final class BacklogReporter {
     dispatcher
         .sessions()
         .forEach(session ->
-            session.claimedLease().ifPresent(lease -> leases.put(session.broker(), lease)));
+            session.claimedLease(failed).ifPresent(lease -> leases.put(session.broker(), lease)));
     if (!leases.isEmpty()) {
       nextReportMs = context.nowMs() + INTERVAL_MS;
       boolean backlog = dispatcher.hasBacklog() || !problem.isEmpty();

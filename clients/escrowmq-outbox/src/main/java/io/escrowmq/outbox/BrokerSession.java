@@ -120,10 +120,13 @@ final class BrokerSession {
     return isReady() || isAppending() || hasLostBatches();
   }
 
-  /** Returns the lease if the broker has answered its claim, even if the database then failed. */
-  Optional<Lease> claimedLease() {
+  /**
+   * Returns the lease under which to report. A report marks the source's database as alive, so only
+   * a failure is reported before the claim is reconciled.
+   */
+  Optional<Lease> claimedLease(boolean failed) {
     boolean answered = state instanceof Claiming claiming && claiming.claim().isDone();
-    return isClaimed() || answered || state instanceof Reconciling
+    return isClaimed() || (failed && (answered || state instanceof Reconciling))
         ? Optional.of(claimed)
         : Optional.empty();
   }

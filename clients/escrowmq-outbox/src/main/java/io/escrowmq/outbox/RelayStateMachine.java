@@ -85,7 +85,7 @@ final class RelayStateMachine {
       log.debug("outbox {}: the relay has failed", context.name(), e);
       setProblem(RelayContext.describe(e));
       connection.close();
-      report();
+      report(true);
       // After an eviction, the pool may have many more connections to the former primary.
       endEpoch(SqlErrors.isReadOnly(e) ? TICK_MS : RETRY_INTERVAL_MS);
     }
@@ -138,7 +138,7 @@ final class RelayStateMachine {
     if (found.isPresent() || !current.isBusy() || context.sentMessages().get() > sentBefore) {
       setProblem(found.orElse(null));
     }
-    report();
+    report(false);
     if (current.sessions().stream().anyMatch(BrokerSession::isSuperseded)) {
       endEpoch(TICK_MS);
     } else if (!current.isCutOff()) {
@@ -156,10 +156,10 @@ final class RelayStateMachine {
     }
   }
 
-  private void report() {
+  private void report(boolean failed) {
     RowDispatcher current = dispatcher;
     if (current != null) {
-      reporter.reportIfDue(current, Objects.toString(problem, ""));
+      reporter.reportIfDue(current, Objects.toString(problem, ""), failed);
     }
   }
 

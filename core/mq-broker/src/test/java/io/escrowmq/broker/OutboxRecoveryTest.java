@@ -138,6 +138,20 @@ final class OutboxRecoveryTest {
   }
 
   @Test
+  void aSecondRestoreWithinSecondsIsNotTakenForTheOriginal() {
+    claim("bank", KEEP_MS);
+    send("waiting");
+    restoreSender("second", 0);
+    send("waiting", "new");
+    pass(6);
+    claim("bank", KEEP_MS);
+    get(fixture.broker.outboxes().report(lease, OutboxReport.NONE));
+    restoreSender("third", 0);
+    pass(16);
+    assertThat(listed()).containsOnlyKeys("waiting", "new");
+  }
+
+  @Test
   void aLiveOriginalShowsThatTheDatabaseIsACopy() {
     claim("bank", KEEP_MS);
     send("a");

@@ -84,8 +84,13 @@ public final class SenderRewindReporter {
 
   /** Reports the rewinds that have not turned out to be copies, and updates their lists. */
   public void update() {
-    for (SenderRewindRow rewind : oldestFirst()) {
-      long seenMs = rewinds.getOrDefault(rewind, 0L);
+    List<SenderRewindRow> known = oldestFirst();
+    // A database that is restored again uses the former source for a moment, so the wait begins
+    // again.
+    Map<String, Long> lastNoticeMs = new HashMap<>();
+    rewinds.forEach((it, seenMs) -> lastNoticeMs.merge(it.origin(), seenMs, Math::max));
+    for (SenderRewindRow rewind : known) {
+      long seenMs = lastNoticeMs.getOrDefault(rewind.origin(), time.steadyMs());
       if (rewind.listed() && time.nowMs() - rewind.noticedAtMs() > RETENTION_MS) {
         replace(rewind, List.of());
       } else if (!rewind.listed() && time.steadyMs() - seenMs >= ORIGINAL_TIMEOUT_MS) {

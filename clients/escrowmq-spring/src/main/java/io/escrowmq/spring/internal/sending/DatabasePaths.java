@@ -116,7 +116,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
       if (keepsSent && !database.access().hasTable(ApplicationTable.OUTBOX_SENT.tableName())) {
         throw new SetupException(
             "escrowmq.client.recovery.keep-sent is set, but the table escrow_outbox_sent is missing",
-            "Create the table with the script of 'mq ddl recovery' (docs/spring-tables.md), or remove the setting.");
+            "Create the table with the script of './mq ddl recovery' (docs/spring-tables.md), or remove the setting.");
       }
     } catch (SQLException e) {
       log.debug("The table of sent batches cannot be checked; the relay reports the failure", e);
