@@ -81,6 +81,23 @@ abstract class RecoveryContract {
   }
 
   @Test
+  void keptBatchesFollowARenamedBrokerButNotAMovedTable() throws Exception {
+    database.send(OutboxContract.keyed("0", "first"));
+    relay.run(2_000);
+    brokers.rename("a-0");
+    relay.run(3_000);
+    assertThat(database.column("select distinct broker from escrow_outbox_sent"))
+        .containsExactly("a-0");
+
+    FakeBrokers other = new FakeBrokers();
+    other.cluster = "second";
+    database.execute("update escrow_outbox_relay set sole_broker = 'second@' where name = 'owner'");
+    database.send(OutboxContract.keyed("0", "second"));
+    new SteppedRelay(database.pool(Callable::call), KEEPING, other).run(5_000);
+    assertThat(other.bodies()).containsExactly("second");
+  }
+
+  @Test
   void anIdleRelaySendsLostMessagesAgainUnchanged() throws Exception {
     send("survives");
     Runnable restore = brokers.backup();
