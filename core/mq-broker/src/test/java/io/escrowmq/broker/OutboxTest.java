@@ -20,6 +20,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Refused;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Stored;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
+import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
 import io.escrowmq.spi.protocol.outbox.SourceUse;
@@ -303,6 +304,29 @@ final class OutboxTest {
     assertThat(fixture.broker.recovery().reports())
         .map(it -> it.kind())
         .containsExactly(RecoveryKind.COPY_REFUSED);
+  }
+
+  @Test
+  void aProbeFindsARestoredOriginalButNoOlderTenantOfTheSameTemplate() {
+    OutboxLease tenant = new OutboxLease("tenant", 1, "t");
+    relayKeeping(tenant);
+    fixture.pass(Duration.ofSeconds(1));
+    relayKeeping(FIRST);
+    fixture.pass(Duration.ofSeconds(12));
+    relayKeeping(tenant);
+    assertThat(get(outboxes().probe(SECOND, 0))).isEqualTo(SourceUse.FREE);
+
+    relayKeeping(new OutboxLease("restored", 2, "a"));
+    assertThat(get(outboxes().probe(SECOND, 25_000))).isEqualTo(SourceUse.IN_USE);
+  }
+
+  private void relayKeeping(OutboxLease lease) {
+    long sequence = get(outboxes().claim(lease)).sequence();
+    get(
+        outboxes()
+            .reconcile(
+                lease, new OutboxReconciliation(sequence, "bank", 60_000, List.of(), List.of())));
+    get(outboxes().report(lease, OutboxReport.NONE));
   }
 
   @Test

@@ -43,7 +43,7 @@ final class SuggestedCommandsTest {
 
   private static final Set<String> NO_PRODUCT = Set.of("src/test", "../samples", "../benchmarks");
 
-  private final CommandLine cli = new Cli().parser();
+  private final CommandLine cli = new Cli().parser().setCaseInsensitiveEnumValuesAllowed(true);
   private Map<Path, String> sources = Map.of();
 
   private static List<String> found(Pattern pattern, String text) {

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Tells a relay which batches the store has lost, and reports the relay's conclusions. Thread-safe;
@@ -56,7 +57,9 @@ public final class OutboxReconciler {
   }
 
   SourceUse probe(OutboxLease lease, long undecidedMs, RelayRegistry relays) {
-    if (!relays.mayBeAliveAfter(lease.source(), time.steadyMs() - MAX_SILENCE_MS)) {
+    Stream<String> successors = senders.successorsOf(lease, relays.lastReportAtMs(lease.source()));
+    if (Stream.concat(Stream.of(lease.source()), successors)
+        .noneMatch(it -> relays.mayBeAliveAfter(it, time.steadyMs() - MAX_SILENCE_MS))) {
       return SourceUse.FREE;
     }
     if (undecidedMs < MAX_UNDECIDED_MS) {

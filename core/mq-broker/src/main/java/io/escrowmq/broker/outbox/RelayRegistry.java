@@ -142,6 +142,12 @@ public final class RelayRegistry implements OutboxAdmin {
     return relay == null ? "" : relay.row().report().description();
   }
 
+  /** Returns the wall-clock time of a source's last report; 0 if the source is not listed. */
+  long lastReportAtMs(String source) {
+    Relay relay = relays.get(source);
+    return relay == null ? 0 : relay.row().reportedAtMs();
+  }
+
   void wakeAll() {
     relays.values().forEach(relay -> relay.signal().wake());
   }

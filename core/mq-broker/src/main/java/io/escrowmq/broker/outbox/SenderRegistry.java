@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The sources whose relays keep sent batches. The broker keeps a {@link BatchRow} for each of their
@@ -54,9 +55,31 @@ public final class SenderRegistry {
         || known.epoch() < lease.epoch()
         || time.nowMs() - known.seenAtMs() >= REFRESH_INTERVAL_MS) {
       SenderRow row =
-          new SenderRow(key, origin, lease.user(), keepSentMs, lease.epoch(), time.nowMs());
+          new SenderRow(
+              key,
+              origin,
+              lease.user(),
+              keepSentMs,
+              lease.epoch(),
+              time.nowMs(),
+              known == null ? time.nowMs() : known.firstSeenAtMs());
       StoreWrites.atomic(storage, WriteBatch.of(row.put()), () -> senders.put(key, row));
     }
+  }
+
+  /**
+   * Returns the sources under which a table has continued after restores. A source of the same
+   * origin that began before the given one's last report belongs to another tenant of one template.
+   */
+  Stream<String> successorsOf(OutboxLease lease, long lastReportAtMs) {
+    SenderRow own = senders.get(PositionRow.keyOf(lease.source(), lease));
+    String origin = own == null ? lease.source() : own.origin();
+    return senders.values().stream()
+        .filter(it ->
+            it.origin().equals(origin)
+                && it.user().equals(lease.user())
+                && it.firstSeenAtMs() >= lastReportAtMs)
+        .map(it -> it.positionKey().substring(0, it.positionKey().lastIndexOf('/')));
   }
 
   /** Returns the mutation that records a batch, if its source is registered. */

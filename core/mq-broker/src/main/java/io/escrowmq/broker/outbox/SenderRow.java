@@ -16,7 +16,13 @@ import java.util.List;
  * @param epoch the last epoch whose relay keeps its batches
  */
 record SenderRow(
-    String positionKey, String origin, String user, long keepSentMs, long epoch, long seenAtMs) {
+    String positionKey,
+    String origin,
+    String user,
+    long keepSentMs,
+    long epoch,
+    long seenAtMs,
+    long firstSeenAtMs) {
 
   static final String TABLE = "outbox-senders";
   private static final int FORMAT = 1;
@@ -29,7 +35,13 @@ record SenderRow(
     ByteReader in = ByteReader.ofRow("the sender of an outbox", row.value().toArray());
     int _ = in.rowVersion(FORMAT);
     return new SenderRow(
-        row.key().asUtf8(), in.text16(), in.text16(), in.int64(), in.int64(), in.int64());
+        row.key().asUtf8(),
+        in.text16(),
+        in.text16(),
+        in.int64(),
+        in.int64(),
+        in.int64(),
+        in.int64());
   }
 
   Mutation put() {
@@ -40,7 +52,8 @@ record SenderRow(
             .text16(user)
             .int64(keepSentMs)
             .int64(epoch)
-            .int64(seenAtMs);
+            .int64(seenAtMs)
+            .int64(firstSeenAtMs);
     return new Mutation.Put(TABLE, Bytes.utf8(positionKey), Bytes.wrap(value.toArray()));
   }
 }
