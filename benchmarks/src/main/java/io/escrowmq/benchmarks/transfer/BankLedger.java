@@ -156,7 +156,7 @@ final class BankLedger implements TransactionExecutionListener {
     return pairs;
   }
 
-  private long number(String query) {
+  long number(String query) {
     return Objects.requireNonNull(sql.queryForObject(query, Long.class));
   }
 }

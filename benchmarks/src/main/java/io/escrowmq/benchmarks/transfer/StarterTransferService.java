@@ -3,6 +3,7 @@ package io.escrowmq.benchmarks.transfer;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
+import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
 import org.springframework.boot.Banner;
@@ -14,6 +15,9 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 
 /** The README's example: a Spring Boot application with the starter's default settings. */
 final class StarterTransferService implements TransferService {
+
+  private static final Map<String, Object> REPAIR_SETTINGS =
+      Map.of("escrowmq.client.recovery.keep-sent", "24h", "escrowmq.client.recovery.checkpoints", true);
 
   private final BankLedger ledger;
   private final String topic;
@@ -47,9 +51,10 @@ final class StarterTransferService implements TransferService {
    *
    * @param name the name of the application and of its topic
    * @param mode the value of {@code escrowmq.client.transactions}
+   * @param repairs whether both repairs of a restore are on
    */
   StarterTransferService(
-      String name, BankLedger ledger, String nameServer, String mode, boolean shareTransaction) {
+      String name, BankLedger ledger, String nameServer, String mode, boolean shareTransaction, boolean repairs) {
     this.ledger = ledger;
     this.topic = name;
     Class<?> listener = shareTransaction ? SharingCreditListener.class : CreditListener.class;
@@ -67,6 +72,7 @@ final class StarterTransferService implements TransferService {
                 "escrowmq.client.servers=" + nameServer,
                 "escrowmq.client.transactions=" + mode,
                 "escrowmq.client.create-tables=always")
+            .properties(repairs ? REPAIR_SETTINGS : Map.of())
             .run();
     this.messages = application.getBean(EscrowTemplate.class);
   }

@@ -23,7 +23,8 @@ public final class TransferBenchmark {
         --what PARTS         spread (10,000 accounts), hot (one debited account), latency, drain; on request also bytes
                              (the growth of the tables on PostgreSQL)
         --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-shared, half, half-jdbc and outbox-jdbc (the
-                             broker's store is in the database); on request also enqueue on PostgreSQL
+                             broker's store is in the database); on request also enqueue on PostgreSQL, and outbox-repairs
+                             (kept batches and checkpoints), which is compared with outbox
         --seconds N          measured time of each side in each part, in rounds of 2 s (default 8)
         --warm-seconds N     warm-up of each side (default 16)
         --rows N             drain: waiting outbox rows (default 1000000)
@@ -100,6 +101,7 @@ public final class TransferBenchmark {
     new TransferRounds(sides, database, full, THREADS, BankLedger.ACCOUNTS)
         .run(rounds(setup.number("warm-seconds", 16)));
     printRecount(sides);
+    sides.forEach(TransferBenchmark::requireRepairs);
     measure(
         "spread",
         "10,000 accounts, 16 threads",
@@ -119,6 +121,17 @@ public final class TransferBenchmark {
       }
     }
     printRecount(sides);
+  }
+
+  /** Fails if a side that is measured with the repairs does not write their tables. */
+  private static void requireRepairs(RunningSide side) {
+    if (side.name().endsWith(TransferSides.REPAIRS_SUFFIX)) {
+      for (String table : List.of("escrow_outbox_sent", "escrow_inbox_checkpoint")) {
+        if (side.ledger().number("select count(*) from " + table) == 0) {
+          throw new IllegalStateException(side.name() + " has written no row to " + table);
+        }
+      }
+    }
   }
 
   private void measure(String part, String title, TransferRounds rounds) throws Exception {

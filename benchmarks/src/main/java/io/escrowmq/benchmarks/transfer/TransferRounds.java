@@ -130,6 +130,15 @@ final class TransferRounds {
             "  ratio %.2f: %s with the store in the database to the commitlog%n",
             figure(sum(onDatabase)) / figure(sum(side.name())), side.name());
       }
+      RoundResults repairs = results.get(side.name() + TransferSides.REPAIRS_SUFFIX);
+      if (repairs != null) {
+        RoundResults plain = Objects.requireNonNull(results.get(side.name()));
+        setup.print(
+            "  ratio %.3f, median round %.3f: %s with both repairs to none%n",
+            figure(repairs.sum()) / figure(plain.sum()),
+            load.isPaced() ? repairs.medianRatio(plain, 50) : repairs.medianRatio(plain),
+            side.name());
+      }
     }
   }
 

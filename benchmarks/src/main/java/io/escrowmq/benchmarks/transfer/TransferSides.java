@@ -30,6 +30,7 @@ final class TransferSides implements AutoCloseable {
           "kafka-batch",
           "outbox",
           "outbox-shared",
+          "outbox-repairs",
           "half",
           "half-jdbc",
           "outbox-jdbc",
@@ -37,6 +38,9 @@ final class TransferSides implements AutoCloseable {
 
   /** Marks a side whose broker has its store in the banks' database. */
   static final String JDBC_SUFFIX = "-jdbc";
+
+  /** Marks a side whose relay keeps sent batches, and whose listener writes checkpoints. */
+  static final String REPAIRS_SUFFIX = "-repairs";
 
   private final BenchmarkSetup setup;
   private final BenchmarkDatabase database;
@@ -109,7 +113,7 @@ final class TransferSides implements AutoCloseable {
     ServerProcess server = server(settings);
     TransferService service =
         new StarterTransferService(
-            name, ledger, server.nameServer(), name.split("-", -1)[0], name.endsWith("-shared"));
+            name, ledger, server.nameServer(), name.split("-", -1)[0], name.endsWith("-shared"), name.endsWith(REPAIRS_SUFFIX));
     return new RunningSide(
         name, ledger, own(service), ProcessHandle.of(server.pid()).orElseThrow());
   }

@@ -26,6 +26,9 @@ record BankEnvironment(
     Path closing)
     implements AutoCloseable {
 
+  /** The name of the server's data directory in the demo's folder. */
+  static final String DATA_DIRECTORY = "server";
+
   /**
    * Starts the server and the databases. Each bank starts at the first call of {@link
    * BankProcess#supervise}.
@@ -45,8 +48,13 @@ record BankEnvironment(
       }
       ServerProcess server = startServer(options, folder, settings);
       Path closing = folder.resolve("closing");
-      List<String> servers = List.of("--escrowmq.client.servers=" + server.nameServer());
-      List<String> withCustomers = new ArrayList<>(servers);
+      String servers = "--escrowmq.client.servers=" + server.nameServer();
+      List<String> receiver = new ArrayList<>(List.of(servers));
+      List<String> withCustomers = new ArrayList<>(List.of(servers));
+      if (options.restore()) {
+        withCustomers.add("--escrowmq.client.recovery.keep-sent=24h");
+        receiver.add("--escrowmq.client.recovery.checkpoints=true");
+      }
       withCustomers.add("--spring.main.sources=" + CustomerSimulator.class.getName());
       withCustomers.add("--" + CustomerSimulator.CLOSED + "=" + closing);
       return new BankEnvironment(
@@ -59,7 +67,7 @@ record BankEnvironment(
               databases.debit(),
               folder),
           new BankProcess(
-              CreditBank.class, options.java(), start -> servers, databases.credit(), folder),
+              CreditBank.class, options.java(), start -> receiver, databases.credit(), folder),
           closing);
     } catch (RuntimeException e) {
       databases.close();
@@ -76,7 +84,7 @@ record BankEnvironment(
   private static ServerProcess startServer(
       DemoOptions options, Path folder, List<String> settings) {
     try {
-      return ServerProcess.startQuickly(options.serverJar(), folder.resolve("server"), settings);
+      return ServerProcess.startQuickly(options.serverJar(), folder.resolve(DATA_DIRECTORY), settings);
     } catch (IllegalStateException e) {
       throw DemoFailure.ofServerStart(e);
     }

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,9 @@ final class BankScenario {
 
   /** How long both banks run between two kills. */
   private static final Duration KILL_INTERVAL = Duration.ofSeconds(3);
+
+  /** The restore loses at least this many credited transfers, and as many uncredited ones. */
+  private static final int MIN_LOST_TRANSFERS = 50;
 
   private final DemoOptions options;
   private final BankEnvironment bankEnvironment;
@@ -73,6 +77,41 @@ final class BankScenario {
     return total;
   }
 
+  /**
+   * Replaces the server's store with an older backup while customers pay. The credit bank is down
+   * at the end of the lost period, so that money is missing unless the relay sends again.
+   *
+   * @param relayed counts the transfers that have left the debit bank's outbox
+   */
+  void restore(ServerBackup backup, IntSupplier relayed) throws IOException, InterruptedException {
+    backup.take();
+    int beforeBackup = reader.get().sent();
+    print("the server's store is backed up");
+    await(
+        "transfers that the backup lacks have arrived",
+        () -> poll() && bankBalances.arrived() >= beforeBackup + MIN_LOST_TRANSFERS);
+    bankEnvironment.creditBank().kill();
+    print("the credit bank is killed");
+    IntSupplier uncredited = () -> relayed.getAsInt() - reader.get().arrived();
+    await(
+        "transfers wait in the server",
+        () -> bankEnvironment.debitBank().supervise() == State.OPEN && uncredited.getAsInt() >= MIN_LOST_TRANSFERS);
+    bankEnvironment.server().kill();
+    print("the server is lost, with " + uncredited.getAsInt() + " uncredited transfers");
+    backup.restore();
+    print("the server runs on the backup");
+  }
+
+  private void print(String event) {
+    bankBalances = reader.get();
+    out.printf(
+        Locale.ROOT,
+        "  %,7d transfers arrived, %s in flight: %s%n",
+        bankBalances.arrived(),
+        MoneyFormat.text(bankBalances.inFlightCents()),
+        event);
+  }
+
   /** Kills the banks in turn while customers pay, and returns the elapsed time. */
   Duration pay() throws InterruptedException {
     long beginNanos = System.nanoTime();
@@ -97,12 +136,7 @@ final class BankScenario {
   private void killNext() {
     boolean debit = bankEnvironment.debitBank().kills() <= bankEnvironment.creditBank().kills();
     (debit ? bankEnvironment.debitBank() : bankEnvironment.creditBank()).kill();
-    out.printf(
-        Locale.ROOT,
-        "  %,7d transfers arrived, %s in flight: the %s bank is killed%n",
-        bankBalances.arrived(),
-        MoneyFormat.text(bankBalances.inFlightCents()),
-        debit ? "debit" : "credit");
+    print("the " + (debit ? "debit" : "credit") + " bank is killed");
   }
 
   /** Stops the payments and waits until no transfer is in flight. Gives up after a few minutes. */

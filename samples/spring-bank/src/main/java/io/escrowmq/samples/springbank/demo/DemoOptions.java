@@ -21,6 +21,7 @@ import java.util.Set;
  * @param kills the minimum number of kills of each bank, however long that takes; 0 if the user
  *     kills them on the page
  * @param port the page's port, or 0 for a free one
+ * @param restore whether the server's store is replaced with an older backup
  * @param keep whether to leave data and logs on disk
  */
 record DemoOptions(
@@ -31,6 +32,7 @@ record DemoOptions(
     Optional<Duration> duration,
     int kills,
     int port,
+    boolean restore,
     boolean keep) {
 
   static final String USAGE =
@@ -41,6 +43,8 @@ record DemoOptions(
       A page shows it while it happens.
 
         --page           leave killing to you: two buttons on the page; runs until Ctrl-C, or for --seconds
+        --restore        first replace the server's store with an older backup, while money moves; needs the mode
+                         outbox (the default then), and commitlog or rocksdb
         --port N         port of the page on this machine (default: a free one)
         --seconds N      how long money is moved at least, 1 to 86400 (default: 30)
         --kills N        how often each bank is killed at least, 1 to 1000 (default: 2)
@@ -57,6 +61,7 @@ record DemoOptions(
       """;
 
   private static final String JDBC_URL = "--escrowmq.storage.jdbc.url=";
+  private static final String STORAGE_TYPE = "--escrowmq.storage.type=";
   private static final int DEFAULT_SECONDS = 30;
   private static final int MAX_SECONDS = 86_400;
   private static final int DEFAULT_KILLS = 2;
@@ -67,13 +72,13 @@ record DemoOptions(
   static DemoOptions parse(List<String> arguments) throws UsageException {
     DemoArguments given =
         DemoArguments.of(
-            arguments, Set.of("--page"), Set.of("--port", "--seconds", "--kills", "--mode"));
+            arguments, Set.of("--page", "--restore"), Set.of("--port", "--seconds", "--kills", "--mode"));
     boolean byHand = given.has("--page");
     Duration duration =
         Duration.ofSeconds(given.number("--seconds", DEFAULT_SECONDS, 1, MAX_SECONDS));
     int kills = (int) given.number("--kills", DEFAULT_KILLS, 1, MAX_KILLS);
     List<String> settings = given.settings();
-    if (settings.contains("--escrowmq.storage.type=jdbc")
+    if (engineIn(settings).equals("jdbc")
         && settings.stream().noneMatch(setting -> setting.startsWith(JDBC_URL))) {
       throw new UsageException("--storage jdbc needs a database: --set storage.jdbc.url=...");
     }
@@ -84,10 +89,11 @@ record DemoOptions(
                 () -> new UsageException("--server-jar is required: it names the server's jar.")),
         given.java(),
         settings,
-        modes(given),
+        given.has("--restore") ? modesForRestore(given) : modes(given),
         byHand && !given.has("--seconds") ? Optional.empty() : Optional.of(duration),
         byHand ? 0 : kills,
         (int) given.number("--port", 0, 0, MAX_PORT),
+        given.has("--restore"),
         given.has("--keep"));
   }
 
@@ -104,6 +110,31 @@ record DemoOptions(
         .filter(setting -> setting.startsWith(JDBC_URL + "jdbc:postgresql:"))
         .map(setting -> setting.substring(JDBC_URL.length()))
         .findFirst();
+  }
+
+  /** Returns the name of the server's storage engine. */
+  String engine() {
+    return engineIn(settings);
+  }
+
+  private static String engineIn(List<String> settings) {
+    return settings.stream()
+        .filter(setting -> setting.startsWith(STORAGE_TYPE))
+        .map(setting -> setting.substring(STORAGE_TYPE.length()))
+        .findFirst()
+        .orElse("commitlog");
+  }
+
+  private static List<String> modesForRestore(DemoArguments given) throws UsageException {
+    if (!given.value("--mode").orElse("outbox").equals("outbox")) {
+      throw new UsageException(
+          "--restore needs --mode outbox, because only the outbox keeps sent messages.");
+    }
+    if (!Set.of("commitlog", "rocksdb").contains(engineIn(given.settings()))) {
+      throw new UsageException(
+          "--restore replaces the data directory, and needs --storage commitlog or rocksdb.");
+    }
+    return List.of("outbox");
   }
 
   private static List<String> modes(DemoArguments given) throws UsageException {

@@ -22,6 +22,9 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  */
 final class SpringBankRun implements DemoCommand.Run {
 
+  private static final String RELAYED_QUERY =
+      "select count(*) - (select count(*) from escrow_outbox) from transfer";
+
   private final DemoOptions options;
   private final Path folder;
   private final PrintStream out;
@@ -52,8 +55,15 @@ final class SpringBankRun implements DemoCommand.Run {
           out.println("Press Ctrl-C to stop.");
         }
         long startCents = bankScenario.open();
+        ServerBackup backup = new ServerBackup(options, running.server(), folder);
+        if (options.restore()) {
+          bankScenario.restore(backup, () -> debitBank.sql(RELAYED_QUERY).query(Integer.class).single());
+        }
         Duration took = bankScenario.pay();
         bankScenario.settle();
+        if (options.restore()) {
+          out.printf("%nThe server's report (./mq recovery list):%n%s", backup.recoveryEvents());
+        }
         TransferAudit audit = TransferAudit.of(debitBank, creditBank, startCents);
         report(running, audit, startCents, took);
         return audit.conserved();

@@ -41,6 +41,13 @@ class SpringBankIT {
     }
   }
 
+  @Test
+  @Tag("campaign")
+  void moneyIsConservedAfterTheRestoreOfAnOlderBackup() {
+    assertConserved(run("--server-jar", SERVER, "--restore", "--seconds", "1", "--kills", "1"));
+    assertThat(text(out)).containsPattern("lost, with [1-9]\\d+ uncredited transfers");
+  }
+
   private void assertConserved(int status) {
     assertThat(status).as(text(err) + text(out)).isZero();
     assertThat(text(out))
@@ -75,6 +82,8 @@ class SpringBankIT {
         "--server-jar SERVER --storage jdbc",
         "--server-jar SERVER --mode quick",
         "--server-jar SERVER --mode enqueue",
+        "--server-jar SERVER --restore --mode half",
+        "--server-jar SERVER --restore --storage raft",
         "--server-jar SERVER --colour"
       })
   void refusesWhatMakesNoSense(String line) {
