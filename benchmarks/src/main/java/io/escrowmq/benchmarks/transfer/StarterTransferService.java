@@ -17,7 +17,11 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 final class StarterTransferService implements TransferService {
 
   private static final Map<String, Object> REPAIR_SETTINGS =
-      Map.of("escrowmq.client.recovery.keep-sent", "24h", "escrowmq.client.recovery.checkpoints", true);
+      Map.of(
+          "escrowmq.client.recovery.keep-sent",
+          "24h",
+          "escrowmq.client.recovery.checkpoints",
+          true);
 
   private final BankLedger ledger;
   private final String topic;
@@ -54,7 +58,12 @@ final class StarterTransferService implements TransferService {
    * @param repairs whether both repairs of a restore are on
    */
   StarterTransferService(
-      String name, BankLedger ledger, String nameServer, String mode, boolean shareTransaction, boolean repairs) {
+      String name,
+      BankLedger ledger,
+      String nameServer,
+      String mode,
+      boolean shareTransaction,
+      boolean repairs) {
     this.ledger = ledger;
     this.topic = name;
     Class<?> listener = shareTransaction ? SharingCreditListener.class : CreditListener.class;

@@ -17,7 +17,7 @@ final class TransferFootprint {
       """
       select regexp_replace(relname, '_b[0-9]+$', ''), sum(pg_total_relation_size(oid))
         from pg_class
-       where relkind = 'r' and relname ~ '^(mq_message|mq_decision|escrow_inbox|escrow_tx)'
+       where relkind = 'r' and relname ~ '^(mq_message|mq_decision|escrow_inbox|escrow_outbox_sent|escrow_tx)'
        group by 1
       """;
 

@@ -113,7 +113,12 @@ final class TransferSides implements AutoCloseable {
     ServerProcess server = server(settings);
     TransferService service =
         new StarterTransferService(
-            name, ledger, server.nameServer(), name.split("-", -1)[0], name.endsWith("-shared"), name.endsWith(REPAIRS_SUFFIX));
+            name,
+            ledger,
+            server.nameServer(),
+            name.split("-", -1)[0],
+            name.endsWith("-shared"),
+            name.endsWith(REPAIRS_SUFFIX));
     return new RunningSide(
         name, ledger, own(service), ProcessHandle.of(server.pid()).orElseThrow());
   }

@@ -7,12 +7,13 @@ import io.escrowmq.rehearsal.load.Load;
 import io.escrowmq.rehearsal.site.Checks;
 import io.escrowmq.rehearsal.site.DatabasePair;
 import io.escrowmq.rehearsal.site.Progress;
+import io.escrowmq.rehearsal.site.RecoveryEvents;
 import io.escrowmq.rehearsal.site.Site;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Runs drills on a site under load, and then checks that the tables have aged. */
+/** Runs drills on a site under load, and checks that the tables have aged. */
 final class Rehearsal {
   private static final int RETENTION_PERIODS = 3;
 
@@ -26,14 +27,31 @@ final class Rehearsal {
   }
 
   void run(List<Drill> drills) throws Exception {
-    // A shard that a drill adds gets too little traffic to age.
-    List<String> loadedSchemas = site.database().shardSchemas();
+    List<Drill> routine = drills.stream().filter(drill -> !drill.isRecovery()).toList();
+    List<Drill> recoveries = drills.stream().filter(Drill::isRecovery).toList();
+    if (!routine.isEmpty()) {
+      runWithShortRetention(routine);
+      if (!recoveries.isEmpty()) {
+        Progress.heading("Returning to the guide's retention");
+        site.restoreDocumentedRetention();
+      }
+    }
+    runEach(recoveries);
+  }
+
+  private void runEach(List<Drill> drills) throws Exception {
     for (Drill drill : drills) {
       Progress.heading("Drill " + drill.name());
       load.awaitProgress();
       drill.run(site, load);
       verify();
     }
+  }
+
+  private void runWithShortRetention(List<Drill> drills) throws Exception {
+    // A shard that a drill adds gets too little traffic to age.
+    List<String> loadedSchemas = site.database().shardSchemas();
+    runEach(drills);
     Progress.heading("Exports and retention");
     site.servers().first().follow("export-records");
     awaitAgedTables(loadedSchemas);
@@ -44,6 +62,7 @@ final class Rehearsal {
     site.awaitHealthy();
     load.awaitProgress();
     load.recount();
+    new RecoveryEvents(site).requireNone();
     site.servers().first().follow("check-cluster");
   }
 

@@ -4,11 +4,11 @@ import io.escrowmq.rehearsal.drills.Drill;
 import io.escrowmq.rehearsal.load.Load;
 import io.escrowmq.rehearsal.site.Cleanup;
 import io.escrowmq.rehearsal.site.DatabaseProduct;
-import io.escrowmq.rehearsal.site.Manual;
 import io.escrowmq.rehearsal.site.Progress;
 import io.escrowmq.rehearsal.site.RehearsalFailure;
 import io.escrowmq.rehearsal.site.ReleaseBuild;
 import io.escrowmq.rehearsal.site.Site;
+import io.escrowmq.rehearsal.site.Substitutions;
 import io.escrowmq.rehearsal.site.Vendor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "./mq test")
 public final class RehearsalCommand implements Callable<Integer> {
+  private static final int DEFAULT_RETENTION_SECONDS = 45;
   private static final int MIN_RETENTION_SECONDS = 30;
   private static final int MAX_RETENTION_SECONDS = 3600;
 
@@ -48,7 +50,7 @@ public final class RehearsalCommand implements Callable<Integer> {
   Vendor vendor = Vendor.POSTGRESQL;
 
   @Option(names = "--retention", paramLabel = "SECONDS")
-  int retentionSeconds = 45;
+  @Nullable Integer retentionSeconds;
 
   @Option(names = "--release", paramLabel = "DIR")
   @Nullable Path release;
@@ -81,13 +83,8 @@ public final class RehearsalCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     List<Drill> drills =
         drillNames.isEmpty() ? Drill.all(tree) : drillNames.stream().map(this::drill).toList();
-    if (retentionSeconds < MIN_RETENTION_SECONDS || retentionSeconds > MAX_RETENTION_SECONDS) {
-      throw usageError(
-          "--retention must be %s to %s seconds"
-              .formatted(MIN_RETENTION_SECONDS, MAX_RETENTION_SECONDS));
-    }
+    Substitutions substitutions = substitutions(drills);
     DatabaseProduct product = DatabaseProduct.find(vendor);
-    Manual manual = Manual.read(tree, vendor);
     Path installed = firstVersion(drills).toAbsolutePath();
     Path directory = createDirectory();
     Cleanup cleanup = new Cleanup();
@@ -97,7 +94,7 @@ public final class RehearsalCommand implements Callable<Integer> {
       Progress.heading("Installing the production guide on " + vendor.id() + " in " + directory);
       Site site =
           Site.install(
-              installed, directory, manual, product, Duration.ofSeconds(retentionSeconds), cleanup);
+              tree.toAbsolutePath(), installed, directory, product, substitutions, cleanup);
       Progress.heading("Starting the applications");
       new Rehearsal(site, new Load(site, cleanup)).run(drills);
     } catch (Exception e) {
@@ -106,6 +103,26 @@ public final class RehearsalCommand implements Callable<Integer> {
     }
     Progress.heading("Passed on " + vendor.id() + ", money conserved: " + names(drills));
     return CommandLine.ExitCode.OK;
+  }
+
+  private Substitutions substitutions(List<Drill> drills) {
+    int seconds = Objects.requireNonNullElse(retentionSeconds, DEFAULT_RETENTION_SECONDS);
+    if (seconds < MIN_RETENTION_SECONDS || seconds > MAX_RETENTION_SECONDS) {
+      throw usageError(
+          "--retention must be %s to %s seconds"
+              .formatted(MIN_RETENTION_SECONDS, MAX_RETENTION_SECONDS));
+    }
+    if (!drills.stream().dropWhile(drill -> !drill.isRecovery()).allMatch(Drill::isRecovery)) {
+      throw usageError("the recovery drills must come last");
+    }
+    Substitutions substitutions = Substitutions.onFreePorts(Duration.ofSeconds(seconds));
+    if (drills.getFirst().isRecovery()) {
+      if (retentionSeconds != null) {
+        throw usageError("--retention does not apply to the recovery drills");
+      }
+      substitutions.keepDocumentedRetention();
+    }
+    return substitutions;
   }
 
   /** Returns the built tree with which the servers are installed. */

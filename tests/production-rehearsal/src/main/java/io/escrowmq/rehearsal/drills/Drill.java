@@ -22,7 +22,11 @@ public interface Drill {
         new CertificateDrill(),
         new SnapshotDrill(),
         new GrowthDrill(),
-        new ResizeDrill());
+        new ResizeDrill(),
+        new LostSiteDrill(),
+        new ReceiverRestoreDrill(),
+        new SenderRestoreDrill(),
+        new StagingCopyDrill());
   }
 
   /** Returns the name for {@code --drill}. */
@@ -30,6 +34,11 @@ public interface Drill {
 
   /** Whether the site must be installed with the previous release. */
   default boolean beginsOnRelease() {
+    return false;
+  }
+
+  /** Whether a store goes back in time or is copied. Such a drill needs the guide's retention. */
+  default boolean isRecovery() {
     return false;
   }
 

@@ -1,16 +1,18 @@
 package io.escrowmq.rehearsal.load;
 
 import io.escrowmq.rehearsal.bank.SagaEvent;
+import io.escrowmq.rehearsal.bank.StandingOrder;
 import io.escrowmq.samples.demo.MoneyFormat;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Compares the rows of the two banks' databases. */
+/** Compares the rows of the services' databases. */
 final class BankRecount {
   private static final List<SagaEvent> COMPLETE =
       List.of(SagaEvent.STARTED, SagaEvent.DEBITED, SagaEvent.CREDITED, SagaEvent.COMPLETED);
@@ -49,6 +51,24 @@ final class BankRecount {
     });
     return new Recount(
         "transfers", debits.size() + " debited, " + credits.size() + " credited", violations);
+  }
+
+  /** Also checks each owner's order, given the credits in the order of their arrival. */
+  static Recount orders(String subject, List<StandingOrder> debits, List<StandingOrder> credits) {
+    Recount amounts = transfers(amounts(debits), amounts(credits));
+    List<String> violations = new ArrayList<>(amounts.violations());
+    Map<String, String> previousByOwner = new HashMap<>();
+    for (StandingOrder credit : credits) {
+      String previous = previousByOwner.put(credit.owner(), credit.id());
+      if (previous != null && previous.compareTo(credit.id()) > 0) {
+        violations.add(credit.id() + " was overtaken by " + previous);
+      }
+    }
+    return new Recount(subject, amounts.totals(), violations);
+  }
+
+  private static List<TransferRow> amounts(List<StandingOrder> orders) {
+    return orders.stream().map(order -> new TransferRow(order.id(), order.cents())).toList();
   }
 
   static Recount sagas(List<SagaRow> rows) {

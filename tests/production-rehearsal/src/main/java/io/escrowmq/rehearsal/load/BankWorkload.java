@@ -1,62 +1,71 @@
 package io.escrowmq.rehearsal.load;
 
-import io.escrowmq.rehearsal.bank.CreditSteps;
-import io.escrowmq.rehearsal.bank.CustomerTraffic;
-import io.escrowmq.rehearsal.bank.DebitSteps;
 import io.escrowmq.rehearsal.bank.SagaEvent;
+import io.escrowmq.rehearsal.site.ApplicationDatabases;
 import io.escrowmq.rehearsal.site.Cleanup;
 import io.escrowmq.rehearsal.site.Site;
-import io.escrowmq.samples.springbank.credit.CreditBank;
-import io.escrowmq.samples.springbank.debit.DebitBank;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Two Spring banks, which move money with the outbox and with a saga. */
-final class BankWorkload implements Workload {
+/** Three Spring services, which move money with the outbox and with a saga. */
+public final class BankWorkload implements Workload {
   private static final int MIN_NEW_TRANSFERS = 20;
 
-  private final BankApplication debit;
-  private final BankApplication credit;
+  private final BankLauncher launcher;
+  private final BankDatabase debit;
+  private final BankDatabase credit;
+  private final BankDatabase ledger;
   private final long initialCents;
 
   BankWorkload(Site site, Cleanup cleanup) throws Exception {
-    Function<String, String> urls = site.database().product().startForApplications(cleanup);
-    debit =
-        BankApplication.start(
-            site,
-            "debit-bank",
-            DebitBank.class,
-            List.of(CustomerTraffic.class, DebitSteps.class),
-            urls.apply("debit_bank"),
-            cleanup);
-    credit =
-        BankApplication.start(
-            site,
-            "credit-bank",
-            CreditBank.class,
-            List.of(CreditSteps.class),
-            urls.apply("credit_bank"),
-            cleanup);
-    debit.awaitStart();
-    credit.awaitStart();
+    launcher = new BankLauncher(site, cleanup);
+    ApplicationDatabases databases = site.applicationDatabases();
+    List<BankApplication> applications = new ArrayList<>();
+    for (BankService service : BankService.values()) {
+      databases.create(service.database(), service.tables());
+      applications.add(
+          launcher.start(service, site.applications(), databases.url(service.database())));
+    }
+    for (BankApplication application : applications) {
+      application.awaitStart();
+    }
+    debit = launcher.connect(BankService.DEBIT_BANK.database());
+    credit = launcher.connect(BankService.CREDIT_BANK.database());
+    ledger = launcher.connect(BankService.GENERAL_LEDGER.database());
     initialCents = debit.cents() + credit.cents();
+  }
+
+  public BankLauncher launcher() {
+    return launcher;
+  }
+
+  public BankDatabase debit() {
+    return debit;
+  }
+
+  public BankDatabase credit() {
+    return credit;
+  }
+
+  public BankDatabase ledger() {
+    return ledger;
   }
 
   @Override
   public String name() {
-    return "transfers and sagas";
+    return "transfers, standing orders and sagas";
   }
 
   @Override
   public void resume() {
-    debit.database().sql("update branch set is_open = true").update();
+    debit.setOpen(true);
   }
 
   @Override
   public void pause() {
-    debit.database().sql("update branch set is_open = false").update();
+    debit.setOpen(false);
   }
 
   /** Returns a condition that holds once the debit bank has committed further transfers. */
@@ -68,10 +77,12 @@ final class BankWorkload implements Workload {
   @Override
   public BooleanSupplier progressFromNow() {
     long transfers = debit.transferCount() + MIN_NEW_TRANSFERS;
+    long orders = debit.rows("booking");
     long valid = debit.count(SagaEvent.STARTED);
     long invalid = debit.count(SagaEvent.STARTED_INVALID);
     return () ->
         credit.transferCount() >= transfers
+            && ledger.rows("booking") > orders
             && debit.count(SagaEvent.COMPLETED) > valid
             && debit.count(SagaEvent.UNDONE) > invalid;
   }
@@ -81,6 +92,8 @@ final class BankWorkload implements Workload {
     return List.of(
         BankRecount.money(initialCents, debit.cents() + credit.cents()),
         BankRecount.transfers(debit.transfers(), credit.transfers()),
+        BankRecount.orders("standing orders", debit.standingOrders(), credit.standingOrders()),
+        BankRecount.orders("ledger entries", debit.standingOrders(), ledger.standingOrders()),
         BankRecount.sagas(
             Stream.concat(debit.sagaEvents().stream(), credit.sagaEvents().stream()).toList()));
   }

@@ -91,7 +91,8 @@ public final class LightWorkload implements Workload, AutoCloseable {
     int _ = pulled.register(key, 0);
     MessageLedger.Outcome outcome = MessageLedger.Outcome.COMMITTED;
     try {
-      client.send(Outgoing.to(TOPIC, String.valueOf(number)).orderedBy(key));
+      client.send(
+          Outgoing.to(TOPIC, String.valueOf(number)).key(String.valueOf(number)).orderedBy(key));
     } catch (ClientException e) {
       LOG.info("The send of statement {} failed: {}", number, e.toString());
       failedSends.add(e.kind() + ": " + e.getMessage());
@@ -129,6 +130,11 @@ public final class LightWorkload implements Workload, AutoCloseable {
       }
       return popped.keysSince(first) == KEYS && pulled.keysSince(first) == KEYS;
     };
+  }
+
+  @Override
+  public List<LedgerMark> markLedgers() {
+    return List.of(new LedgerMark(TOPIC, popped), new LedgerMark(TOPIC, pulled));
   }
 
   @Override

@@ -55,6 +55,15 @@ public final class Load {
     }
   }
 
+  public BankWorkload banks() {
+    return banks;
+  }
+
+  /** Marks the beginning of a period whose messages the store will lose. */
+  public List<LedgerMark> markLedgers() {
+    return workloads.stream().flatMap(workload -> workload.markLedgers().stream()).toList();
+  }
+
   public LightWorkload statements() {
     return statements;
   }

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The sends and deliveries of one topic. Each message is sent once, without retries, so two
@@ -20,6 +21,8 @@ final class MessageLedger {
     COMMITTED,
     /** The message must not arrive. */
     ROLLED_BACK,
+    /** Acknowledged, but missing from a store that went back in time. */
+    LOST_WITH_STORE,
     /** The send is in progress or has failed: the message may arrive once, in any order. */
     UNKNOWN
   }
@@ -82,6 +85,28 @@ final class MessageLedger {
     }
   }
 
+  /**
+   * Adapts the expectations to a store that went back in time, while no server runs. A message that
+   * is held again must arrive again.
+   *
+   * @param first the first message that the store may lack
+   * @return the number of acknowledged messages that the store lacks
+   */
+  synchronized int rewind(int first, Set<Integer> visible, Set<Integer> held) {
+    delivered.keySet().removeAll(held);
+    int lost = 0;
+    for (int number = first; number < sends.size(); number++) {
+      if (!visible.contains(number) && !held.contains(number)) {
+        delivered.remove(number);
+        if (outcome(number) == Outcome.COMMITTED) {
+          outcomes.set(number, Outcome.LOST_WITH_STORE);
+          lost++;
+        }
+      }
+    }
+    return lost;
+  }
+
   /** Counts the brokers that have delivered a message with at least this number. */
   synchronized long brokersSince(int number) {
     return delivered.entrySet().stream()
@@ -108,6 +133,8 @@ final class MessageLedger {
         violations.add(number + " is lost");
       } else if (outcome(number) == Outcome.ROLLED_BACK && arrived) {
         violations.add(number + " arrived despite its rollback");
+      } else if (outcome(number) == Outcome.LOST_WITH_STORE && arrived) {
+        violations.add(number + " arrived although the store lacked it");
       }
     }
     violations.addAll(orderViolations());

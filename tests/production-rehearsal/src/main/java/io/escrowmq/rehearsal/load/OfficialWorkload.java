@@ -24,6 +24,7 @@ final class OfficialWorkload implements Workload, AutoCloseable {
   private final MessageLedger ledger = new MessageLedger();
   private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor();
   private final String name;
+  private final String topic;
   private final MessageSender sender;
   private final long brokers;
   private final Future<?> sending;
@@ -37,6 +38,7 @@ final class OfficialWorkload implements Workload, AutoCloseable {
       OfficialClients clients)
       throws MQClientException {
     this.name = name;
+    this.topic = topic;
     TransactionMQProducer producer = clients.startProducer(topic);
     sender = senders.create(producer, topic, ledger);
     brokers =
@@ -96,6 +98,11 @@ final class OfficialWorkload implements Workload, AutoCloseable {
       }
       return ledger.brokersSince(first) >= brokers;
     };
+  }
+
+  @Override
+  public List<LedgerMark> markLedgers() {
+    return List.of(new LedgerMark(topic, ledger));
   }
 
   @Override

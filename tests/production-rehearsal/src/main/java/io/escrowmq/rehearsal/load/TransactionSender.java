@@ -50,7 +50,7 @@ final class TransactionSender implements MessageSender, TransactionListener {
 
   private LocalTransactionState state(int number) {
     return switch (ledger.outcome(number)) {
-      case COMMITTED -> LocalTransactionState.COMMIT_MESSAGE;
+      case COMMITTED, LOST_WITH_STORE -> LocalTransactionState.COMMIT_MESSAGE;
       case ROLLED_BACK -> LocalTransactionState.ROLLBACK_MESSAGE;
       case UNKNOWN -> LocalTransactionState.UNKNOW;
     };

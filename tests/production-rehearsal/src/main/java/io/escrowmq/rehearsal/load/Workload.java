@@ -17,6 +17,11 @@ interface Workload {
   /** Returns a condition that holds once work that began after this call has taken effect. */
   BooleanSupplier progressFromNow();
 
+  /** Marks the ledgers of messages that no relay sends again after a loss. */
+  default List<LedgerMark> markLedgers() {
+    return List.of();
+  }
+
   /** The result is meaningful only while the workload is paused. */
   List<Recount> recount();
 }

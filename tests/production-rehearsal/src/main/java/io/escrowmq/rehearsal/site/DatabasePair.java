@@ -21,13 +21,17 @@ public final class DatabasePair {
 
   void install(CertificateAuthority authority, Path tables) throws Exception {
     for (Machine machine : machines) {
-      product.install(machine, port());
-      authority.issue(machine, product.settingsDirectory());
-      machine.follow("database-settings");
+      configure(machine, authority);
     }
     primary().write("tables.sql", Files.readString(tables));
     primary().follow("create-primary");
     createStandby();
+  }
+
+  void configure(Machine machine, CertificateAuthority authority) throws Exception {
+    product.install(machine, port());
+    authority.issue(machine, product.settingsDirectory());
+    machine.follow("database-settings");
   }
 
   public void createStandby() throws Exception {

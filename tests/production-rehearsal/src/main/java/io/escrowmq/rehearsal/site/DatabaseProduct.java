@@ -2,7 +2,6 @@ package io.escrowmq.rehearsal.site;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * An installed database's programs, and the queries with which drills observe the database.
@@ -16,6 +15,8 @@ public sealed interface DatabaseProduct permits PostgresProduct, MySqlProduct {
       case MYSQL -> new MySqlProduct();
     };
   }
+
+  Vendor vendor();
 
   /** Returns the system account of the database. */
   String account();
@@ -45,9 +46,9 @@ public sealed interface DatabaseProduct permits PostgresProduct, MySqlProduct {
   /** Waits for evidence that the database frees the space of a shard's expired data. */
   void awaitReclaimedSpace(Machine primary, String schema) throws Exception;
 
-  /**
-   * Starts a separate database server for the applications, and returns a function from a schema's
-   * name to its JDBC URL.
-   */
-  Function<String, String> startForApplications(Cleanup cleanup);
+  /** Lets the primary commit alone, and stops the standby from receiving further commits. */
+  void interruptReplication(Machine primary, Machine standby) throws Exception;
+
+  /** Returns a JDBC URL with credentials. */
+  String url(String hostAndPort, String database, String user, String password);
 }

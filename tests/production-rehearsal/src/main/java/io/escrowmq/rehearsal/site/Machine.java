@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.io.ClassPathResource;
 
 /**
  * A machine of the guide: a loopback address, and a directory that is its root, home and working
@@ -159,7 +160,8 @@ public final class Machine implements AutoCloseable {
     return shell;
   }
 
-  void setVariable(String name, Object value) {
+  /** Sets an environment variable for later scripts. */
+  public void setVariable(String name, Object value) {
     variables.put(name, value.toString());
   }
 
@@ -175,6 +177,11 @@ public final class Machine implements AutoCloseable {
     write("bin/" + name, script);
     Files.setPosixFilePermissions(
         path("bin/" + name), PosixFilePermissions.fromString("rwx------"));
+  }
+
+  /** Installs a script from the resources of this package. */
+  void installResource(String name, String resource) throws IOException {
+    installProgram(name, new ClassPathResource(resource, Machine.class).getContentAsString(UTF_8));
   }
 
   /** Writes a file that only this machine's account can read. */

@@ -9,13 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The code blocks of the production guide and the runbooks, for one database. The line before a
- * block names its step: {@code <!-- rehearsal: STEP -->} or {@code <!-- rehearsal: STEP on VENDOR
- * -->}. A step can have several blocks.
+ * The code blocks of the production guide, the runbooks and the recovery page, for one database.
+ * The line before a block names its step: {@code <!-- rehearsal: STEP -->} or {@code <!--
+ * rehearsal: STEP on VENDOR -->}. A step can have several blocks.
  */
 public record Manual(List<Block> blocks) {
   private static final List<String> PAGES =
-      List.of("docs/operating/production.md", "docs/operating/runbooks.md");
+      List.of(
+          "docs/operating/production.md",
+          "docs/operating/runbooks.md",
+          "docs/operating/recovery.md");
   private static final Pattern BLOCK =
       Pattern.compile(
           "(?ms)(?:^<!-- rehearsal: ([a-z-]+)(?: on (postgresql|mysql))? -->\n)?^```(\\w*)\n(.*?)^```$");
@@ -64,6 +67,16 @@ public record Manual(List<Block> blocks) {
       }
     }
     return blocks;
+  }
+
+  /** Returns the blocks with staging's hosts. */
+  Manual forStaging() {
+    return new Manual(
+        blocks.stream()
+            .map(it ->
+                new Block(
+                    it.step(), it.language(), Substitutions.forStaging(it.text()), it.source()))
+            .toList());
   }
 
   List<Block> step(String name) {

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The MySQL that {@code MQ_MYSQLD} names, with the clients of the same installation. */
@@ -39,6 +38,11 @@ final class MySqlProduct implements DatabaseProduct {
   @Override
   public String account() {
     return Machine.OWN_ACCOUNT;
+  }
+
+  @Override
+  public Vendor vendor() {
+    return Vendor.MYSQL;
   }
 
   @Override
@@ -108,12 +112,14 @@ final class MySqlProduct implements DatabaseProduct {
   }
 
   @Override
-  public Function<String, String> startForApplications(Cleanup cleanup) {
-    // The server's own shutdown hook stops it.
-    DevMySql database = DevMySql.start("--performance-schema=off");
-    return schema -> {
-      database.execute("create database if not exists " + schema);
-      return database.adminUrl(schema);
-    };
+  public void interruptReplication(Machine primary, Machine standby) throws Exception {
+    query(primary, "set global rpl_semi_sync_source_enabled = off");
+    query(standby, "stop replica io_thread");
+  }
+
+  @Override
+  public String url(String hostAndPort, String database, String user, String password) {
+    return "jdbc:mariadb://%s/%s?user=%s&password=%s&allowPublicKeyRetrieval=true"
+        .formatted(hostAndPort, database, user, password);
   }
 }

@@ -2,12 +2,10 @@ package io.escrowmq.rehearsal.site;
 
 import static io.escrowmq.rehearsal.site.Checks.await;
 
-import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.dev.postgres.ReplicatedPostgres;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Function;
 
 /** PostgreSQL from Debian's packages. */
 final class PostgresProduct implements DatabaseProduct {
@@ -25,6 +23,11 @@ final class PostgresProduct implements DatabaseProduct {
   @Override
   public String account() {
     return Machine.OWN_ACCOUNT.equals("root") ? "postgres" : Machine.OWN_ACCOUNT;
+  }
+
+  @Override
+  public Vendor vendor() {
+    return Vendor.POSTGRESQL;
   }
 
   @Override
@@ -92,7 +95,14 @@ final class PostgresProduct implements DatabaseProduct {
   }
 
   @Override
-  public Function<String, String> startForApplications(Cleanup cleanup) {
-    return cleanup.add(DevPostgres.start())::url;
+  public void interruptReplication(Machine primary, Machine standby) throws Exception {
+    query(primary, "alter system reset synchronous_standby_names; select pg_reload_conf()");
+    query(standby, "alter system reset primary_conninfo; select pg_reload_conf()");
+  }
+
+  @Override
+  public String url(String hostAndPort, String database, String user, String password) {
+    return "jdbc:postgresql://%s/%s?user=%s&password=%s"
+        .formatted(hostAndPort, database, user, password);
   }
 }

@@ -22,6 +22,8 @@ public final class SecretStore {
             "OPERATOR_SECRET",
             "DEBIT_BANK_SECRET",
             "CREDIT_BANK_SECRET",
+            "GENERAL_LEDGER_SECRET",
+            "APPLICATION_PASSWORD",
             "CARDS_SECRET")
         .forEach(this::generate);
     values.put("ENCRYPTION_KEY", Base64.getEncoder().encodeToString(randomBytes(32)));

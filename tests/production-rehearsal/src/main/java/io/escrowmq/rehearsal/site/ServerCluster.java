@@ -4,7 +4,6 @@ import static io.escrowmq.rehearsal.site.Checks.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
@@ -37,23 +35,18 @@ public final class ServerCluster {
     this.secrets = secrets;
   }
 
-  /** Lays out an installation on each machine. */
-  void installPrograms(Path tree) throws IOException {
-    for (Machine machine : machines) {
-      machine.prepareService("escrowmq", "/var/run/escrowmq/server.pid");
-      installVersion(machine, tree);
-      machine.setVariable("SERVER", machine.address());
-      Files.createSymbolicLink(machine.path("conf"), machine.path("/etc/escrowmq"));
-      try (InputStream script =
-          Objects.requireNonNull(getClass().getResourceAsStream("systemctl"))) {
-        machine.installProgram("systemctl", new String(script.readAllBytes(), UTF_8));
-      }
-      machine.setVariable("MQ_JAVA_HOME", System.getProperty("java.home"));
-      // Six JVMs share this computer.
-      machine.setVariable("MQ_FAST_START", "no");
-      machine.setVariable("MQ_HEAP", "384m");
-      machine.setVariable("MQ_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-    }
+  /** Lays out an installation on a machine. */
+  void installPrograms(Machine machine, Path tree) throws IOException {
+    machine.prepareService("escrowmq", "/var/run/escrowmq/server.pid");
+    installVersion(machine, tree);
+    machine.setVariable("SERVER", machine.address());
+    Files.createSymbolicLink(machine.path("conf"), machine.path("/etc/escrowmq"));
+    machine.installResource("systemctl", "systemctl");
+    machine.setVariable("MQ_JAVA_HOME", System.getProperty("java.home"));
+    // Seven JVMs share this computer.
+    machine.setVariable("MQ_FAST_START", "no");
+    machine.setVariable("MQ_HEAP", "384m");
+    machine.setVariable("MQ_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
   }
 
   /** Installs the scripts and the jar of a built source tree, in place of a package. */
@@ -66,14 +59,21 @@ public final class ServerCluster {
         machine.path("lib/mq-server.jar"), tree.resolve(ReleaseBuild.SERVER_JAR));
   }
 
-  void start(CertificateAuthority authority) throws Exception {
+  /** Installs the certificate, the settings and the secrets, in place of any earlier ones. */
+  static void configure(Machine machine, CertificateAuthority authority) throws Exception {
+    authority.issue(machine, "/etc/escrowmq");
+    Files.deleteIfExists(machine.path("/etc/escrowmq/escrowmq.yaml"));
+    machine.follow("server-settings");
+    machine.follow("store-secrets");
+  }
+
+  /** Configures and starts all servers, and waits until they serve the shards. */
+  public void start(CertificateAuthority authority) throws Exception {
     for (Machine machine : machines) {
-      authority.issue(machine, "/etc/escrowmq");
-      machine.follow("server-settings");
+      configure(machine, authority);
       machine.follow("start-server");
     }
     awaitServedBy(machines);
-    first().follow("topology");
   }
 
   public List<Machine> machines() {

@@ -4,7 +4,6 @@ import io.escrowmq.light.EscrowClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -17,20 +16,27 @@ public record Site(
     ServerCluster servers,
     DatabasePair database,
     Machine applications,
+    ApplicationDatabases applicationDatabases,
+    StagingSite staging,
     CertificateAuthority authority,
     SecretStore secrets,
     Substitutions substitutions) {
 
-  /** Follows the guide, with each machine in a subdirectory of {@code directory}. */
+  /**
+   * Follows the guide, with each machine in a subdirectory of {@code directory}.
+   *
+   * @param tree the built source tree under test
+   * @param serverTree the built tree with which production's servers begin
+   */
   public static Site install(
       Path tree,
+      Path serverTree,
       Path directory,
-      Manual manual,
       DatabaseProduct product,
-      Duration retention,
+      Substitutions substitutions,
       Cleanup cleanup)
       throws Exception {
-    Substitutions substitutions = Substitutions.onFreePorts(retention);
+    Manual manual = Manual.read(tree, product.vendor());
     SecretStore secrets = new SecretStore();
     CertificateAuthority authority = new CertificateAuthority(directory.resolve("authority"));
     MachineFactory machines =
@@ -50,19 +56,56 @@ public record Site(
             substitutions.port(8080),
             secrets);
     Machine applications = machines.create("apps");
+    ApplicationDatabases applicationDatabases =
+        new ApplicationDatabases(
+            machines.create("apps-db", product.account()), product, database.port(), secrets);
+    Machine stagingServer =
+        new Machine(
+            directory.resolve("staging"),
+            Machine.OWN_ACCOUNT,
+            manual.forStaging(),
+            substitutions,
+            secrets);
+    StagingSite staging =
+        new StagingSite(
+            cleanup.add(stagingServer), machines.create("staging-db", product.account()));
 
-    servers.installPrograms(tree);
+    for (Machine server : servers.machines()) {
+      servers.installPrograms(server, serverTree);
+    }
+    servers.installPrograms(applications, tree);
+    servers.installPrograms(stagingServer, tree);
+    applicationDatabases.start(applications);
     servers.first().follow("print-tables");
     database.install(authority, servers.first().path("tables.sql"));
     servers.start(authority);
+    servers.first().follow("topology");
     authority.trustOn(applications, "/etc/bank");
-    return new Site(servers, database, applications, authority, secrets, substitutions);
+    return new Site(
+        servers,
+        database,
+        applications,
+        applicationDatabases,
+        staging,
+        authority,
+        secrets,
+        substitutions);
   }
 
   /** Waits until the site has the guide's architecture again. */
   public void awaitHealthy() throws Exception {
     database.awaitSynchronousStandby();
     servers.awaitServedBy(servers.machines());
+  }
+
+  /** Restarts one server after the other with the guide's retention. */
+  public void restoreDocumentedRetention() throws Exception {
+    substitutions.keepDocumentedRetention();
+    for (Machine server : servers.machines()) {
+      ServerCluster.configure(server, authority);
+      server.follow("restart-server");
+      awaitHealthy();
+    }
   }
 
   /** Starts a light client that knows the given name servers. */

@@ -19,7 +19,8 @@ import java.util.stream.IntStream;
  * changes.
  */
 public final class Substitutions {
-  private static final List<String> HOSTS = List.of("mq1", "mq2", "mq3", "db1", "db2", "apps");
+  private static final List<String> HOSTS =
+      List.of("mq1", "mq2", "mq3", "db1", "db2", "apps", "apps-db", "staging", "staging-db");
 
   private static final List<Integer> PORTS = List.of(5432, 3306, 8080, 9876, 10911);
 
@@ -29,7 +30,7 @@ public final class Substitutions {
   private static final int PORT_SPACING = 16;
 
   private static final int PORT_COUNT = PORTS.size() * PORT_SPACING;
-  private static final Pattern HOST = Pattern.compile("(\\w+)\\.bank\\.example");
+  private static final Pattern HOST = Pattern.compile("([\\w-]+)\\.bank\\.example");
   private static final Pattern PORT =
       Pattern.compile(
           PORTS.stream().map(String::valueOf).collect(Collectors.joining("|", "\\b(", ")\\b")));
@@ -38,6 +39,7 @@ public final class Substitutions {
   private final String network;
   private final int firstPort;
   private final Duration retention;
+  private boolean shortensRetention = true;
 
   Substitutions(String network, int firstPort, Duration retention) {
     this.network = network;
@@ -46,7 +48,7 @@ public final class Substitutions {
   }
 
   /** Chooses a random loopback network, and free ports below the ephemeral range. */
-  static Substitutions onFreePorts(Duration retention) {
+  public static Substitutions onFreePorts(Duration retention) {
     ThreadLocalRandom random = ThreadLocalRandom.current();
     String network = "127." + random.nextInt(1, 255) + "." + random.nextInt(255) + ".";
     int firstPort =
@@ -89,6 +91,18 @@ public final class Substitutions {
     return retention;
   }
 
+  /** Leaves the retention of further blocks unchanged. */
+  public void keepDocumentedRetention() {
+    shortensRetention = false;
+  }
+
+  /** Directs the hosts of a block to staging's only server and database. */
+  static String forStaging(String block) {
+    return HOST.matcher(block)
+        .replaceAll(
+            host -> (host.group(1).startsWith("db") ? "staging-db" : "staging") + ".bank.example");
+  }
+
   /** The manual always calls the primary {@code db1}. */
   void exchangeDatabaseHosts() {
     Collections.swap(hosts, hosts.indexOf("db1"), hosts.indexOf("db2"));
@@ -100,7 +114,7 @@ public final class Substitutions {
         PORT.matcher(block)
             .replaceAll(port -> String.valueOf(port(Integer.parseInt(port.group()))));
     text = HOST.matcher(text).replaceAll(host -> address(host.group(1)));
-    return shortenRetention(text)
+    return (shortensRetention ? shortenRetention(text) : text)
         .replace("0.0.0.0", address)
         .replaceAll("(?<=advertised-address: )\\S+", address)
         .replaceAll("(?<=server_id = )\\d+", address.substring(network.length()))

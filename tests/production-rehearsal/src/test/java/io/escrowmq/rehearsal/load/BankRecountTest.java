@@ -3,6 +3,7 @@ package io.escrowmq.rehearsal.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.rehearsal.bank.SagaEvent;
+import io.escrowmq.rehearsal.bank.StandingOrder;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,17 @@ final class BankRecountTest {
             BankRecount.transfers(List.of(A), List.of(new BankRecount.TransferRow("a", 6)))
                 .violations())
         .hasSize(2);
+  }
+
+  @Test
+  void standingOrdersArriveOnceAndInTheOrderOfTheirOwner() {
+    StandingOrder first = new StandingOrder("1", "a", 5);
+    StandingOrder other = new StandingOrder("2", "b", 5);
+    StandingOrder last = new StandingOrder("3", "a", 5);
+    List<StandingOrder> debits = List.of(first, other, last);
+    assertThat(BankRecount.orders("", debits, List.of(other, first, last)).violations()).isEmpty();
+    assertThat(BankRecount.orders("", debits, List.of(last, first)).violations())
+        .containsExactly("2 of 5 cents was not credited", "1 was overtaken by 3");
   }
 
   @Test

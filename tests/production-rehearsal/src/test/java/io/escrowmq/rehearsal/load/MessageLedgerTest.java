@@ -3,6 +3,7 @@ package io.escrowmq.rehearsal.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -75,6 +76,22 @@ final class MessageLedgerTest {
     assertThat(ledger.brokersSince(mark)).isZero();
     deliver(committed(""), 1);
     assertThat(ledger.brokersSince(mark)).isOne();
+  }
+
+  @Test
+  void aRewindExcusesOnlyTheLaterMessagesThatTheStoreLacks() {
+    int earlier = committed("");
+    int visible = committed("");
+    int held = committed("");
+    int lost = committed("");
+    deliver(held, 2);
+    deliver(lost, 3);
+    assertThat(ledger.rewind(visible, Set.of(visible), Set.of(held))).isOne();
+    int later = committed("");
+    assertThat(violations()).containsExactly("0 is lost", "1 is lost", "2 is lost", "4 is lost");
+
+    Stream.of(earlier, visible, held, later).forEach(number -> deliver(number, 10 + number));
+    assertThat(violations()).isEmpty();
   }
 
   private int committed(String key) {

@@ -84,7 +84,8 @@ record BankEnvironment(
   private static ServerProcess startServer(
       DemoOptions options, Path folder, List<String> settings) {
     try {
-      return ServerProcess.startQuickly(options.serverJar(), folder.resolve(DATA_DIRECTORY), settings);
+      return ServerProcess.startQuickly(
+          options.serverJar(), folder.resolve(DATA_DIRECTORY), settings);
     } catch (IllegalStateException e) {
       throw DemoFailure.ofServerStart(e);
     }

@@ -95,7 +95,9 @@ final class BankScenario {
     IntSupplier uncredited = () -> relayed.getAsInt() - reader.get().arrived();
     await(
         "transfers wait in the server",
-        () -> bankEnvironment.debitBank().supervise() == State.OPEN && uncredited.getAsInt() >= MIN_LOST_TRANSFERS);
+        () ->
+            bankEnvironment.debitBank().supervise() == State.OPEN
+                && uncredited.getAsInt() >= MIN_LOST_TRANSFERS);
     bankEnvironment.server().kill();
     print("the server is lost, with " + uncredited.getAsInt() + " uncredited transfers");
     backup.restore();

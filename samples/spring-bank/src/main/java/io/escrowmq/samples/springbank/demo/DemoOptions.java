@@ -72,7 +72,9 @@ record DemoOptions(
   static DemoOptions parse(List<String> arguments) throws UsageException {
     DemoArguments given =
         DemoArguments.of(
-            arguments, Set.of("--page", "--restore"), Set.of("--port", "--seconds", "--kills", "--mode"));
+            arguments,
+            Set.of("--page", "--restore"),
+            Set.of("--port", "--seconds", "--kills", "--mode"));
     boolean byHand = given.has("--page");
     Duration duration =
         Duration.ofSeconds(given.number("--seconds", DEFAULT_SECONDS, 1, MAX_SECONDS));

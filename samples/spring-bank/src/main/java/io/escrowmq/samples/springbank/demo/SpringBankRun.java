@@ -57,7 +57,8 @@ final class SpringBankRun implements DemoCommand.Run {
         long startCents = bankScenario.open();
         ServerBackup backup = new ServerBackup(options, running.server(), folder);
         if (options.restore()) {
-          bankScenario.restore(backup, () -> debitBank.sql(RELAYED_QUERY).query(Integer.class).single());
+          bankScenario.restore(
+              backup, () -> debitBank.sql(RELAYED_QUERY).query(Integer.class).single());
         }
         Duration took = bankScenario.pay();
         bankScenario.settle();

@@ -1,0 +1,120 @@
+package io.escrowmq.rehearsal.drills;
+
+import static io.escrowmq.rehearsal.site.Checks.await;
+import static io.escrowmq.rehearsal.site.Checks.require;
+
+import io.escrowmq.rehearsal.bank.StandingOrder;
+import io.escrowmq.rehearsal.load.BankApplication;
+import io.escrowmq.rehearsal.load.BankDatabase;
+import io.escrowmq.rehearsal.load.BankService;
+import io.escrowmq.rehearsal.load.Load;
+import io.escrowmq.rehearsal.site.Machine;
+import io.escrowmq.rehearsal.site.RecoveryEvents;
+import io.escrowmq.rehearsal.site.Site;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Copies all four databases, and runs a staging system beside production, with two mistakes in its
+ * settings.
+ */
+final class StagingCopyDrill implements Drill {
+  private static final int MIN_STAGING_ORDERS = 20;
+
+  @Override
+  public String name() {
+    return "start-staging-copy";
+  }
+
+  @Override
+  public boolean isRecovery() {
+    return true;
+  }
+
+  @Override
+  public void run(Site site, Load load) throws Exception {
+    for (BankService service : BankService.values()) {
+      site.applicationDatabases().copy(service.database(), copyOf(service));
+    }
+    site.staging().start(site);
+    BankDatabase debit = load.banks().launcher().connect(copyOf(BankService.DEBIT_BANK));
+    // With production's address and secret, a new payment of staging would be a valid payment.
+    debit.setOpen(false);
+    runCopiesOnProductionBrokers(site, load);
+    runProductionDatabaseOnStagingBroker(site, load);
+    runStaging(site, load, debit);
+    site.staging().stop();
+    RecoveryEvents events = new RecoveryEvents(site);
+    events.close(events.ofKind("COPY_REFUSED"));
+  }
+
+  private static void runCopiesOnProductionBrokers(Site site, Load load) throws Exception {
+    BankDatabase credit = load.banks().launcher().connect(copyOf(BankService.CREDIT_BANK));
+    Set<String> copied = credit.paymentIds();
+    List<BankApplication> copies = startCopies(site, load, site.applications());
+    new RecoveryEvents(site).awaitAll("COPY_REFUSED", "is reported", RecoveryEvents::needsNoPerson);
+    load.awaitProgress();
+    load.recount();
+    copies.forEach(BankApplication::kill);
+    require("the copy has credited no payment of production", credit.paymentIds().equals(copied));
+  }
+
+  private static void runProductionDatabaseOnStagingBroker(Site site, Load load) throws Exception {
+    BankService service = BankService.DEBIT_BANK;
+    BankApplication application =
+        load.banks()
+            .launcher()
+            .start(
+                service,
+                site.staging().server(),
+                site.applicationDatabases().url(service.database()));
+    application.awaitLog("is refused production's outbox", "mq table move");
+    load.awaitProgress();
+    load.recount();
+    application.kill();
+  }
+
+  private static void runStaging(Site site, Load load, BankDatabase debit) throws Exception {
+    Machine server = site.staging().server();
+    for (BankService service : BankService.values()) {
+      server.setVariable(
+          "APPLICATION_URL", site.applicationDatabases().administratorUrl(copyOf(service)));
+      server.follow("move-tables");
+    }
+    List<BankApplication> copies = startCopies(site, load, server);
+    BankDatabase ledger = load.banks().launcher().connect(copyOf(BankService.GENERAL_LEDGER));
+    int copied = debit.standingOrders().size();
+    debit.setOpen(true);
+    await(
+        "staging makes its own payments",
+        () -> debit.rows("booking") >= copied + MIN_STAGING_ORDERS);
+    List<StandingOrder> own = debit.standingOrders().stream().skip(copied).toList();
+    await(
+        "these payments reach staging's third service",
+        () -> ledger.standingOrders().containsAll(own));
+    load.awaitProgress();
+    load.recount();
+    copies.forEach(BankApplication::kill);
+  }
+
+  private static List<BankApplication> startCopies(Site site, Load load, Machine machine)
+      throws Exception {
+    List<BankApplication> copies = new ArrayList<>();
+    for (BankService service : BankService.values()) {
+      copies.add(
+          load.banks()
+              .launcher()
+              .start(
+                  service, machine, site.applicationDatabases().administratorUrl(copyOf(service))));
+    }
+    for (BankApplication copy : copies) {
+      copy.awaitStart();
+    }
+    return copies;
+  }
+
+  private static String copyOf(BankService service) {
+    return "staging_" + service.database();
+  }
+}
