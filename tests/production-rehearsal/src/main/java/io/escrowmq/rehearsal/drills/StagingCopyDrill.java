@@ -39,9 +39,7 @@ final class StagingCopyDrill implements Drill {
     }
     site.staging().start(site);
     BankDatabase debit = load.banks().launcher().connect(copyOf(BankService.DEBIT_BANK));
-    // With production's address and secret, a new payment of staging would be a valid payment.
-    debit.setOpen(false);
-    runCopiesOnProductionBrokers(site, load);
+    runCopiesOnProductionBrokers(site, load, debit);
     runProductionDatabaseOnStagingBroker(site, load);
     runStaging(site, load, debit);
     site.staging().stop();
@@ -49,10 +47,11 @@ final class StagingCopyDrill implements Drill {
     events.close(events.ofKind("COPY_REFUSED"));
   }
 
-  private static void runCopiesOnProductionBrokers(Site site, Load load) throws Exception {
+  private static void runCopiesOnProductionBrokers(Site site, Load load, BankDatabase debit) throws Exception {
     BankDatabase credit = load.banks().launcher().connect(copyOf(BankService.CREDIT_BANK));
     Set<String> copied = credit.paymentIds();
     List<BankApplication> copies = startCopies(site, load, site.applications());
+    List<StandingOrder> _ = awaitNewOrders(debit);
     new RecoveryEvents(site).awaitAll("COPY_REFUSED", "is reported", RecoveryEvents::needsNoPerson);
     load.awaitProgress();
     load.recount();
@@ -84,12 +83,7 @@ final class StagingCopyDrill implements Drill {
     }
     List<BankApplication> copies = startCopies(site, load, server);
     BankDatabase ledger = load.banks().launcher().connect(copyOf(BankService.GENERAL_LEDGER));
-    int copied = debit.standingOrders().size();
-    debit.setOpen(true);
-    await(
-        "staging makes its own payments",
-        () -> debit.rows("booking") >= copied + MIN_STAGING_ORDERS);
-    List<StandingOrder> own = debit.standingOrders().stream().skip(copied).toList();
+    List<StandingOrder> own = awaitNewOrders(debit);
     await(
         "these payments reach staging's third service",
         () -> ledger.standingOrders().containsAll(own));
@@ -97,6 +91,13 @@ final class StagingCopyDrill implements Drill {
     load.recount();
     copies.forEach(BankApplication::kill);
   }
+
+  private static List<StandingOrder> awaitNewOrders(BankDatabase debit) throws Exception {
+    int earlier = debit.standingOrders().size();
+    await(
+        "staging makes its own payments",
+        () -> debit.rows("booking") >= earlier + MIN_STAGING_ORDERS);
+return debit.standingOrders().stream().skip(earlier).toList();}
 
   private static List<BankApplication> startCopies(Site site, Load load, Machine machine)
       throws Exception {

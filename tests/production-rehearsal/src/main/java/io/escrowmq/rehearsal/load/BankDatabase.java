@@ -42,7 +42,7 @@ public final class BankDatabase {
   public List<StandingOrder> standingOrders() {
     return database
         .sql("select id, owner, cents from booking order by arrival")
-        .query(StandingOrder.class)
+        .query((row, _) -> new StandingOrder(row.getString(1), row.getString(2), row.getLong(3)))
         .list();
   }
 
