@@ -43,10 +43,8 @@ final class LostSiteDrill implements Drill {
     load.awaitProgress();
     // Without a backlog, the banks would agree even if no relay sent again. The pauses are lost
     // with the site.
-    site.servers()
-        .first()
-        .run(
-            "for group in credit-bank standing-orders; do mq group pause $group --reason drill; done");
+    site.servers().pauseGroup("credit-bank");
+    site.servers().pauseGroup("standing-orders");
     await("payments wait in the brokers", () -> uncredited(load.banks()) >= MIN_UNCREDITED);
     Checks.runUntil(end, "while the standby falls behind");
 

@@ -47,7 +47,8 @@ final class StagingCopyDrill implements Drill {
     events.close(events.ofKind("COPY_REFUSED"));
   }
 
-  private static void runCopiesOnProductionBrokers(Site site, Load load, BankDatabase debit) throws Exception {
+  private static void runCopiesOnProductionBrokers(Site site, Load load, BankDatabase debit)
+      throws Exception {
     BankDatabase credit = load.banks().launcher().connect(copyOf(BankService.CREDIT_BANK));
     Set<String> copied = credit.paymentIds();
     List<BankApplication> copies = startCopies(site, load, site.applications());
@@ -97,7 +98,8 @@ final class StagingCopyDrill implements Drill {
     await(
         "staging makes its own payments",
         () -> debit.rows("booking") >= earlier + MIN_STAGING_ORDERS);
-return debit.standingOrders().stream().skip(earlier).toList();}
+    return debit.standingOrders().stream().skip(earlier).toList();
+  }
 
   private static List<BankApplication> startCopies(Site site, Load load, Machine machine)
       throws Exception {

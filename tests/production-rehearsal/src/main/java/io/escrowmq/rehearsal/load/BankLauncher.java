@@ -7,6 +7,7 @@ import io.escrowmq.samples.demo.DemoProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -29,10 +30,12 @@ public final class BankLauncher {
   /** Starts a service without waiting. The machine determines the brokers' addresses. */
   public BankApplication start(BankService service, Machine machine, String url)
       throws IOException {
+    Map<String, String> settings = new HashMap<>(machine.properties("spring-settings"));
+    if (service != BankService.GENERAL_LEDGER) {
+      settings.putAll(machine.properties("spring-sender-settings"));
+    }
     List<String> arguments = new ArrayList<>();
-    machine
-        .properties("spring-settings")
-        .forEach((key, value) -> arguments.add("--" + key + "=" + value));
+    settings.forEach((key, value) -> arguments.add("--" + key + "=" + value));
     // The logback.xml of dev-postgres would hide the line that reports the start.
     arguments.add("--logging.level.root=info");
     arguments.add(

@@ -83,7 +83,8 @@ public final class Load {
       // A held or unread message could still turn out to be a duplicate or a visible rollback.
       await(
           "no message is held, unread or missing",
-          () -> isExact() && nothingIsHeld() && nothingIsUnread());
+          () -> isExact() && nothingIsHeld() && nothingIsUnread(),
+          this::differences);
     } finally {
       recounts().forEach(Load::print);
     }
@@ -93,6 +94,18 @@ public final class Load {
 
   private Stream<Recount> recounts() {
     return workloads.stream().flatMap(workload -> workload.recount().stream());
+  }
+
+  private String differences() {
+    return recounts()
+        .filter(recount -> !recount.violations().isEmpty())
+        .map(recount ->
+            "; %s differ in %s, first: %s"
+                .formatted(
+                    recount.subject(),
+                    recount.violations().size(),
+                    recount.violations().getFirst()))
+        .collect(Collectors.joining());
   }
 
   private boolean isExact() {

@@ -27,6 +27,12 @@ public final class Checks {
    * during a fault.
    */
   public static void await(String claim, Callable<Boolean> condition) throws Exception {
+    await(claim, condition, () -> "");
+  }
+
+  /** Waits for a condition, and adds the current state to each report of a long wait. */
+  public static void await(String claim, Callable<Boolean> condition, Callable<String> state)
+      throws Exception {
     Instant deadline = Instant.now().plus(TIMEOUT);
     Instant nextReport = Instant.now().plus(REPORT_INTERVAL);
     String lastError = "";
@@ -41,7 +47,7 @@ public final class Checks {
         lastError = " (" + e + ")";
       }
       if (Instant.now().isAfter(nextReport)) {
-        Progress.print("waiting until " + claim + lastError);
+        Progress.print("waiting until " + claim + (lastError.isEmpty() ? state.call() : lastError));
         nextReport = Instant.now().plus(REPORT_INTERVAL);
       }
       Thread.sleep(POLL_INTERVAL);

@@ -33,17 +33,16 @@ public final class RecoveryEvents {
   /** Waits until there are events of a kind, and all of them meet the condition. */
   public List<JsonNode> awaitAll(String kind, String claim, Predicate<JsonNode> condition)
       throws Exception {
-    try {
-      await(
-          "the event " + kind + " " + claim,
-          () -> {
-            List<JsonNode> events = ofKind(kind);
-            return !events.isEmpty() && events.stream().allMatch(condition);
-          });
-    } finally {
-      list().forEach(event -> Progress.print("  " + event));
-    }
-    return ofKind(kind);
+    await(
+        "the event " + kind + " " + claim,
+        () -> {
+          List<JsonNode> events = ofKind(kind);
+          return !events.isEmpty() && events.stream().allMatch(condition);
+        },
+        () -> ": " + list());
+    List<JsonNode> events = ofKind(kind);
+    events.forEach(event -> Progress.print("  " + event));
+    return events;
   }
 
   /** Returns the open events of a kind, such as {@code BROKER_REWOUND}. */

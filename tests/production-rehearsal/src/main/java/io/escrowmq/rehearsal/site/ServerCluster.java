@@ -125,7 +125,20 @@ public final class ServerCluster {
 
   /** Reads a resource below {@code /api/v1} as the administrator. */
   public JsonNode get(Machine server, String resource) throws IOException, InterruptedException {
-    HttpResponse<String> response = getAs("admin", secrets.value("ADMIN_SECRET"), server, resource);
+    return bodyOf(getAs("admin", secrets.value("ADMIN_SECRET"), server, resource), server);
+  }
+
+  /** Pauses a group, faster than a command could start under load. */
+  public void pauseGroup(String group) throws IOException, InterruptedException {
+    HttpRequest request =
+        request("admin", secrets.value("ADMIN_SECRET"), first(), "groups/" + group + "/paused")
+            .header("Content-Type", "application/json")
+            .PUT(HttpRequest.BodyPublishers.ofString("{\"paused\":true}"))
+            .build();
+    JsonNode _ = bodyOf(http.send(request, HttpResponse.BodyHandlers.ofString()), first());
+  }
+
+  private static JsonNode bodyOf(HttpResponse<String> response, Machine server) throws IOException {
     if (response.statusCode() != 200) {
       throw new IOException(
           server.name() + " responded with " + response.statusCode() + ": " + response.body());
@@ -136,18 +149,20 @@ public final class ServerCluster {
   /** Requests a resource below {@code /api/v1} as any user. */
   public HttpResponse<String> getAs(String user, String secret, Machine server, String resource)
       throws IOException, InterruptedException {
+    return http.send(
+        request(user, secret, server, resource).build(), HttpResponse.BodyHandlers.ofString());
+  }
+
+  private HttpRequest.Builder request(String user, String secret, Machine server, String resource)
+      throws IOException, InterruptedException {
     if (server.service().isEmpty()) {
       throw new RehearsalFailure(
           server.name() + " has exited:\n" + server.run("tail -n 30 var/log/escrowmq/server.log"));
     }
     byte[] login = (user + ":" + secret).getBytes(UTF_8);
-    HttpRequest request =
-        HttpRequest.newBuilder(
-                URI.create(
-                    "https://%s:%s/api/v1/%s".formatted(server.address(), restPort, resource)))
-            .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
-            .timeout(Duration.ofSeconds(30))
-            .build();
-    return http.send(request, HttpResponse.BodyHandlers.ofString());
+    return HttpRequest.newBuilder(
+            URI.create("https://%s:%s/api/v1/%s".formatted(server.address(), restPort, resource)))
+        .header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login))
+        .timeout(Duration.ofSeconds(30));
   }
 }

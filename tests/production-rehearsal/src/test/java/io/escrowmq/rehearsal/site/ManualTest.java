@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -73,12 +74,12 @@ final class ManualTest {
         });
   }
 
-  @Test
-  void theSpringSettingsExist() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"spring-settings", "spring-sender-settings"})
+  void theSpringSettingsExist(String step) throws IOException {
     Properties settings = new Properties();
     settings.load(
-        new StringReader(
-            Manual.read(TREE, Vendor.POSTGRESQL).step("spring-settings").getFirst().text()));
+        new StringReader(Manual.read(TREE, Vendor.POSTGRESQL).step(step).getFirst().text()));
     List<String> known = new ArrayList<>();
     for (URL metadata :
         Collections.list(
