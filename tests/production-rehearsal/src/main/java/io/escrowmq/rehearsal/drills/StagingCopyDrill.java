@@ -21,6 +21,7 @@ import java.util.Set;
  */
 final class StagingCopyDrill implements Drill {
   private static final int MIN_STAGING_ORDERS = 20;
+  private static final String CLUSTER_IN_REFUSAL = "(?<=table move outbox --to )\\w+";
 
   @Override
   public String name() {
@@ -53,6 +54,7 @@ final class StagingCopyDrill implements Drill {
     Set<String> copied = credit.paymentIds();
     List<BankApplication> copies = startCopies(site, load, site.applications());
     List<StandingOrder> _ = awaitNewOrders(debit);
+    copies.getFirst().awaitLog("is refused as a copy", "is a copy of one that sends");
     new RecoveryEvents(site).awaitAll("COPY_REFUSED", "is reported", RecoveryEvents::needsNoPerson);
     load.awaitProgress();
     load.recount();
@@ -69,7 +71,7 @@ final class StagingCopyDrill implements Drill {
                 service,
                 site.staging().server(),
                 site.applicationDatabases().url(service.database()));
-    application.awaitLog("is refused production's outbox", "mq table move");
+    application.awaitLog("is refused production's outbox", CLUSTER_IN_REFUSAL);
     load.awaitProgress();
     load.recount();
     application.kill();
@@ -77,12 +79,14 @@ final class StagingCopyDrill implements Drill {
 
   private static void runStaging(Site site, Load load, BankDatabase debit) throws Exception {
     Machine server = site.staging().server();
-    for (BankService service : BankService.values()) {
+    List<BankApplication> copies = startCopies(site, load, server);
+    server.setVariable(
+        "CLUSTER", copies.getFirst().awaitLog("is refused the copied outbox", CLUSTER_IN_REFUSAL));
+    for (BankService service : List.of(BankService.DEBIT_BANK, BankService.CREDIT_BANK)) {
       server.setVariable(
           "APPLICATION_URL", site.applicationDatabases().administratorUrl(copyOf(service)));
       server.follow("move-tables");
     }
-    List<BankApplication> copies = startCopies(site, load, server);
     BankDatabase ledger = load.banks().launcher().connect(copyOf(BankService.GENERAL_LEDGER));
     List<StandingOrder> own = awaitNewOrders(debit);
     await(
