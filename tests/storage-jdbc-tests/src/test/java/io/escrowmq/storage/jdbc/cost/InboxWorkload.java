@@ -7,6 +7,11 @@ import io.escrowmq.inbox.Fence;
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.inbox.InboxRow;
 import io.escrowmq.inbox.PostgresFence;
+import io.escrowmq.inbox.checkpoint.CheckpointBroker;
+import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
+import io.escrowmq.inbox.checkpoint.CheckpointSession;
+import io.escrowmq.inbox.checkpoint.Checkpointer;
+import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.journal.Journal;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
@@ -21,6 +26,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -45,6 +51,8 @@ public final class InboxWorkload implements Workload {
   @Override
   public Map<String, String> notExercised() {
     return Map.of(
+        "ProcessedRows: select count(*) from",
+        "not on PostgreSQL",
         "InboxWriter: insert ignore",
         "MySQL only",
         "InboxWriter: select cast(",
@@ -69,6 +77,7 @@ public final class InboxWorkload implements Workload {
         TableSchema.DEFAULT.script(
             DatabaseVendor.find(run.vendor()).orElseThrow(),
             ApplicationTable.INBOX,
+            ApplicationTable.INBOX_CHECKPOINT,
             ApplicationTable.STEP,
             ApplicationTable.JOURNAL));
     fill(run, "a");
@@ -85,6 +94,13 @@ public final class InboxWorkload implements Workload {
           "journal", "min(tx_id) from escrow_tx where state", "no library calls isEmpty");
       run.measure("journal", () -> journal(connection, source));
       run.measure("starter's journal", () -> startersJournal(run, connection));
+      run.measure(
+          "checkpoints",
+          () -> {
+            checkpoint(source, ProcessedRows.INBOX, "g0", "new");
+            checkpoint(
+                source, ProcessedRows.STEPS, "g1", ProcessedRows.stepKey("step", Fence.State.DONE));
+          });
       run.measure(
           "clean recent rows",
           () -> assertThat(inbox.clean(source, "g0", DAY, DAY.plus(DAY))).isZero());
@@ -145,6 +161,28 @@ public final class InboxWorkload implements Workload {
       postgres.insertAndCommit(
           connection, "claimed", postgres.claim(connection, "claimed").orElseThrow(), closed);
     }
+  }
+
+  /** Returns a group whose database has no checkpoint, and then covers one transaction. */
+  private static void checkpoint(DataSource source, ProcessedRows rows, String group, String key)
+      throws SQLException {
+    CheckpointBroker broker =
+        request -> {
+          long next = request.checkpoint().sequence() + 1;
+          boolean behind = next == 1 && request.action() != CheckpointBroker.Action.RETURN;
+          return new CheckpointBroker.Response(
+              behind ? CheckpointBroker.Status.BEHIND : CheckpointBroker.Status.ACCEPTED,
+              0,
+              0,
+              Optional.of(new CheckpointBroker.Checkpoint(0, next, next, "AQ==")));
+        };
+    CheckpointDatabase database =
+        new CheckpointDatabase(TableSchema.DEFAULT, rows, () -> Map.of("", source));
+    CheckpointSession session =
+        new Checkpointer(group, "broker", "member", database, broker, () -> 0).newSession();
+    assertThat(session.checkpoint()).isTrue();
+    session.begin(source.getConnection()).committed(List.of(key));
+    assertThat(session.checkpoint()).isTrue();
   }
 
   private void journal(Connection connection, DataSource source) throws SQLException {
