@@ -7,11 +7,13 @@ import io.escrowmq.light.internal.outbox.OutboxBrokers.SentBatch;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Not thread-safe.
  */
 final class KeptBatchStore {
+  /** Brokers add the same time to the age up to which inboxes keep their rows. */
+  private static final long MAX_OUTAGE_MS = Duration.ofDays(2).toMillis();
+
   private static final long EXPIRY_INTERVAL_MS = 10_000;
   private static final int MAX_EXPIRED_BATCHES = 100;
   private static final int MAX_INSERT_ROWS = 50;
@@ -206,8 +211,10 @@ final class KeptBatchStore {
 
   /**
    * Deletes one page of the expired batches of all brokers, and signals the context if more remain.
+   *
+   * @param reconciled whether a broker is known to have its batches; another may be in a restore
    */
-  void deleteExpired() throws SQLException {
+  void deleteExpired(Predicate<String> reconciled) throws SQLException {
     long cutoffMs = context.wallClockMs() - keepMs();
     String sql =
         "select broker, batch_number, sent_at_ms from "
@@ -225,9 +232,10 @@ final class KeptBatchStore {
             .collect(
                 Collectors.groupingBy(Expired::broker, Collectors.summarizingLong(Expired::number)))
             .entrySet()) {
+      String broker = numbers.getKey();
+      long maxSentAtMs = reconciled.test(broker) ? cutoffMs : cutoffMs - MAX_OUTAGE_MS;
       deleted +=
-          delete(
-              numbers.getKey(), numbers.getValue().getMin(), numbers.getValue().getMax(), cutoffMs);
+          delete(broker, numbers.getValue().getMin(), numbers.getValue().getMax(), maxSentAtMs);
     }
     if (deleted >= MAX_EXPIRED_BATCHES) {
       expiredUpToMs = page.get(page.size() - 1).sentAtMs();

@@ -166,7 +166,7 @@ final class LostBatchSearch {
   }
 
   private Loss senderLoss(long nowMs) {
-    LastBatch known = lastCommon().equals(LastBatch.NONE) ? recorded : lastCommon();
+    LastBatch known = lastCommon().equals(LastBatch.NONE) ? beforeLostBatches() : lastCommon();
     return new Loss(
         LossKind.SENDER,
         known.batch().source(),
@@ -174,6 +174,17 @@ final class LostBatchSearch {
         known.sentAtMs(),
         nowMs,
         0);
+  }
+
+  /** Batches that the database does not know can have the sequences of the lost ones. */
+  private LastBatch beforeLostBatches() {
+    if (oldestLost == null) {
+      return recorded;
+    }
+    String source = recorded.batch().source();
+    long sequence = oldestLost.batch().source().equals(source) ? oldestLost.previousSequence() : 0;
+    return new LastBatch(
+        new SentBatch(source, sequence, 0), oldestLost.sentAtMs(), recorded.epoch());
   }
 
   private boolean isLostWithoutRecord() {

@@ -152,7 +152,7 @@ final class RelayStateMachine {
   private void deleteExpiredBatches(RowDispatcher current) throws SQLException {
     if (kept.isExpiryDue() && !current.hasLostBatches()) {
       current.flush();
-      kept.deleteExpired();
+      kept.deleteExpired(current::isClaimed);
     }
   }
 

@@ -154,6 +154,10 @@ final class RowDispatcher {
     }
   }
 
+  boolean isClaimed(String broker) {
+    return sessions.containsKey(broker) && sessions.get(broker).isClaimed();
+  }
+
   boolean hasLostBatches() {
     return sessions.values().stream().anyMatch(BrokerSession::hasLostBatches);
   }

@@ -244,6 +244,43 @@ abstract class RecoveryContract {
   }
 
   @Test
+  void batchesOutlastAnOutageOfTheirBrokerForTwoDays() throws Exception {
+    Runnable restore = brokers.backup();
+    send("1", "2");
+    passWithoutBroker(Duration.ofDays(2));
+    restore.run();
+    brokers.down.clear();
+    assertDelivered("1", "2");
+    assertReported(LossKind.BROKER_REPLAYED);
+
+    passWithoutBroker(Duration.ofHours(50));
+    assertThat(database.column("select batch_number from escrow_outbox_sent")).isEmpty();
+  }
+
+  private void passWithoutBroker(Duration time) throws Exception {
+    brokers.down.add("a");
+    relay.run(4_000);
+    relay.step(time.toMillis());
+  }
+
+  @Test
+  void aBackupFromBeforeAReplayKnowsNoneOfTheReusedSequences() throws Exception {
+    Runnable restore = brokers.backup();
+    send("1", "2", "3", "4", "5");
+    relay.run(1_000);
+    backUpDatabase();
+    restore.run();
+    relay.run(5_000);
+    send("lost");
+    restoreDatabase();
+    takeOver(KEEPING);
+    assertThat(brokers.losses)
+        .filteredOn(it -> it.kind() == LossKind.SENDER)
+        .extracting(Loss::sequence)
+        .containsExactly(0L);
+  }
+
+  @Test
   void reportsAPeriodWithoutTheTable() throws Exception {
     database.execute("drop table escrow_outbox_sent");
     takeOver(OutboxTable.create());

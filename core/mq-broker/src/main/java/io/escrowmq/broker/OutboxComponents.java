@@ -17,7 +17,7 @@ final class OutboxComponents {
   OutboxComponents(BrokerCore core, SendComponents sending) {
     TimeSource time = core.runtime().time();
     RelayRegistry relays = new RelayRegistry(core.storage(), core.audit(), time);
-    senders = new SenderRegistry(core.storage(), time);
+    senders = new SenderRegistry(core.storage(), relays, time);
     senderRewinds =
         new SenderRewindReporter(core.storage(), core.runtime(), relays, core.recovery());
     OutboxReconciler reconciler =

@@ -182,6 +182,6 @@ final class DeliveryHorizonTest {
                 sequence, "bank", Duration.ofDays(9).toMillis(), List.of(), List.of())));
     fixture.restart();
 
-    assertThat(age()).hasDays(9);
+    assertThat(age()).hasDays(11);
   }
 }

@@ -17,6 +17,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Kind;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.SourceUse;
 import io.escrowmq.spi.storage.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +103,49 @@ final class OutboxRecoveryTest {
   }
 
   @Test
+  void theListFollowsTheOnlyDatabaseThatRuns() {
+    claim("bank", KEEP_MS);
+    send("survives");
+    send("waiting", "original");
+    restoreSender("second", 1);
+    send("waiting", "restored");
+    pass(16);
+    runRelays("bank", "second");
+    assertThat(listed()).containsOnlyKeys("original");
+
+    runRelays("bank");
+    assertThat(listed()).containsOnlyKeys("restored");
+    send("later");
+    runRelays("second");
+    assertThat(listed()).containsOnlyKeys("original", "later");
+
+    fixture.restart();
+    restoreSender("third", 2);
+    pass(16);
+    assertThat(listed()).containsOnlyKeys("restored", "later");
+    assertThat(event().unrepaired()).isEmpty();
+  }
+
+  @Test
+  void listsTheMessagesOfASenderWhoseRestoreTakesLongerThanKeepSent() {
+    claim("bank", KEEP_MS);
+    send("lost");
+    fixture.pass(Duration.ofMinutes(7));
+    restoreSender("second", 0);
+    pass(16);
+    assertThat(listed()).containsOnlyKeys("lost");
+  }
+
+  @Test
+  void aShardThatHasJustOpenedTakesNoDatabaseForACopy() {
+    runRelays("bank");
+    fixture.restart();
+    assertThat(get(fixture.broker.outboxes().probe(lease, 25_000))).isEqualTo(SourceUse.UNDECIDED);
+    pass(12);
+    assertThat(get(fixture.broker.outboxes().probe(lease, 37_000))).isEqualTo(SourceUse.FREE);
+  }
+
+  @Test
   void aMessageThatReturnsOnAnotherShardIsRemovedFromTheList() {
     try (CatalogCluster cluster = new CatalogCluster(2)) {
       cluster.broker(1).topics().createOrUpdate(TopicConfig.of("orders", 1));
@@ -181,6 +225,7 @@ final class OutboxRecoveryTest {
     claim("bank", KEEP_MS);
     send("expired");
     fixture.pass(Duration.ofMinutes(7));
+    runRelays("bank");
     claim("bank", 0);
     send("not kept");
     claim("bank", KEEP_MS);
@@ -208,6 +253,17 @@ final class OutboxRecoveryTest {
   private void pass(int seconds) {
     for (int second = 0; second < seconds; second++) {
       fixture.pass(Duration.ofSeconds(1));
+    }
+  }
+
+  /** Lets the sources report for a minute. */
+  private void runRelays(String... sources) {
+    for (int round = 0; round < 12; round++) {
+      for (String source : sources) {
+        claim(source, KEEP_MS);
+        get(fixture.broker.outboxes().report(lease, OutboxReport.NONE));
+      }
+      pass(5);
     }
   }
 

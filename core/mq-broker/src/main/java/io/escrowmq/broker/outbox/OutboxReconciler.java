@@ -58,11 +58,15 @@ public final class OutboxReconciler {
 
   SourceUse probe(OutboxLease lease, long undecidedMs, RelayRegistry relays) {
     Stream<String> successors = senders.successorsOf(lease, relays.lastReportAtMs(lease.source()));
-    if (Stream.concat(Stream.of(lease.source()), successors)
-        .noneMatch(it -> relays.mayBeAliveAfter(it, time.steadyMs() - MAX_SILENCE_MS))) {
+    List<String> sources = Stream.concat(Stream.of(lease.source()), successors).toList();
+    long sinceMs = time.steadyMs() - MAX_SILENCE_MS;
+    if (sources.stream().noneMatch(it -> relays.mayBeAliveAfter(it, sinceMs))) {
       return SourceUse.FREE;
     }
-    if (undecidedMs < MAX_UNDECIDED_MS) {
+    // Shards that open one after another can keep a relay undecided without any report.
+    if (undecidedMs < MAX_UNDECIDED_MS
+        || sources.stream()
+            .noneMatch(it -> relays.hasReportedAfter(PositionRow.keyOf(it, lease), sinceMs))) {
       return SourceUse.UNDECIDED;
     }
     RecoveryId _ =

@@ -9,6 +9,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,11 @@ public final class SenderRegistry {
 
   private static final long REFRESH_INTERVAL_MS = 3_600_000;
 
+  /** Each end keeps its batches this much longer while the other end may be in a restore. */
+  private static final long MAX_OUTAGE_MS = Duration.ofDays(2).toMillis();
+
   private final Storage storage;
+  private final RelayRegistry relays;
   private final TimeSource time;
   private final Map<String, SenderRow> senders = new ConcurrentHashMap<>();
 
@@ -34,8 +39,9 @@ public final class SenderRegistry {
   private final Map<String, Long> deletedUpTo = new ConcurrentHashMap<>();
 
   /** Loads the stored senders. Blocks. */
-  public SenderRegistry(Storage storage, TimeSource time) {
+  public SenderRegistry(Storage storage, RelayRegistry relays, TimeSource time) {
     this.storage = storage;
+    this.relays = relays;
     this.time = time;
     SenderRow.readAll(storage.tables()).forEach(row -> senders.put(row.positionKey(), row));
   }
@@ -44,7 +50,10 @@ public final class SenderRegistry {
    * Returns the longest time for which a relay can send a batch again; 0 if no relay keeps batches.
    */
   public long longestKeepSentMs() {
-    return senders.values().stream().mapToLong(SenderRow::keepSentMs).max().orElse(0);
+    return senders.values().stream()
+        .mapToLong(it -> it.keepSentMs() + MAX_OUTAGE_MS)
+        .max()
+        .orElse(0);
   }
 
   /** Records that a lease keeps its batches. Blocks for a new epoch, and once an hour. */
@@ -79,7 +88,7 @@ public final class SenderRegistry {
             it.origin().equals(origin)
                 && it.user().equals(lease.user())
                 && it.firstSeenAtMs() >= lastReportAtMs)
-        .map(it -> it.positionKey().substring(0, it.positionKey().lastIndexOf('/')));
+        .map(it -> PositionRow.sourceOf(it.positionKey()));
   }
 
   /** Returns the mutation that records a batch, if its source is registered. */
@@ -103,7 +112,8 @@ public final class SenderRegistry {
   public void deleteExpired() {
     for (SenderRow sender : List.copyOf(senders.values())) {
       String key = sender.positionKey();
-      long expiredBeforeMs = time.nowMs() - sender.keepSentMs();
+      boolean running = relays.hasReportedAfter(key, time.steadyMs() - EXPIRY_INTERVAL_MS);
+      long expiredBeforeMs = time.nowMs() - sender.keepSentMs() - (running ? 0 : MAX_OUTAGE_MS);
       boolean unused = sender.seenAtMs() < expiredBeforeMs - 2 * REFRESH_INTERVAL_MS;
       deleteBefore(key, unused ? Long.MAX_VALUE : expiredBeforeMs);
       if (unused && sender.equals(senders.get(key))) {

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,9 +55,7 @@ public final class SenderRewindReporter {
   private final RecoveryLog recovery;
   private final ResentMessageMatcher matcher;
 
-  /**
-   * For each stored row, the {@link TimeSource#steadyMs} at which this broker first saw the row.
-   */
+  /** For each row, the {@link TimeSource#steadyMs} at which this broker first saw the row. */
   private final Map<SenderRewindRow, Long> rewinds = new ConcurrentHashMap<>();
 
   /** Loads the stored rewinds. */
@@ -97,7 +96,30 @@ public final class SenderRewindReporter {
         decide(rewind, seenMs);
       }
     }
-    matcher.update(oldestFirst().stream().filter(SenderRewindRow::listed).toList());
+    noticeReversals();
+    matcher.update(listed());
+  }
+
+  /** A former source reports again if the restore was undone. The notice needs no stored row. */
+  private void noticeReversals() {
+    for (SenderRewindRow last : lastListings().values()) {
+      if (!last.isReversal()
+          && relays.hasReportedAfter(last.positionKey(), time.steadyMs() - LATE_REPORT_MS)
+          && rewinds.keySet().stream()
+              .allMatch(it -> it.listed() || !it.origin().equals(last.origin()))) {
+        rewinds.put(last.reversal(time.nowMs()), time.steadyMs());
+      }
+    }
+  }
+
+  private List<SenderRewindRow> listed() {
+    return oldestFirst().stream().filter(SenderRewindRow::listed).toList();
+  }
+
+  private Map<String, SenderRewindRow> lastListings() {
+    Map<String, SenderRewindRow> last = new TreeMap<>();
+    listed().forEach(it -> last.put(it.positionKey(), it));
+    return last;
   }
 
   private List<SenderRewindRow> oldestFirst() {
@@ -107,28 +129,54 @@ public final class SenderRewindReporter {
   }
 
   private void decide(SenderRewindRow rewind, long seenMs) {
-    // A backup from before an earlier rewind also lacks all batches of the sources since then.
-    Map<String, Long> lostAfter = new TreeMap<>(Map.of(rewind.positionKey(), rewind.sequence()));
+    Map<String, Long> lostAfter = lastKnownSequences(rewind);
     Map<String, Long> listedAfter = new HashMap<>();
-    for (SenderRewindRow earlier : oldestFirst()) {
-      if (earlier.listed() && lostAfter.containsKey(earlier.positionKey())) {
-        lostAfter.putIfAbsent(earlier.successorKey(), 0L);
-        listedAfter.put(earlier.positionKey(), earlier.sequence());
-      }
-    }
-    List<SenderRewindRow> listings = new ArrayList<>();
-    if (lostAfter.keySet().stream()
-        .anyMatch(key -> relays.hasReportedAfter(key, seenMs + LATE_REPORT_MS))) {
+    lastListings().forEach((key, it) -> listedAfter.put(key, it.sequence()));
+    List<String> affected =
+        lostAfter.keySet().stream()
+            .filter(key ->
+                key.equals(rewind.positionKey())
+                    || !Objects.equals(lostAfter.get(key), listedAfter.get(key)))
+            .toList();
+    List<String> running =
+        affected.stream()
+            .filter(key -> relays.hasReportedAfter(key, seenMs + LATE_REPORT_MS))
+            .toList();
+    if (rewind.isReversal() && !running.equals(List.of(rewind.positionKey()))) {
+      rewinds.remove(rewind);
+    } else if (!rewind.isReversal() && !running.isEmpty()) {
       LOG.warn(
           "outbox {} is a copy of outbox {}, which is still in use",
           PositionRow.sourceOf(rewind.successorKey()),
           rewind.origin());
+      replace(rewind, List.of());
     } else {
+      List<SenderRewindRow> listings = new ArrayList<>();
       lostAfter.forEach((key, sequence) -> listings.add(rewind.listing(key, sequence)));
       listings.forEach(it -> list(it, listedAfter.getOrDefault(it.positionKey(), Long.MAX_VALUE)));
-      lostAfter.keySet().forEach(key -> relays.dismiss(PositionRow.sourceOf(key)));
+      affected.stream()
+          .filter(key -> !running.contains(key))
+          .forEach(key -> relays.dismiss(PositionRow.sourceOf(key)));
+      replace(rewind, listings);
     }
-    replace(rewind, listings);
+  }
+
+  /**
+   * Returns the last batch that the database knows of each of its table's sources. It knows what
+   * its source began with, and nothing of the sources of other restores.
+   */
+  private Map<String, Long> lastKnownSequences(SenderRewindRow rewind) {
+    Map<String, Long> known = new TreeMap<>(Map.of(rewind.positionKey(), rewind.sequence()));
+    List<SenderRewindRow> listed = listed();
+    listed.stream()
+        .filter(it -> it.successorKey().equals(rewind.positionKey()))
+        .forEach(it -> known.putIfAbsent(it.positionKey(), it.sequence()));
+    for (SenderRewindRow earlier : listed) {
+      if (known.containsKey(earlier.positionKey())) {
+        known.putIfAbsent(earlier.successorKey(), 0L);
+      }
+    }
+    return known;
   }
 
   private void replace(SenderRewindRow rewind, List<SenderRewindRow> listings) {
@@ -141,6 +189,8 @@ public final class SenderRewindReporter {
         () -> {
           listings.forEach(it -> rewinds.put(it, time.steadyMs()));
           rewinds.remove(rewind);
+          listings.forEach(it ->
+              rewinds.keySet().removeIf(old -> old.key().equals(it.key()) && !old.equals(it)));
         });
   }
 

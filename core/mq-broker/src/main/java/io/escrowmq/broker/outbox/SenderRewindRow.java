@@ -59,6 +59,16 @@ record SenderRewindRow(
         lostKey, successorKey, origin, user, afterSequence, fromMs, noticedAtMs, true);
   }
 
+  /** Returns the notice that the database of the former source runs again, with all its batches. */
+  SenderRewindRow reversal(long nowMs) {
+    return new SenderRewindRow(
+        positionKey, positionKey, origin, user, Long.MAX_VALUE, fromMs, nowMs, false);
+  }
+
+  boolean isReversal() {
+    return positionKey.equals(successorKey);
+  }
+
   Bytes key() {
     return Bytes.utf8(positionKey + "/" + successorKey);
   }
