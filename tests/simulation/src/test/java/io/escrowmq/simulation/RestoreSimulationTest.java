@@ -67,7 +67,7 @@ class RestoreSimulationTest {
     return new RestoreScenario(
         1,
         new RestoreConfiguration(
-            new ClusterRun.Configuration(1, 1), 1, Listening.ORDERED_POP, false, disabled),
+            new ClusterRun.Configuration(1, 1), 1, Listening.ORDERED_PULL, false, disabled),
         faults.stream()
             .flatMap(fault ->
                 Stream.of(

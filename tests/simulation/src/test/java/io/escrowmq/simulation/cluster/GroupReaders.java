@@ -4,6 +4,7 @@ import static io.escrowmq.simulation.cluster.MessageLedger.TOPIC;
 
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.simulation.nodes.SimulatedConnection;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.Heartbeat;
@@ -126,7 +127,7 @@ final class GroupReaders {
             Heartbeat.ConsumeType.PASSIVELY,
             Heartbeat.MessageModel.CLUSTERING,
             Heartbeat.ConsumeFrom.FIRST_OFFSET,
-            Set.of(everything(topic)));
+            Set.of(everything(topic), everything(TopicNames.retryOf(group))));
     broker.groups().heartbeat(client, new Heartbeat(client.id(), Set.of(), List.of(membership)));
   }
 

@@ -16,11 +16,11 @@ public record RestoreConfiguration(
     Listening listening,
     boolean batchesExpire,
     Set<Safeguard> disabled) {
-  /** The way in which listeners receive. */
+  /** The way in which listeners receive. Ordered pops cannot have checkpoints. */
   public enum Listening {
     ORDERED_PULL,
-    ORDERED_POP,
-    UNORDERED_POP
+    UNORDERED_PULL,
+    POP
   }
 
   /** The parts of the product that the promise depends on. */

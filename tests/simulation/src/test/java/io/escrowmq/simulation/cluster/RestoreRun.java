@@ -1,14 +1,18 @@
 package io.escrowmq.simulation.cluster;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.catalog.CatalogDraft;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogResult;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.node.backup.StoreAmendments;
 import io.escrowmq.simulation.cluster.RestoreConfiguration.Safeguard;
+import io.escrowmq.simulation.cluster.RestoreStep.Kind;
 import io.escrowmq.simulation.cluster.TransferService.Role;
 import io.escrowmq.simulation.driver.History;
 import io.escrowmq.simulation.model.Invariant;
@@ -75,7 +79,7 @@ public final class RestoreRun implements AutoCloseable {
               for (int index = 0; index < steps.size(); index++) {
                 RestoreStep step = steps.get(index);
                 cluster.record("step", step);
-                ledger.onStep(step.kind());
+
                 apply(step);
                 cluster.history().record(step.kind().name(), "took effect");
                 clients.sleepMs(step.thenWaitMs());
@@ -112,6 +116,7 @@ public final class RestoreRun implements AutoCloseable {
   }
 
   private void apply(RestoreStep step) {
+    ledger.onStep(step.kind());
     SimulatedServer server = cluster.server(step.subject());
     TransferService service = List.copyOf(services.values()).get(step.subject() % services.size());
     int instance = step.subject() % configuration.instances();
@@ -127,6 +132,7 @@ public final class RestoreRun implements AutoCloseable {
       case RESTORE_SENDER -> restore(Role.SENDER, step);
       case RESTORE_MIDDLE -> restore(Role.MIDDLE, step);
       case RESTORE_RECEIVER -> restore(Role.RECEIVER, step);
+      case LOSE_SITE -> loseSite(service, step);
       case COPY_BROKER -> cluster.submit("staging", () -> runStagingBroker(step));
       case COPY_SENDER -> runCopy(Role.SENDER, step);
       case COPY_RECEIVER -> runCopy(Role.RECEIVER, step);
@@ -146,15 +152,25 @@ public final class RestoreRun implements AutoCloseable {
 
   /** The official consumer may return after new messages have reused its offsets. */
   private void restoreBroker(RestoreStep step) {
+    for (int shard = 0; shard < cluster.shards(); shard++) {
+      Storage store = cluster.database().contents(shard);
+      RecoveryLog log =
+          new RecoveryLog(store, PeerShards.none(), new StoredAuditLog(store, clients, 0), clients);
+      ledger.onExported(reportsOf(log.events()));
+      log.events().list().forEach(this::record);
+    }
     cluster.replaceStore(backups.returnTo(step.subject()).copy(ledger::onStored));
-    cluster.record(
-        "restored",
-        "the brokers with "
-            + cluster.database().messages().stream()
-                .filter(it -> it.topic().equals(Role.SENDER.output()))
-                .map(Transfer::of)
-                .toList());
+    ledger.onBrokerRestored(cluster.database().messages());
     official.pause(3 * step.durationMs());
+  }
+
+  /**
+   * Restores the brokers and one service, perhaps to different times, and replaces their processes.
+   */
+  private void loseSite(TransferService service, RestoreStep step) {
+    apply(new RestoreStep(Kind.RESTORE_BROKER, step.subject(), step.amount(), 0));
+    apply(new RestoreStep(service.role().restore(), step.subject() / 3, step.amount(), 0));
+    service.start();
   }
 
   private void restore(Role role, RestoreStep step) {

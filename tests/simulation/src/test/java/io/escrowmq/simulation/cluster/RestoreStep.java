@@ -19,6 +19,7 @@ public record RestoreStep(Kind kind, int subject, int amount, int thenWaitMs) {
     RESTORE_SENDER,
     RESTORE_MIDDLE,
     RESTORE_RECEIVER,
+    LOSE_SITE,
     COPY_BROKER,
     COPY_SENDER,
     COPY_RECEIVER,

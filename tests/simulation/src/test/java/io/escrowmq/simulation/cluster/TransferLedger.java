@@ -35,6 +35,8 @@ final class TransferLedger {
   private final Map<String, Sent> byMessageId = new HashMap<>();
   private final Map<Sent, Long> lastStoredAtMs = new HashMap<>();
 
+  private final List<Reports> exported = new ArrayList<>();
+  private final Set<Sent> lostByBroker = new HashSet<>();
   private boolean copyHasSent;
 
   /** A transfer on one hop. */
@@ -81,6 +83,19 @@ final class TransferLedger {
     losses.add(kind);
   }
 
+  /** Keeps the events of a store that is about to be restored, as the manual advises. */
+  void onExported(Reports reports) {
+    exported.add(reports);
+  }
+
+  void onBrokerRestored(List<Message> remaining) {
+    Set<Sent> lost = new HashSet<>(lastStoredAtMs.keySet());
+    remaining.forEach(message -> message.uniqueKey().map(byMessageId::get).ifPresent(lost::remove));
+    lostByBroker.addAll(lost);
+    history.record(
+        "restored", "the brokers without " + lost.stream().map(Sent::toString).sorted().toList());
+  }
+
   void onStored(int shard, Message message) {
     if (Role.listeners().stream().anyMatch(it -> it.input().equals(message.topic()))) {
       Sent sent = new Sent(message.topic(), Transfer.of(message));
@@ -124,7 +139,7 @@ final class TransferLedger {
     Map<String, Transfer> last = new HashMap<>();
     for (Transfer credit : credits) {
       Invariant.TRANSFER.require(seen.add(credit), "%s was credited twice", credit);
-      if (configuration.listening() != Listening.UNORDERED_POP && debits.contains(credit)) {
+      if (configuration.listening() == Listening.ORDERED_PULL && debits.contains(credit)) {
         Transfer before = last.put(credit.account(), credit);
         Invariant.KEY_ORDER.require(
             before == null || debits.indexOf(before) < debits.indexOf(credit),
@@ -138,18 +153,14 @@ final class TransferLedger {
   /** Returns the first difference on a hop that is neither repaired nor reported yet. */
   Optional<Violation> compare(
       String topic, List<Transfer> debits, List<Transfer> credits, Reports reports) {
-    List<Sent> listed =
-        reports.messages().stream()
-            .map(it -> byMessageId.get(it.messageId()))
-            .filter(it -> it.topic().equals(topic))
-            .toList();
+    List<Sent> listed = listed(reports).filter(it -> it.topic().equals(topic)).toList();
     boolean mayBeLost = configuration.batchesExpire() && hasApplied(Kind.RESTORE_BROKER);
     Optional<Violation> lost =
         unlessEmpty(
             Invariant.TRANSFER,
             "debits were never credited: %s",
             difference(topic, debits, credits)
-                .filter(it -> !(mayBeLost && isInReportedPeriod(it, reports))));
+                .filter(it -> !(mayBeLost && isCovered(it, reports))));
     // The reports cannot be right for both of two databases that have sent.
     return copyHasSent
         ? lost
@@ -158,9 +169,8 @@ final class TransferLedger {
                     Invariant.RECOVERY_EVENT,
                     "credits without a debit are not reported: %s",
                     difference(topic, credits, debits)
-                        .filter(it ->
-                            !listed.contains(it)
-                                && (isExact() || !isInReportedPeriod(it, reports)))))
+                        .filter(
+                            it -> !listed.contains(it) && (isExact() || !isCovered(it, reports)))))
             .or(() ->
                 unlessEmpty(
                     Invariant.RECOVERY_EVENT,
@@ -176,20 +186,28 @@ final class TransferLedger {
     return all.stream().filter(it -> !except.contains(it)).map(it -> new Sent(topic, it));
   }
 
-  /** A broker's event reports its whole period if the sender has forgotten the message too. */
+  private boolean isCovered(Sent sent, Reports latest) {
+    return isLostAtBothEnds(sent)
+        || Stream.concat(exported.stream(), Stream.of(latest))
+            .anyMatch(it -> isInReportedPeriod(sent, it) || listed(it).anyMatch(sent::equals));
+  }
+
+  private Stream<Sent> listed(Reports reports) {
+    return reports.messages().stream().map(it -> byMessageId.get(it.messageId()));
+  }
+
+  /** No store knows a message that both the broker and the sender have lost. */
+  private boolean isLostAtBothEnds(Sent sent) {
+    return lostByBroker.contains(sent)
+        && hasApplied(
+            (sent.topic().equals(Role.SENDER.output()) ? Role.SENDER : Role.MIDDLE).restore());
+  }
+
   private boolean isInReportedPeriod(Sent sent, Reports reports) {
     long fromMs = debitedAtMs.get(sent.transfer().number());
     long toMs = lastStoredAtMs.getOrDefault(sent, -1L);
-    boolean senderWentBack =
-        hasApplied(
-            sent.topic().equals(Role.SENDER.output()) ? Kind.RESTORE_SENDER : Kind.RESTORE_MIDDLE);
-    return reports.periods().anyMatch(it -> it.fromMs() <= toMs && fromMs <= it.toMs())
-        || (senderWentBack
-            && reports.events().stream()
-                .anyMatch(it ->
-                    it.kind() == RecoveryKind.BROKER_REWOUND
-                        && it.fromMs() <= toMs
-                        && fromMs <= it.toMs()));
+
+    return reports.periods().anyMatch(it -> it.fromMs() <= toMs && fromMs <= it.toMs());
   }
 
   private static Optional<Violation> unlessEmpty(

@@ -1,6 +1,7 @@
 package io.escrowmq.simulation.cluster;
 
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
 import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.inbox.checkpoint.CheckpointSession;
@@ -10,6 +11,7 @@ import io.escrowmq.simulation.cluster.RestoreConfiguration.Safeguard;
 import io.escrowmq.simulation.nodes.SimulatedConnection;
 import io.escrowmq.simulation.threads.SimulatedProcess;
 import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
@@ -19,11 +21,13 @@ import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * One instance's listener at one shard. Replaces the light client and the Spring container around
@@ -31,6 +35,8 @@ import java.util.TreeSet;
  */
 final class TransferListener {
   private static final int MAX_PAUSE_MS = 800;
+  private static final int FAILURE_RARITY = 8;
+  private static final int RETRY_DELAY_LEVEL = 1;
 
   private final SimulatedCluster cluster;
   private final RestoreConfiguration configuration;
@@ -94,7 +100,7 @@ final class TransferListener {
               && current.checkpoints().state() != CheckpointSession.State.OPEN) {
             return;
           }
-          if (configuration.listening() == Listening.ORDERED_PULL) {
+          if (configuration.listening() != Listening.POP) {
             pullQueues(current, instance);
           } else {
             pop(current);
@@ -125,16 +131,15 @@ final class TransferListener {
 
   private void pop(Session session) {
     PopRequest request =
-        GroupReaders.popRequest(
-            connection.id(),
-            group,
-            service.role().input(),
-            configuration.listening() == Listening.ORDERED_POP);
+        GroupReaders.popRequest(connection.id(), group, service.role().input(), false);
     for (GroupReaders.Leased leased :
         client
             .call(shard, it -> it.consuming().popping().pop(request).thenApply(GroupReaders::copy))
             .value()
             .orElse(List.of())) {
+      if (process.oneIn(FAILURE_RARITY)) {
+        continue; // the lease expires
+      }
       process(session.checkpoints(), leased.message());
       session
           .afterCheckpoint()
@@ -168,7 +173,8 @@ final class TransferListener {
         .lock(
             group,
             connection.id(),
-            GroupReaders.queuesOf(broker, topic).stream()
+            Stream.of(topic, TopicNames.retryOf(group))
+                .flatMap(it -> GroupReaders.queuesOf(broker, it).stream())
                 .filter(it -> it.queue() % configuration.instances() == instance)
                 .toList());
   }
@@ -218,12 +224,31 @@ final class TransferListener {
             session.readers().remove(from.queue());
             return;
           }
-          response.getKey().messages().forEach(it -> process(session.checkpoints(), it));
+          response.getKey().messages().stream()
+              .filter(it -> !failsAndIsSentBack(it))
+              .forEach(it -> process(session.checkpoints(), it));
           reader.position = next;
           if (next.offset() != reader.committed) {
             session.afterCheckpoint().add(() -> commit(reader, next));
           }
         });
+  }
+
+  private boolean failsAndIsSentBack(Message message) {
+    if (configuration.listening() == Listening.ORDERED_PULL || !process.oneIn(FAILURE_RARITY)) {
+      return false;
+    }
+    cluster.record("retried", Transfer.of(message) + " by " + process);
+    SendBackRequest request =
+        new SendBackRequest(
+            group,
+            message.position(),
+            message.uniqueKey().orElseThrow(),
+            RETRY_DELAY_LEVEL,
+            OptionalInt.empty());
+    return client
+        .call(shard, it -> it.sending().sendBack(request).thenApply(_ -> true))
+        .succeeded();
   }
 
   private void commit(Reader reader, ConsumerPosition position) {

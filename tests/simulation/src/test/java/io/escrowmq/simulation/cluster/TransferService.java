@@ -46,6 +46,10 @@ final class TransferService implements AutoCloseable {
       return List.of(MIDDLE, RECEIVER);
     }
 
+    RestoreStep.Kind restore() {
+      return RestoreStep.Kind.valueOf("RESTORE_" + this);
+    }
+
     String group() {
       return name().toLowerCase(Locale.ROOT);
     }
