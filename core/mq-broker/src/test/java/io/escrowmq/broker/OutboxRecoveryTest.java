@@ -146,6 +146,29 @@ final class OutboxRecoveryTest {
   }
 
   @Test
+  void aRestoredTenantIsNotTheOriginalOfAnotherTenantOfItsTemplate() {
+    runRelays("bank", "tenant");
+    OutboxLease tenant = lease;
+    restoreSender("second", 0);
+    runRelays("second");
+    assertThat(get(fixture.broker.outboxes().probe(tenant, 25_000))).isEqualTo(SourceUse.FREE);
+
+    OutboxLease backup = new OutboxLease("bank", 1, "b");
+    assertThat(get(fixture.broker.outboxes().probe(backup, 25_000))).isEqualTo(SourceUse.IN_USE);
+    runRelays("tenant");
+    assertThat(get(fixture.broker.outboxes().probe(backup, 25_000))).isEqualTo(SourceUse.FREE);
+  }
+
+  @Test
+  void aCopyFindsAnOriginalThatHasJustBeenRestoredAgain() {
+    restoreSender("second", 0);
+    OutboxLease copy = lease;
+    pass(16);
+    restoreSender("third", 0);
+    assertThat(get(fixture.broker.outboxes().probe(copy, 0))).isEqualTo(SourceUse.UNDECIDED);
+  }
+
+  @Test
   void aMessageThatReturnsOnAnotherShardIsRemovedFromTheList() {
     try (CatalogCluster cluster = new CatalogCluster(2)) {
       cluster.broker(1).topics().createOrUpdate(TopicConfig.of("orders", 1));

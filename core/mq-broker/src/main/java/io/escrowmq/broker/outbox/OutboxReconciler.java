@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -57,8 +58,8 @@ public final class OutboxReconciler {
   }
 
   SourceUse probe(OutboxLease lease, long undecidedMs, RelayRegistry relays) {
-    Stream<String> successors = senders.successorsOf(lease, relays.lastReportAtMs(lease.source()));
-    List<String> sources = Stream.concat(Stream.of(lease.source()), successors).toList();
+    List<String> sources =
+        Stream.concat(Stream.of(lease.source()), successorsOf(lease, relays)).toList();
     long sinceMs = time.steadyMs() - MAX_SILENCE_MS;
     if (sources.stream().noneMatch(it -> relays.mayBeAliveAfter(it, sinceMs))) {
       return SourceUse.FREE;
@@ -77,6 +78,16 @@ public final class OutboxReconciler {
             time.nowMs() - MAX_UNDECIDED_MS,
             time.nowMs());
     return SourceUse.IN_USE;
+  }
+
+  /** The recorded rewinds are exact, but they expire. */
+  private Stream<String> successorsOf(OutboxLease lease, RelayRegistry relays) {
+    Set<String> recorded = senderRewinds.successorsOf(PositionRow.keyOf(lease.source(), lease));
+    return recorded.isEmpty()
+        ? senders
+            .successorsOf(lease, relays.lastReportAtMs(lease.source()))
+            .filter(it -> !senderRewinds.isSuccessor(PositionRow.keyOf(it, lease)))
+        : recorded.stream().map(PositionRow::sourceOf);
   }
 
   Optional<List<Boolean>> reconcile(

@@ -18,11 +18,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -72,13 +74,37 @@ public final class SenderRewindReporter {
 
   /** Stores a relay's notice. A source has one predecessor, so a further notice is a repetition. */
   void add(SenderRewindRow rewind) {
-    if (rewinds.keySet().stream()
-        .noneMatch(it -> it.successorKey().equals(rewind.successorKey()))) {
+    if (!isSuccessor(rewind.successorKey())) {
       StoreWrites.atomic(
           storage,
           WriteBatch.builder().durability(Durability.DURABLE).add(rewind.put()).build(),
           () -> rewinds.put(rewind, time.steadyMs()));
     }
+  }
+
+  boolean isSuccessor(String positionKey) {
+    return rewinds.keySet().stream().anyMatch(it -> it.successorKey().equals(positionKey));
+  }
+
+  /** Returns the positions under which a table has continued after any number of restores. */
+  Set<String> successorsOf(String positionKey) {
+    List<SenderRewindRow> all = oldestFirst();
+    // A further restore can return to a predecessor.
+    Set<String> keys = new HashSet<>(Set.of(positionKey));
+    all.stream()
+        .filter(it -> it.successorKey().equals(positionKey))
+        .forEach(it -> keys.add(it.positionKey()));
+    return successorsOf(keys, all);
+  }
+
+  private static Set<String> successorsOf(Set<String> keys, List<SenderRewindRow> oldestFirst) {
+    Set<String> found = new HashSet<>();
+    for (SenderRewindRow rewind : oldestFirst) {
+      if (keys.contains(rewind.positionKey()) || found.contains(rewind.positionKey())) {
+        found.add(rewind.successorKey());
+      }
+    }
+    return found;
   }
 
   /** Reports the rewinds that have not turned out to be copies, and updates their lists. */
@@ -171,11 +197,7 @@ public final class SenderRewindReporter {
     listed.stream()
         .filter(it -> it.successorKey().equals(rewind.positionKey()))
         .forEach(it -> known.putIfAbsent(it.positionKey(), it.sequence()));
-    for (SenderRewindRow earlier : listed) {
-      if (known.containsKey(earlier.positionKey())) {
-        known.putIfAbsent(earlier.successorKey(), 0L);
-      }
-    }
+    successorsOf(known.keySet(), listed).forEach(key -> known.putIfAbsent(key, 0L));
     return known;
   }
 
