@@ -42,7 +42,8 @@ public final class ReadComponents {
       LongSupplier keepSentMs) {
     this.core = core;
     TimeSource time = core.runtime().time();
-    ReplayTracker replays = new ReplayTracker(core.storage(), core.offsets(), core.recovery());
+    ReplayTracker replays =
+        new ReplayTracker(core.storage(), core.topicManager(), core.offsets(), core.recovery());
     checks =
         new ReadChecks(
             core.registry().table(),

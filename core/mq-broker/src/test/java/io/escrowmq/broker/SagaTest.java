@@ -498,6 +498,22 @@ final class SagaTest {
         .contains("step flight counts as done, and its service says: refused");
   }
 
+  @Test
+  void aLateRefusalContradictsAConfirmedStepButNoStepAfterThePivot() {
+    String id = start("t-1");
+    answer("flight", "\"done\":1,\"confirm\":true");
+    done("hotel", "pay", "mail", "flight");
+
+    for (String step : List.of("flight", "mail")) {
+      fixture.send(SagaDesk.TOPIC, answerTo(step, 0, "\"refused\":\"no\""));
+    }
+
+    assertThat(desk().find(id).orElseThrow())
+        .asString()
+        .contains("step flight counts as confirmed")
+        .doesNotContain("step mail counts");
+  }
+
   private CommandReplay replayOf(String step) {
     return SagaReplies.replayOf(messages(step).getFirst(), fixture.storage.tables());
   }

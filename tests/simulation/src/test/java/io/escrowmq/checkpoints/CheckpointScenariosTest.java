@@ -88,6 +88,7 @@ final class CheckpointScenariosTest {
           StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
   private final Database database = new Database();
   private MessageBroker broker = startBroker();
+  private Set<String> subscribed = Set.of(QUEUE.topic(), "fees");
 
   private static final class Database {
     private final JdbcDataSource source = new JdbcDataSource();
@@ -256,7 +257,7 @@ final class CheckpointScenariosTest {
             .checkpoint(
                 new CheckpointRequest(
                     GROUP,
-                    Set.of(QUEUE.topic(), "not-created"),
+                    subscribed,
                     "broker-a",
                     request.tenant(),
                     request.database(),
@@ -277,6 +278,10 @@ final class CheckpointScenariosTest {
   }
 
   private void send(String letters) {
+    send(QUEUE, letters);
+  }
+
+  private void send(QueueId queue, String letters) {
     letters
         .chars()
         .mapToObj(Character::toString)
@@ -284,7 +289,8 @@ final class CheckpointScenariosTest {
             broker
                 .sending()
                 .send(
-                    new SendRequestBuilder(QUEUE.topic())
+                    new SendRequestBuilder(queue.topic())
+                        .queue(queue.queue())
                         .sender("payer", "", ADDRESS, time.nowMs())
                         .contents("", StandardCharsets.UTF_8.encode(text))
                         .build())
@@ -294,6 +300,25 @@ final class CheckpointScenariosTest {
 
   private void reset(long offset) {
     broker.operations().groups().progress().move(GROUP, Map.of(QUEUE, offset));
+  }
+
+  private void sendAndGiveUp(String letter) {
+    long offset = storage.log().bounds(QUEUE).max();
+    send(letter);
+    long position = broker.offsets().look(QUEUE, offset, 1).getFirst().position();
+    broker
+        .sending()
+        .sendBack(new SendBackRequest(GROUP, position, "", -1, OptionalInt.empty()))
+        .toCompletableFuture()
+        .join();
+    broker.offsets().commit(GROUP, QUEUE, offset + 1);
+  }
+
+  private void changeDeadLetter(DeadLetterChange.Operation operation) {
+    DeadLetterDesk.Order order =
+        new DeadLetterDesk.Order(
+            GROUP, List.of(new DeadLetterDesk.Letter(0, 0)), false, "ann", "settled");
+    BrokerAdmin.of(broker).deadLetters().change(new DeadLetterChange(order, operation, false));
   }
 
   private RecoveryEvent event() {
@@ -386,23 +411,10 @@ final class CheckpointScenariosTest {
     Instance instance = new Instance(database).consume("a");
     List<String> backup = database.backUp();
     instance.consume("b");
-    send("xy");
+    send("x");
     reset(3);
-    long position = broker.offsets().look(QUEUE, 3, 1).getFirst().position();
-    broker
-        .sending()
-        .sendBack(new SendBackRequest(GROUP, position, "", -1, OptionalInt.empty()))
-        .toCompletableFuture()
-        .join();
-    broker.offsets().commit(GROUP, QUEUE, 4);
-    BrokerAdmin.of(broker)
-        .deadLetters()
-        .change(
-            new DeadLetterChange(
-                new DeadLetterDesk.Order(
-                    GROUP, List.of(new DeadLetterDesk.Letter(0, 0)), false, "ann", "refunded"),
-                new DeadLetterChange.Purge(),
-                false));
+    sendAndGiveUp("y");
+    changeDeadLetter(new DeadLetterChange.Purge());
     instance.consume("c");
     database.restore(backup);
 
@@ -411,6 +423,90 @@ final class CheckpointScenariosTest {
     instance.consume("");
 
     assertThat(database.entries()).isEqualTo("abc");
+  }
+
+  @Test
+  void aDeadLetterIsNotCreditedBecauseItMayHaveBeenRefunded() throws SQLException {
+    Instance instance = new Instance(database).consume("a");
+    List<String> backup = database.backUp();
+    sendAndGiveUp("x");
+    instance.consume("b");
+    database.restore(backup);
+
+    instance.consume("");
+
+    assertThat(database.entries()).isEqualTo("ab");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeadLetterThatWasCreditedAfterAResetIsCreditedAgain(boolean purged) throws SQLException {
+    Instance instance = new Instance(database).consume("a");
+    List<String> backup = database.backUp();
+    sendAndGiveUp("x");
+    reset(1);
+    instance.consume("b");
+    if (purged) {
+      changeDeadLetter(new DeadLetterChange.Purge());
+    }
+    database.restore(backup);
+
+    instance.consume("");
+
+    assertThat(database.entries()).isEqualTo("axb");
+  }
+
+  @Test
+  void aSkipOfMessagesThatWereAlreadyReadIsReported() throws SQLException {
+    Instance instance = new Instance(database).consume("a");
+    List<String> backup = database.backUp();
+    instance.consume("b");
+    reset(0);
+    reset(2);
+    database.restore(backup);
+
+    instance.consume("c");
+
+    assertThat(database.entries()).isEqualTo("ac");
+    assertReported("back and then forward");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"shrunk", "deleted", "unsubscribed"})
+  void aQueueThatTheGroupNoLongerReadsIsReported(String change) throws SQLException {
+    QueueId fees = new QueueId("fees", 1);
+    broker.topics().createOrUpdate(TopicConfig.of("fees", 2));
+    Instance instance = new Instance(database).consume("a");
+    List<String> backup = database.backUp();
+    send(fees, "f");
+    broker.offsets().commit(GROUP, fees, 1);
+    instance.consume("b");
+    switch (change) {
+      case "shrunk" -> broker.topics().createOrUpdate(TopicConfig.of("fees", 1));
+      case "deleted" -> broker.topics().delete("fees");
+      default -> subscribed = Set.of(QUEUE.topic());
+    }
+    database.restore(backup);
+
+    instance.consume("");
+
+    assertThat(database.entries()).isEqualTo("ab");
+    assertReported("no longer reads all queues of topic fees");
+  }
+
+  @Test
+  void aGroupThatWasDeletedAndCreatedAgainReturns() throws SQLException {
+    Instance instance = new Instance(database).consume("a");
+    List<String> backup = database.backUp();
+    broker.operations().groups().delete(GROUP, true);
+    instance.consume("b");
+    assertThat(BrokerAdmin.of(broker).recovery().list()).isEmpty();
+    database.restore(backup);
+
+    instance.consume("c");
+
+    assertThat(database.entries()).isEqualTo("abc");
+    assertThat(event().state()).isEqualTo(RecoveryEvent.State.REPAIRED);
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.escrowmq.broker.recovery.Repair;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.storage.Message;
@@ -67,7 +68,6 @@ public final class GroupRewinder {
     // Resets are read first, so that a concurrent reset counts as later than the offsets.
     Function<QueueId, QueueResets> resets = replays.resetsOf(request.group());
     Map<QueueId, Long> committed = new HashMap<>(offsets.all(request.group()));
-    committed.keySet().removeIf(queue -> topics.find(queue.topic()) == null);
     request.topics().stream()
         .flatMap(topic -> topics.readQueues(topic).stream())
         .forEach(queue -> committed.computeIfAbsent(queue, _ -> log.bounds(queue).min()));
@@ -103,12 +103,20 @@ public final class GroupRewinder {
     Map<QueueId, Long> targets = new TreeMap<>();
     current
         .queues()
-        .forEach((queue, now) ->
+        .forEach((queue, now) -> {
+          if (isRead(request, queue)) {
             targets.put(
                 queue,
                 refusal.isPresent()
                     ? now.offset()
-                    : target(queue, now.offset(), to, resets.apply(queue), collector)));
+                    : target(queue, now.offset(), to, resets.apply(queue), collector));
+          } else if (to.in(queue).offset() < now.offset()) {
+            collector.add(
+                to.atMs(),
+                current.atMs(),
+                "The group no longer reads all queues of topic " + queue.topic() + ".");
+          }
+        });
     long reread =
         targets.entrySet().stream()
             .mapToLong(it -> current.in(it.getKey()).offset() - it.getValue())
@@ -127,6 +135,13 @@ public final class GroupRewinder {
     // Queues that do not move are reset too, which ends their leases and fences late commits.
     StoreWrites.thenFinish(
         () -> offsets.reset(group, targets, List::of), () -> afterReset.accept(group, targets));
+  }
+
+  private boolean isRead(CheckpointRequest request, QueueId queue) {
+    String topic = queue.topic();
+    return TopicNames.isRetry(topic)
+        ? topics.find(topic) != null
+        : request.topics().contains(topic) && topics.readQueues(topic).contains(queue);
   }
 
   @FunctionalInterface
@@ -153,6 +168,14 @@ public final class GroupRewinder {
   private long target(
       QueueId queue, long committed, GroupPositions to, QueueResets resets, GapCollector gaps) {
     long wanted = resets.lowestSince(to.in(queue));
+    if (resets.skipsReadMessagesSince(to.in(queue))) {
+      gaps.add(
+          to.atMs(),
+          time.nowMs(),
+          "The group was reset back and then forward in topic "
+              + queue.topic()
+              + ", and the skipped messages were not read again.");
+    }
     if (history.check(to.incarnation(), queue, wanted) == PositionStatus.LOST) {
       gaps.add(
           history.lostPeriod(to.incarnation()).fromMs(),

@@ -4,7 +4,7 @@ import static io.escrowmq.broker.checkpoints.CheckpointKeys.TABLE;
 
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ReplayFilter;
-import io.escrowmq.broker.letters.RemovalHistory;
+import io.escrowmq.broker.letters.DeadLetterMatcher;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryLog;
@@ -12,6 +12,7 @@ import io.escrowmq.broker.recovery.UnresolvedMessage;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.sagas.SagaReplies;
+import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.saga.coordinator.CommandReplay;
@@ -35,7 +36,7 @@ import java.util.stream.Collectors;
 
 /**
  * Records the resets of groups with checkpoints, and keeps a replay from delivering the messages
- * that an operator or a saga has excluded. Thread-safe; blocks.
+ * that an operator, a dead letter or a saga has excluded. Thread-safe; blocks.
  */
 public final class ReplayTracker {
 
@@ -44,12 +45,15 @@ public final class ReplayTracker {
   private record Replay(long endOffset, RecoveryId report) {}
 
   private final Storage storage;
+  private final TopicManager topics;
   private final OffsetTable offsets;
   private final RecoveryLog recovery;
   private final Map<Bytes, Replay> replays = new ConcurrentHashMap<>();
 
-  public ReplayTracker(Storage storage, OffsetTable offsets, RecoveryLog recovery) {
+  public ReplayTracker(
+      Storage storage, TopicManager topics, OffsetTable offsets, RecoveryLog recovery) {
     this.storage = storage;
+    this.topics = topics;
     this.offsets = offsets;
     this.recovery = recovery;
     for (TableRow row : TableScan.all(storage.tables(), TABLE, CheckpointKeys.REPLAY.prefix())) {
@@ -142,13 +146,13 @@ public final class ReplayTracker {
             .get(TABLE, CheckpointKeys.RESETS.of(group, queue))
             .map(QueueResets::decode)
             .orElse(QueueResets.NONE);
-    Predicate<Message> removed = RemovalHistory.removedFrom(storage.tables(), group);
+    Predicate<Message> givenUp = new DeadLetterMatcher(storage, topics, group);
     return new ReplayFilter(
         subscribed,
         message ->
             message.queueOffset() < replay.endOffset()
                 && (resets.skips(message.queueOffset())
-                    || removed.test(message)
+                    || (!resets.repeats(message.queueOffset()) && givenUp.test(message))
                     || isExcludedBySaga(group, message, replay)));
   }
 

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * so that the message does not appear as consumed. The rows are grouped by topic and day; see
  * {@code docs/formats/broker-tables.md}. Stateless; blocks.
  */
-public final class RemovalHistory {
+final class RemovalHistory {
   private static final String TABLE = "dead-letter-history";
   private static final int VERSION = 1;
   private static final long DAY_MS = Duration.ofDays(1).toMillis();
@@ -118,7 +118,7 @@ public final class RemovalHistory {
   }
 
   /** Returns a test of whether a message's dead letter was removed. For one read by one thread. */
-  public static Predicate<Message> removedFrom(Tables tables, String group) {
+  static Predicate<Message> removedFrom(Tables tables, String group) {
     Map<String, List<TopicDay>> byTopic = new HashMap<>();
     return message -> {
       List<TopicDay> days =

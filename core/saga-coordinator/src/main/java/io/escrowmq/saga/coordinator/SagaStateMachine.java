@@ -133,7 +133,8 @@ public final class SagaStateMachine {
     boolean contradicts =
         switch (step.state) {
           case REFUSED -> done;
-          case DONE -> !done || (assumed && wantsConfirmation);
+          case DONE -> done ? assumed && wantsConfirmation : assumed || step.mayRefuse();
+          case CONFIRMING, CONFIRMED -> !done && step.mayRefuse();
           case UNDONE -> assumed && done;
           default -> false;
         };

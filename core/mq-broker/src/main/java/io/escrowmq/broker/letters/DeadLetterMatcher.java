@@ -1,0 +1,45 @@
+package io.escrowmq.broker.letters;
+
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Storage;
+import java.util.function.Predicate;
+
+/**
+ * Matches the messages that a group has given up: their dead letters wait, or were removed. Blocks.
+ * For one read by one thread.
+ */
+public final class DeadLetterMatcher implements Predicate<Message> {
+
+  private final Storage storage;
+  private final String topic;
+  private final boolean hasDeadLetters;
+  private final Predicate<Message> removed;
+
+  public DeadLetterMatcher(Storage storage, TopicManager topics, String group) {
+    this.storage = storage;
+    this.topic = TopicNames.deadLetterOf(group);
+    this.hasDeadLetters =
+        topics.allQueues(topic).stream()
+            .map(storage.log()::bounds)
+            .anyMatch(it -> it.min() < it.max());
+    this.removed = RemovalHistory.removedFrom(storage.tables(), group);
+  }
+
+  @Override
+  public boolean test(Message message) {
+    return removed.test(message) || (hasDeadLetters && hasWaitingDeadLetter(message));
+  }
+
+  /** Bodies are compared, because an id that is reused for another body becomes a dead letter. */
+  private boolean hasWaitingDeadLetter(Message message) {
+    return message.uniqueKey().stream()
+        .flatMap(id ->
+            UnresolvedDeadLetters.copies(storage.index(), topic, id, message.storeTimeMs())
+                .stream())
+        .filter(it -> it.body().equals(message.body()))
+        .map(it -> ResendRows.key(it.queueId(), it.queueOffset()))
+        .anyMatch(key -> storage.tables().get(ResendRows.TABLE, key).isEmpty());
+  }
+}
