@@ -13,7 +13,8 @@ public interface ProgressGate {
    * Returns whether the broker has accepted a checkpoint that began after this call. Does not
    * block.
    *
-   * @param urgent false to wait for the next periodic checkpoint
+   * @param urgent true when a queue is acquired or released; false to wait for the next periodic
+   *     checkpoint
    */
   CompletableFuture<Boolean> nextCheckpoint(String broker, boolean urgent);
 }

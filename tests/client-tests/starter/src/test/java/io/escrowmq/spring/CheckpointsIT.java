@@ -45,6 +45,8 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Restores the database of running applications. The tests wait for checkpoints in real time. */
@@ -64,10 +66,18 @@ final class CheckpointsIT {
   /** Records each text with the number of earlier entries, and forwards the text. */
   record Ledger(JdbcTemplate sql, EscrowTemplate template, Environment settings) {
     void credit(String text) {
+      book(text);
+      forward(text);
+    }
+
+    void book(String text) {
       sql.update(
           "insert into ledger values (?, ?)",
           text,
           sql.queryForObject("select count(*) from ledger", Integer.class));
+    }
+
+    void forward(String text) {
       template.send(settings.getProperty("name") + "-next", text);
     }
   }
@@ -83,6 +93,20 @@ final class CheckpointsIT {
     @EscrowListener(topic = "${name}", group = "${name}", batch = 8)
     void receive(List<String> texts) {
       texts.forEach(ledger::credit);
+    }
+  }
+
+  record AfterBatches(Ledger ledger) {
+    @EscrowListener(topic = "${name}", group = "${name}", batch = 8, concurrency = 1)
+    void receive(List<String> texts) {
+      texts.forEach(ledger::book);
+      TransactionSynchronizationManager.registerSynchronization(
+          new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+              texts.forEach(ledger::forward);
+            }
+          });
     }
   }
 
@@ -118,6 +142,19 @@ final class CheckpointsIT {
         throw new IllegalStateException("a deadlock");
       }
       ledger.credit(text);
+    }
+  }
+
+  static final class FailingSecondCall {
+    private final Stepping step;
+
+    FailingSecondCall(Ledger ledger) {
+      this.step = new Stepping(ledger);
+    }
+
+    @SagaStep(value = "redelivered", undo = SagaStep.Undoing.NOTHING)
+    void credit(String text) {
+      step.credit(text);
     }
   }
 
@@ -318,6 +355,38 @@ final class CheckpointsIT {
   void everyKindOfListenerRecovers(Class<?> listener) throws SQLException {
     assertThat(creditAcrossRestore(postgres(name), listener, "outbox", 2))
         .containsExactlyInAnyOrderElementsOf(texts(0, 15));
+  }
+
+  @Test
+  @Tag("campaign")
+  void messagesAfterTheCommitOfABatchKeepTheirIds() throws SQLException {
+    assertThat(creditAcrossRestore(postgres(name), AfterBatches.class, "outbox", 1))
+        .containsExactlyInAnyOrderElementsOf(texts(0, 15));
+  }
+
+  @Test
+  @Tag("campaign")
+  void aRedeliveredCommandOfAnEndedSagaIsRetried() throws SQLException {
+    running.server().request("POST", "/api/v1/topics", "{\"name\":\"redelivered\"}");
+    Database database = postgres(name);
+    var context = start(database, FailingSecondCall.class, "outbox");
+    var saga = Saga.of(name, String.class).step("redelivered", it -> it);
+    assertThat(
+            context.getBean(Sagas.class).startAndAwait(saga, "1", "done", Duration.ofSeconds(60)))
+        .isPresent();
+    context.getBean(SagaServices.class).stop();
+    // The state after a failover that loses the transaction before its checkpoint.
+    database.sql.execute("delete from ledger; delete from escrow_step where state = 'DONE'");
+    running
+        .server()
+        .request(
+            "POST",
+            "/api/v1/groups/redelivered/offset-resets",
+            "{\"topic\":\"redelivered\",\"to\":\"EARLIEST\"}");
+
+    context.getBean(SagaServices.class).start();
+
+    until(() -> database.entries().equals(List.of("done")));
   }
 
   @Test

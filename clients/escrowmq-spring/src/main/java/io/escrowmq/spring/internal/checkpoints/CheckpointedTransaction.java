@@ -22,6 +22,17 @@ public final class CheckpointedTransaction implements TransactionSynchronization
 
   private static final ThreadLocal<CheckpointedTransaction> CURRENT = new ThreadLocal<>();
 
+  /**
+   * The packages whose transaction callbacks only manage resources, and run no application code.
+   */
+  private static final List<String> RESOURCE_PACKAGES =
+      List.of(
+          "io.escrowmq.spring.internal.",
+          "org.springframework.jdbc.",
+          "org.springframework.orm.",
+          "org.springframework.cache.",
+          "org.mybatis.");
+
   private final GroupSession session;
   private final Map<String, CheckpointSession.Transaction> byBroker = new HashMap<>();
   private final Map<String, Integer> sentByTopic = new HashMap<>();
@@ -60,10 +71,18 @@ public final class CheckpointedTransaction implements TransactionSynchronization
   }
 
   private void requireNoSendFromBatch() {
-    if (causes.size() > 1 && !sentByTopic.isEmpty()) {
+    if (causes.size() > 1 && (!sentByTopic.isEmpty() || maySendInCallback())) {
+      session.onSendFromBatch();
       throw new IllegalStateException(
-          "with checkpoints, a batch listener that sends receives one message at a time from here on, because a replay could form other batches");
+          "with checkpoints, a batch listener that sends or has transaction callbacks receives one message at a time from here on, because a replay could form other batches");
     }
+  }
+
+  private static boolean maySendInCallback() {
+    return TransactionSynchronizationManager.isSynchronizationActive()
+        && TransactionSynchronizationManager.getSynchronizations().stream()
+            .map(it -> it.getClass().getName())
+            .anyMatch(name -> RESOURCE_PACKAGES.stream().noneMatch(name::startsWith));
   }
 
   /** Called before the transaction's first statement, with the brokers of its messages. */

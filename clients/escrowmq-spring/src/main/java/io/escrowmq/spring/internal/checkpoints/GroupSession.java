@@ -7,6 +7,7 @@ import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.ProgressGate;
 import java.time.Duration;
 import java.util.Comparator;
@@ -29,6 +30,7 @@ public final class GroupSession implements ProgressGate {
   private final CheckpointSupervisor supervisor;
   private final AtomicReference<String> loggedReason = new AtomicReference<>("");
   private final Map<String, CheckpointWorker> workers = new ConcurrentHashMap<>();
+  private volatile long rebalancedAtMs;
   private volatile boolean closed;
   private volatile boolean sendsFromBatch;
 
@@ -50,6 +52,9 @@ public final class GroupSession implements ProgressGate {
 
   @Override
   public CompletableFuture<Boolean> nextCheckpoint(String broker, boolean urgent) {
+    if (urgent) {
+      rebalancedAtMs = ClientClock.SYSTEM.nowMs();
+    }
     return worker(broker).next(urgent);
   }
 
@@ -65,11 +70,12 @@ public final class GroupSession implements ProgressGate {
   }
 
   /**
-   * Whether a message was stored before the group's last return, and so may be part of a replay.
+   * Whether a message was stored before the group's last return or this instance's last rebalance.
+   * The queue's previous owner may have lost a transaction that no checkpoint covered.
    */
   public boolean mayBeReplayed(Received message) {
     return Wire.stored(message).storeMs()
-        <= supervisor.returnedAtMs(Wire.broker(message).orElseThrow());
+        <= Math.max(rebalancedAtMs, supervisor.returnedAtMs(Wire.broker(message).orElseThrow()));
   }
 
   /** Whether the listener's batches must be split, because no id can be derived from a batch. */
