@@ -6,10 +6,12 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Presents the offsets of one connection's pulls and commits to the broker, with their incarnation.
@@ -27,7 +29,10 @@ final class ConnectionPositions {
 
   private static final int MAX_QUEUES = 10_000;
 
-  private final Map<QueueId, Long> lookedUp = new ConcurrentHashMap<>();
+  /** The groups of one client share its connection, and a lookup by time names no group. */
+  private static final int MAX_OFFSETS_PER_QUEUE = 16;
+
+  private final Map<QueueId, List<Long>> lookedUp = new ConcurrentHashMap<>();
 
   /** Returns the response to an offset lookup, and remembers the offset. */
   RemotingResponse onLookup(
@@ -35,7 +40,14 @@ final class ConnectionPositions {
     if (lookedUp.size() >= MAX_QUEUES) {
       lookedUp.clear();
     }
-    lookedUp.put(queue, offset);
+    lookedUp.merge(
+        queue,
+        List.of(offset),
+        (known, added) ->
+            Stream.concat(added.stream(), known.stream())
+                .distinct()
+                .limit(MAX_OFFSETS_PER_QUEUE)
+                .toList());
     Map<String, String> fields = responseFields(services, request);
     fields.put("offset", Long.toString(offset));
     return RemotingResponse.success(fields);
@@ -70,12 +82,12 @@ final class ConnectionPositions {
     if (!presented.equals(NONE)) {
       return Optional.of(presented);
     }
-    Long known = lookedUp.get(queue);
+    List<Long> known = lookedUp.get(queue);
     if (known == null) {
       // A lite pull consumer looks up the queue's bounds before each seek.
       return (request.numberOr("sysFlag", 0) & LITE_PULL) == 0 ? Optional.empty() : Optional.of("");
     }
-    return known == offset
+    return known.contains(offset)
         ? Optional.of(services.offsets().positions().incarnation())
         : Optional.empty();
   }

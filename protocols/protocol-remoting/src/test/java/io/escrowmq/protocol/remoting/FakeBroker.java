@@ -94,6 +94,7 @@ final class FakeBroker
   final Map<Long, Message> parked = new HashMap<>();
   final List<PullRequest> pulled = new ArrayList<>();
   final List<Subscription> checked = new CopyOnWriteArrayList<>();
+  final List<ConsumerPosition> presented = new CopyOnWriteArrayList<>();
   final List<Heartbeat> heartbeats = new ArrayList<>();
   final List<String> left = new ArrayList<>();
   final Map<String, ClientConnection> clients = new HashMap<>();
@@ -664,6 +665,7 @@ final class FakeBroker
 
       @Override
       public OptionalLong correction(ConsumerPosition position) {
+        presented.add(position);
         return OptionalLong.empty();
       }
     };

@@ -455,6 +455,19 @@ final class RequestsTest {
   }
 
   @Test
+  void anOffsetStaysLookedUpWhenAnotherGroupOfTheConnectionLooksUpItsOwn() throws IOException {
+    client.call(310, send("shared", ""), new byte[1]);
+    Map<String, String> pull = Fields.pull("first", "shared");
+    pull.put("queueOffset", client.call(30, pull).field("offset"));
+    client.call(14, Fields.pull("second", "shared"));
+    client.call(11, pull);
+
+    assertThat(fixture.broker.presented)
+        .anyMatch(
+            it -> it.consumerGroup().equals("first") && it.incarnation().equals("incarnation"));
+  }
+
+  @Test
   void offsetsAndBounds() throws IOException {
     Map<String, String> queue = fields("topic", "bounds", "queueId", "0");
     assertThat(client.call(32, queue).field("timestamp")).isEqualTo("-1");
