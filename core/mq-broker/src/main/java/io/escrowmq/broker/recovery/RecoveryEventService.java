@@ -4,6 +4,7 @@ import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.recovery.RecoveryEvent.Closure;
 import io.escrowmq.broker.recovery.ReportIndex.ReportGroup;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableRow;
@@ -22,6 +23,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Builds the cluster's recovery events from the tables of all shards, and closes and deletes
@@ -32,12 +35,16 @@ public final class RecoveryEventService implements RecoveryEvents {
   /** How long an event is kept once it needs no person. */
   public static final Duration RETENTION = Duration.ofDays(30);
 
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveryEventService.class);
+
   private final RecoveryLog log;
   private final StoredAuditLog audit;
   private final TimeSource time;
 
   /** Counting reads all rows of an event, so an event is counted again only after a change. */
   private final Map<ReportGroup, RecoveryEvent> counted = new HashMap<>();
+
+  private volatile List<RecoveryEvent> lastReportedHere = List.of();
 
   RecoveryEventService(RecoveryLog log, StoredAuditLog audit, TimeSource time) {
     this.log = log;
@@ -53,7 +60,13 @@ public final class RecoveryEventService implements RecoveryEvents {
   @Override
   public List<RecoveryEvent> reportedHere() {
     Set<RecoveryId> own = ownIds();
-    return own.isEmpty() ? List.of() : eventsWith(own::contains);
+    try {
+      lastReportedHere = own.isEmpty() ? List.of() : eventsWith(own::contains);
+    } catch (BrokerException e) {
+      // An unreadable shard must not hide this shard's findings and metrics.
+      LOG.warn("the recovery events may be outdated: {}", e.describe());
+    }
+    return lastReportedHere;
   }
 
   @Override
@@ -107,7 +120,7 @@ public final class RecoveryEventService implements RecoveryEvents {
   /** Deletes this shard's part of the events that were settled before the given time. Blocks. */
   public void deleteSettledBefore(long beforeMs) {
     if (log.reports().stream().anyMatch(it -> it.noticedAtMs() < beforeMs)) {
-      reportedHere().stream()
+      eventsWith(ownIds()::contains).stream()
           .filter(it -> it.isSettledBefore(beforeMs))
           .flatMap(RecoveryEventService::idsOf)
           .filter(ownIds()::contains)

@@ -19,7 +19,10 @@ public interface RecoveryEvents {
   /** Returns all events, newest first. */
   List<RecoveryEvent> list();
 
-  /** Returns the events that this shard has reported. Reads nothing if there are none. */
+  /**
+   * Returns the events that this shard has reported, or the last result while a shard is
+   * unreadable. Reads nothing if there are none.
+   */
   List<RecoveryEvent> reportedHere();
 
   /** Returns the event that has a report with this id. */

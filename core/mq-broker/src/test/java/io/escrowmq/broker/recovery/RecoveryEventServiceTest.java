@@ -66,6 +66,15 @@ final class RecoveryEventServiceTest {
   }
 
   @Test
+  void aShardKeepsReportingItsEventsWhileAnotherShardIsUnreadable() {
+    list(0, "first", "a");
+    List<RecoveryEvent> known = log(0).events().reportedHere();
+    cluster.unreadable.add(1);
+
+    assertThat(log(0).events().reportedHere()).hasSize(1).isEqualTo(known);
+  }
+
+  @Test
   void aMessageThatIsSentAgainLeavesTheList() {
     list(0, "first", "a", "b", "c", "d");
     assertThat(event().unresolvedMessages()).isEqualTo(4);
