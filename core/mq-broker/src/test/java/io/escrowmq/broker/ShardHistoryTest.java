@@ -146,6 +146,36 @@ final class ShardHistoryTest {
     assertThat(push(15)).isEqualTo("OFFSET_MOVED 3");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "late"})
+  void aPushConsumerReturnsAlthoughAnotherMemberHasFetchedPastIt(String late) {
+    restore();
+    assertThat(pushAsNewMember("early", 3)).isEqualTo("FOUND 17");
+    if (!late.isEmpty()) {
+      join(connection, late);
+    }
+
+    assertThat(pull(connection, late, 15, OptionalLong.of(15))).isEqualTo("OFFSET_MOVED 3");
+    assertThat(codeOf(() -> broker().offsets().commit(GROUP, ORDERS, 15, late)))
+        .isEqualTo(ErrorCode.INVALID_PARAMETER);
+    assertThat(broker().offsets().committed(GROUP, ORDERS, false)).hasValue(3);
+  }
+
+  @Test
+  void aMemberKeepsItsPositionAcrossItsFirstHeartbeatAndAReconnection() {
+    restart();
+    send(2);
+    assertThat(push(15)).isEqualTo("FOUND 17");
+    send(2);
+    assertThat(pushAsNewMember("early", 15)).isEqualTo("FOUND 19");
+    join(connection, "late");
+
+    assertThat(pull(connection, "late", 17, OptionalLong.of(17))).isEqualTo("FOUND 19");
+    send(1);
+    assertThat(pull(new FakeConnection("next"), "", 19, OptionalLong.of(19))).isEqualTo("FOUND 20");
+    assertThat(events()).isEmpty();
+  }
+
   @Test
   void aRewindThatAnotherShardRecordsLaterReturnsPullConsumers() {
     StoreRewind rewind = StoreRewind.atEndOf(cluster.storage(0).log(), 1, cluster.time().nowMs());
@@ -210,11 +240,25 @@ final class ShardHistoryTest {
     return pull(offset, OptionalLong.of(offset));
   }
 
+  private void join(FakeConnection from, String clientId) {
+    broker().groups().heartbeat(from, BrokerFixture.consumer(clientId, GROUP, ORDERS.topic(), "*"));
+  }
+
+  private String pushAsNewMember(String clientId, long offset) {
+    FakeConnection from = new FakeConnection(clientId + "'s connection");
+    join(from, clientId);
+    return pull(from, clientId, offset, OptionalLong.of(offset));
+  }
+
   private String pull(long offset, OptionalLong commit) {
-    var all = BrokerFixture.pull(connection, ORDERS, 0, 0).subscription();
+    return pull(connection, "", offset, commit);
+  }
+
+  private String pull(FakeConnection from, String clientId, long offset, OptionalLong commit) {
+    var all = BrokerFixture.pull(from, ORDERS, 0, 0).subscription();
     var request =
         new PullRequest(
-            connection, "", GROUP, ORDERS, offset, 32, Integer.MAX_VALUE, commit, 0, all, 0);
+            from, clientId, GROUP, ORDERS, offset, 32, Integer.MAX_VALUE, commit, 0, all, 0);
     try (PullAnswer answer = get(broker().consuming().pull(request))) {
       return answer.status() + " " + answer.nextOffset();
     }

@@ -51,6 +51,7 @@ final class StoreRewindsTest {
     assertMoved(consumer, 15, 3);
 
     assertThat(BrokerFixture.bodies(pull(consumer, 3))).hasSize(14);
+    assertMoved(new FakeConnection("another member"), 15, 3);
     fixture.broker.offsets().commit(GROUP, ORDERS, 15);
     fixture.restart();
     assertThat(BrokerFixture.bodies(pull(consumer, 15))).hasSize(2);

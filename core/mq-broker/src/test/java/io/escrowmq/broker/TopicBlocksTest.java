@@ -14,6 +14,7 @@ import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Message;
@@ -264,6 +265,24 @@ final class TopicBlocksTest {
     send("c", "c1");
     pass(LAG);
     assertThat(offsets()).containsExactly(4L);
+  }
+
+  @Test
+  void aPositionAfterCompactedMessagesProvesNoRewind() {
+    configure(COMPACTED);
+    send("a", "a1");
+    send("b", "b1");
+    String incarnation = fixture.broker.offsets().positions().incarnation();
+    pass(Duration.ofSeconds(1));
+    fixture.restart();
+    pass(Duration.ofSeconds(1));
+    send("b", "b2");
+    pass(Duration.ofDays(2));
+    assertThat(offsets()).containsExactly(0L, 2L);
+
+    var position = new ConsumerPosition("cache", "caches", new QueueId("t", 0), 2, incarnation);
+    assertThat(fixture.broker.offsets().positions().correction(position)).hasValue(1);
+    assertThat(BrokerAdmin.of(fixture.broker).recovery().list()).isEmpty();
   }
 
   @Test

@@ -180,9 +180,20 @@ public final class ShardHistory {
         || offset <= endOffset(incarnation, queue)) {
       return known;
     }
-    return offset > storage.log().offsetAt(queue, successor(incarnation).beganMs() + 1)
+    return followsLaterMessage(queue, offset, successor(incarnation).beganMs())
         ? PositionStatus.LOST
         : PositionStatus.UNKNOWN;
+  }
+
+  /**
+   * Whether the offset lies beyond the queue's end, or after a message that was stored later than
+   * the time. The offsets that compaction has emptied prove nothing.
+   */
+  public boolean followsLaterMessage(QueueId queue, long offset, long timeMs) {
+    MessageLog log = storage.log();
+    long end = log.offsetAt(queue, timeMs + 1);
+    return offset > end
+        && offset > MessageLookups.firstFrom(log, queue, end, Message::queueOffset).orElse(end);
   }
 
   /** Returns the first offset whose message a reader of the incarnation may not have seen. */

@@ -129,17 +129,22 @@ public final class RewindGuard implements PositionServices {
     String reader = pull.clientId().isEmpty() ? pull.connection().id() : pull.clientId();
     var position =
         new ConsumerPosition(reader, pull.consumerGroup(), pull.queue(), pull.offset(), "");
+    if (trusted.contains(
+        new ReaderQueue(pull.connection().id(), pull.consumerGroup(), pull.queue()))) {
+      // The consumer has pulled before the heartbeat that names it.
+      return trustIfEmpty(position, OptionalLong.empty());
+    }
     return checkBarePull(position, () -> sourceOf(position, pull.commitOffset().isPresent()));
   }
 
   /** Whether the commit skips no message that has reused a lost offset. */
   public boolean mayCommit(String group, QueueId queue, long offset, CommitSource commit) {
     var position = new ConsumerPosition(commit.clientId(), group, queue, offset, "");
-    return isTrusted(position)
-        || isServed(position)
-        || compareWithOpenings(
-                position, sourceOf(position, commit.kind() != CommitSource.Kind.OTHER))
-            .isEmpty();
+    if (isTrusted(position)) {
+      return true;
+    }
+    OffsetSource source = sourceOf(position, commit.kind() != CommitSource.Kind.OTHER);
+    return isServed(position, source) || compareWithOpenings(position, source).isEmpty();
   }
 
   /** Records that the group has read the queue up to the offset. */
@@ -196,7 +201,8 @@ public final class RewindGuard implements PositionServices {
   private boolean provesRewind(ConsumerPosition position) {
     return isReconnecting()
         && servedIsComplete
-        && position.offset() > log.offsetAt(position.queue(), history.beganMs() + 1);
+        && position.offset() > servedOffset(position)
+        && history.followsLaterMessage(position.queue(), position.offset(), history.beganMs());
   }
 
   /**
@@ -214,7 +220,8 @@ public final class RewindGuard implements PositionServices {
     if (stored.isEmpty()) {
       return firstForeignOffset(position, source);
     }
-    return !isServed(position) && isForeign(position, source, stored.getAsLong())
+    boolean continues = source == OffsetSource.GROUP && isServed(position, source);
+    return !continues && isForeign(position, source, stored.getAsLong())
         ? stored
         : OptionalLong.empty();
   }
@@ -249,7 +256,7 @@ public final class RewindGuard implements PositionServices {
     }
     OptionalLong reused =
         reusedOffsets(queue, offset, it -> it.mayFollowLostMessages(queue, offset)).min();
-    if (reused.isPresent() || source == OffsetSource.APPLICATION || isServed(position)) {
+    if (reused.isPresent() || source == OffsetSource.APPLICATION || isServed(position, source)) {
       return reused;
     }
     long earlierMs = source == OffsetSource.GROUP ? RECONNECT_PERIOD.toMillis() : 0;
@@ -282,15 +289,19 @@ public final class RewindGuard implements PositionServices {
   private OffsetSource sourceOf(ConsumerPosition position, boolean commitsAutomatically) {
     for (GroupDirectory.Consumer member : members.apply(position.consumerGroup())) {
       if (member.clientId().equals(position.reader())) {
-        if (member.membership().type() == Heartbeat.ConsumeType.ACTIVELY) {
-          return OffsetSource.APPLICATION;
-        }
-        return member.membership().model() == Heartbeat.MessageModel.BROADCASTING
-            ? OffsetSource.CLIENT
-            : OffsetSource.GROUP;
+        return sourceOf(member);
       }
     }
     return commitsAutomatically ? OffsetSource.GROUP : OffsetSource.APPLICATION;
+  }
+
+  private static OffsetSource sourceOf(GroupDirectory.Consumer member) {
+    if (member.membership().type() == Heartbeat.ConsumeType.ACTIVELY) {
+      return OffsetSource.APPLICATION;
+    }
+    return member.membership().model() == Heartbeat.MessageModel.BROADCASTING
+        ? OffsetSource.CLIENT
+        : OffsetSource.GROUP;
   }
 
   private OptionalLong trustIfEmpty(ConsumerPosition position, OptionalLong correction) {
@@ -311,9 +322,26 @@ public final class RewindGuard implements PositionServices {
             new ReaderQueue(position.reader(), position.consumerGroup(), position.queue()));
   }
 
-  private boolean isServed(ConsumerPosition position) {
-    return position.offset()
-        <= servedUntil.getOrDefault(new GroupQueue(position.consumerGroup(), position.queue()), 0L);
+  /**
+   * The first push consumer that reconnects takes all queues, and drops its unprocessed messages
+   * when the others join. Its fetches therefore do not validate their offsets.
+   */
+  private boolean isServed(ConsumerPosition position, OffsetSource source) {
+    long served = servedOffset(position);
+    return position.offset() == served
+        || (position.offset() < served
+            && (source != OffsetSource.GROUP || !hasTrustedMember(position)));
+  }
+
+  private boolean hasTrustedMember(ConsumerPosition position) {
+    String group = position.consumerGroup();
+    return members.apply(group).stream()
+        .filter(it -> sourceOf(it) == OffsetSource.GROUP)
+        .anyMatch(it -> trusted.contains(new ReaderQueue(it.clientId(), group, position.queue())));
+  }
+
+  private long servedOffset(ConsumerPosition position) {
+    return servedUntil.getOrDefault(new GroupQueue(position.consumerGroup(), position.queue()), 0L);
   }
 
   private boolean isActive() {
