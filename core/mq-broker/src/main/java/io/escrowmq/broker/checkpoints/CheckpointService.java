@@ -1,7 +1,5 @@
 package io.escrowmq.broker.checkpoints;
 
-import static io.escrowmq.broker.checkpoints.CheckpointKeys.TABLE;
-
 import io.escrowmq.broker.offsets.ResetRecorder;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -78,7 +76,8 @@ public final class CheckpointService implements ResetRecorder {
         groups.computeIfAbsent(request.group(), _ -> new HashMap<>());
     synchronized (databases) {
       Bytes key = CheckpointKeys.LAST.of(request);
-      if (request.action() == Action.LEAVE && storage.tables().get(TABLE, key).isEmpty()) {
+      if (request.action() == Action.LEAVE
+          && storage.tables().get(CheckpointKeys.TABLE, key).isEmpty()) {
         return new CheckpointResponse(Status.WAIT, 0, 0, Optional.empty());
       }
       require(
@@ -97,7 +96,8 @@ public final class CheckpointService implements ResetRecorder {
     }
     if (!row.equals(state.row())) {
       StoreWrites.atomic(
-          storage, new Mutation.Put(TABLE, CheckpointKeys.LAST.of(request), row.encode()));
+          storage,
+          new Mutation.Put(CheckpointKeys.TABLE, CheckpointKeys.LAST.of(request), row.encode()));
       state.onStored(row, time.steadyMs());
     }
     if (decision.status() == Status.COPY) {
@@ -124,7 +124,7 @@ public final class CheckpointService implements ResetRecorder {
     return new CheckpointStateMachine(
         storage
             .tables()
-            .get(TABLE, CheckpointKeys.LAST.of(request))
+            .get(CheckpointKeys.TABLE, CheckpointKeys.LAST.of(request))
             .map(CheckpointRow::decode)
             .orElseGet(() -> register(request)),
         time.steadyMs());
@@ -136,9 +136,9 @@ public final class CheckpointService implements ResetRecorder {
         new CheckpointRow(first.epoch(), first.sequence(), first.id(), time.nowMs(), 0, Set.of());
     StoreWrites.atomic(
         storage,
-        new Mutation.Put(TABLE, CheckpointKeys.LAST.of(request), row.encode()),
+        new Mutation.Put(CheckpointKeys.TABLE, CheckpointKeys.LAST.of(request), row.encode()),
         new Mutation.Put(
-            TABLE,
+            CheckpointKeys.TABLE,
             CheckpointKeys.FIRST.of(request),
             Bytes.utf8(rewinder.positions(request).encode())));
     return row;
@@ -160,7 +160,7 @@ public final class CheckpointService implements ResetRecorder {
         request.checkpoint().id() == 0
             ? storage
                 .tables()
-                .get(TABLE, CheckpointKeys.FIRST.of(request))
+                .get(CheckpointKeys.TABLE, CheckpointKeys.FIRST.of(request))
                 .orElseThrow()
                 .value()
                 .asUtf8()
@@ -216,7 +216,9 @@ public final class CheckpointService implements ResetRecorder {
       replays.forget(group);
       for (CheckpointKeys kind : CheckpointKeys.values()) {
         StoreWrites.deleteRows(
-            storage, TABLE, TableScan.all(storage.tables(), TABLE, kind.prefix(group)).stream());
+            storage,
+            CheckpointKeys.TABLE,
+            TableScan.all(storage.tables(), CheckpointKeys.TABLE, kind.prefix(group)).stream());
       }
       groups.remove(group);
     }

@@ -1,7 +1,5 @@
 package io.escrowmq.broker.checkpoints;
 
-import static io.escrowmq.broker.checkpoints.CheckpointKeys.TABLE;
-
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ReplayFilter;
 import io.escrowmq.broker.letters.DeadLetterMatcher;
@@ -56,7 +54,8 @@ public final class ReplayTracker {
     this.topics = topics;
     this.offsets = offsets;
     this.recovery = recovery;
-    for (TableRow row : TableScan.all(storage.tables(), TABLE, CheckpointKeys.REPLAY.prefix())) {
+    for (TableRow row :
+        TableScan.all(storage.tables(), CheckpointKeys.TABLE, CheckpointKeys.REPLAY.prefix())) {
       ByteReader in = ByteReader.ofRow("a queue's replay", row.value().toArray());
       int _ = in.rowVersion(VERSION);
       replays.put(row.key(), new Replay(in.number(), new RecoveryId(in.text())));
@@ -67,7 +66,7 @@ public final class ReplayTracker {
   List<Mutation> rowsOfReset(String group, Map<QueueId, Long> targets) {
     if (storage
         .tables()
-        .scan(TABLE, CheckpointKeys.LAST.prefix(group), Optional.empty(), 1)
+        .scan(CheckpointKeys.TABLE, CheckpointKeys.LAST.prefix(group), Optional.empty(), 1)
         .isEmpty()) {
       return List.of();
     }
@@ -77,7 +76,7 @@ public final class ReplayTracker {
     targets.forEach((queue, to) ->
         rows.add(
             new Mutation.Put(
-                TABLE,
+                CheckpointKeys.TABLE,
                 CheckpointKeys.RESETS.of(group, queue),
                 resets
                     .apply(queue)
@@ -88,7 +87,8 @@ public final class ReplayTracker {
 
   Function<QueueId, QueueResets> resetsOf(String group) {
     Map<Bytes, QueueResets> all =
-        TableScan.all(storage.tables(), TABLE, CheckpointKeys.RESETS.prefix(group)).stream()
+        TableScan.all(storage.tables(), CheckpointKeys.TABLE, CheckpointKeys.RESETS.prefix(group))
+            .stream()
             .collect(Collectors.toMap(TableRow::key, QueueResets::decode));
     return queue -> all.getOrDefault(CheckpointKeys.RESETS.of(group, queue), QueueResets.NONE);
   }
@@ -102,7 +102,7 @@ public final class ReplayTracker {
       replays.put(key, new Replay(end, report));
       rows.add(
           new Mutation.Put(
-              TABLE,
+              CheckpointKeys.TABLE,
               key,
               Bytes.wrap(
                   new ByteWriter().int8(VERSION).number(end).text(report.text()).toArray())));
@@ -125,7 +125,10 @@ public final class ReplayTracker {
     if (!ended.isEmpty()) {
       offsets.flush();
       StoreWrites.inChunks(
-          storage, ended.stream().<Mutation>map(key -> new Mutation.Delete(TABLE, key)).toList());
+          storage,
+          ended.stream()
+              .<Mutation>map(key -> new Mutation.Delete(CheckpointKeys.TABLE, key))
+              .toList());
       ended.forEach(replays::remove);
     }
   }
@@ -143,7 +146,7 @@ public final class ReplayTracker {
     QueueResets resets =
         storage
             .tables()
-            .get(TABLE, CheckpointKeys.RESETS.of(group, queue))
+            .get(CheckpointKeys.TABLE, CheckpointKeys.RESETS.of(group, queue))
             .map(QueueResets::decode)
             .orElse(QueueResets.NONE);
     Predicate<Message> givenUp = new DeadLetterMatcher(storage, topics, group);
