@@ -141,7 +141,8 @@ public final class Machine implements AutoCloseable {
     if (closed) {
       throw new RehearsalFailure("The rehearsal was stopped.");
     }
-    List<String> command = new ArrayList<>();
+    // Linux divides processor time among sessions, and each PostgreSQL process has its own.
+    List<String> command = new ArrayList<>(List.of("setsid"));
     if (!account.equals(OWN_ACCOUNT)) {
       command.addAll(List.of("setpriv", "--reuid", account, "--regid", account, "--init-groups"));
     }
