@@ -3,6 +3,7 @@ package io.escrowmq.inbox;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,16 @@ import org.jspecify.annotations.Nullable;
  *     no content
  */
 record InboxEntry(String group, String messageKey, @Nullable String contentHash) {
+
+  private static final Pattern SAGA_END_ID = Pattern.compile("F0DE5A6A[0-9A-F]{24}");
+
+  /**
+   * Whether the key identifies a saga's outcome, which a restored broker reports again with other
+   * details.
+   */
+  boolean isSagaEnd() {
+    return SAGA_END_ID.matcher(messageKey).matches();
+  }
 
   static InboxEntry of(String group, String messageKey, byte[] content) {
     try {

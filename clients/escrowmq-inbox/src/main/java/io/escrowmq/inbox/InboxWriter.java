@@ -186,7 +186,7 @@ final class InboxWriter {
     }
     requireSameKey(entry, rows.get(0));
     String known = rows.get(0).contentHash();
-    if (known != null && !known.equals(hash)) {
+    if (known != null && !known.equals(hash) && !entry.isSagaEnd()) {
       throw new ReusedKeyException(entry.group(), entry.messageKey());
     }
   }

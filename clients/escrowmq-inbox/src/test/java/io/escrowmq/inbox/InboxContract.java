@@ -263,6 +263,15 @@ abstract class InboxContract {
     assertThat(effects(source)).containsExactlyInAnyOrder("m1/a", "m1/c", "M1/d");
   }
 
+  @Test
+  void aSagasEndWithOtherDetailsIsADuplicate() throws Exception {
+    DataSource source = fresh();
+    String id = "F0DE5A6A" + "0".repeat(24);
+
+    assertThat(inbox.once(source, GROUP, id, new byte[] {1}, c -> effect(c, "m1", "a"))).isTrue();
+    assertThat(inbox.once(source, GROUP, id, new byte[] {2}, c -> effect(c, "m1", "b"))).isFalse();
+  }
+
   /** A producer that sends one message object several times gives all of them the same id. */
   @Test
   void aKnownKeyWithOtherContentIsNoDuplicate() throws Exception {

@@ -477,6 +477,7 @@ final class SagaTest {
     assertThat(messages("travel-ended"))
         .hasSize(2)
         .map(it -> it.uniqueKey().orElseThrow())
+        .allMatch(id -> id.matches("F0DE5A6A[0-9A-F]{24}"), "has the form that inboxes know")
         .containsOnly(messages("travel-ended").getFirst().uniqueKey().orElseThrow());
   }
 

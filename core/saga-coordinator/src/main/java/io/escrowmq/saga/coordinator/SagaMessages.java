@@ -24,6 +24,9 @@ public final class SagaMessages {
   private static final Pattern TOKEN =
       Pattern.compile(",\"place\":\"[a-z-]+\",\"token\":\"([^\"]+)\"");
 
+  /** Marks the ids whose content inboxes do not compare. */
+  private static final String END_ID_PREFIX = "F0DE5A6A";
+
   /** The maximum total size of the step replies in a compose request or an end message. */
   private static final int MAX_ANSWER_BYTES = 512 << 10;
 
@@ -121,10 +124,16 @@ public final class SagaMessages {
     }
     OutgoingMessage end =
         message(saga, endTopic(saga.origin.name()), wireName(saga.phase), body, payloads);
-    // A restored store ends the saga again, and inboxes must recognize that message.
-    return repeated
-        ? end
-        : end.withId(SagaDigests.of(saga.origin.secret(), "end").toUpperCase(Locale.ROOT));
+    return repeated ? end : end.withId(endId(saga));
+  }
+
+  /**
+   * A restored store ends the saga again, and inboxes must drop that message if the outcome is the
+   * same. The body can differ, because an undone step refuses its repeated command.
+   */
+  private static String endId(SagaInstance saga) {
+    String digest = SagaDigests.of(saga.origin.secret(), "end", wireName(saga.phase));
+    return END_ID_PREFIX + digest.substring(END_ID_PREFIX.length()).toUpperCase(Locale.ROOT);
   }
 
   private static StringBuilder outcome(SagaInstance saga) {
