@@ -11,6 +11,9 @@ import org.junit.jupiter.api.Test;
 
 /** Runs fixed seeds on clusters. {@code ./mq test --simulate --clusters} runs new ones. */
 class ClusterSimulationTest {
+  /** Cheap seeds that together cover all kinds of steps. */
+  private static final List<Integer> SEEDS = List.of(9, 10, 14, 16);
+
   private static final int MAX_SEED = 50;
 
   @Test
@@ -22,6 +25,9 @@ class ClusterSimulationTest {
               throw new AssertionError(failure.report(), failure.cause());
             });
 
+    SEEDS.forEach(campaign::run);
+    // A change of the servers changes the order of their threads, so rare events may need further
+    // seeds.
     LongStream.rangeClosed(1, MAX_SEED)
         .takeWhile(_ -> !campaign.uncovered().isEmpty())
         .forEach(campaign::run);

@@ -33,6 +33,24 @@ class RestoreSimulationTest {
         .containsAll(Stream.of(RecoveryKind.values()).map(Enum::name).toList());
   }
 
+  @Test
+  void theCheckpointOfAReceiverRevealsALostSite() {
+    // Pops present no offsets, and the official consumer's offsets are not checked.
+    RestoreConfiguration configuration =
+        configuration(Listening.POP, Set.of(Safeguard.OFFSET_CHECK));
+    List<RestoreStep> steps =
+        List.of(
+            new RestoreStep(Kind.TRANSFER, 0, 4, 10_000),
+            new RestoreStep(Kind.RESTORE_MIDDLE, 0, 1, 0),
+            new RestoreStep(Kind.LOSE_SITE, 0, 1, 0),
+            new RestoreStep(Kind.RESTART_INSTANCE, 1, 1, 0));
+
+    ScenarioRunner.Result result = ScenarioRunner.run(new RestoreScenario(1, configuration, steps));
+
+    assertThat(result.failure().map(Failure::report)).isEmpty();
+    assertThat(result.history().counts()).containsKey(RecoveryKind.BROKER_REWOUND.name());
+  }
+
   @Tag("campaign")
   @ParameterizedTest
   @CsvSource({
@@ -62,12 +80,16 @@ class RestoreSimulationTest {
         .containsExactlyElementsOf(ScenarioRunner.run(scenario).history().events());
   }
 
+  private static RestoreConfiguration configuration(Listening listening, Set<Safeguard> disabled) {
+    return new RestoreConfiguration(
+        new ClusterRun.Configuration(1, 1), 1, listening, false, disabled);
+  }
+
   /** A pause of the middle service makes a restored broker lose undelivered messages. */
   private static Scenario duringTransfers(List<Kind> faults, Set<Safeguard> disabled) {
     return new RestoreScenario(
         1,
-        new RestoreConfiguration(
-            new ClusterRun.Configuration(1, 1), 1, Listening.ORDERED_PULL, false, disabled),
+        configuration(Listening.ORDERED_PULL, disabled),
         faults.stream()
             .flatMap(fault ->
                 Stream.of(
