@@ -125,7 +125,8 @@ public final class ReadComponents {
             (group, offsets) -> {
               redelivery.sendBacks().forget(group);
               pullService.changes().afterReset(group, offsets);
-            });
+            },
+            core.rewinds()::report);
     CheckpointService service =
         new CheckpointService(
             core.storage(), time, core.idGenerator(), checks, core.recovery(), replays, rewinder);

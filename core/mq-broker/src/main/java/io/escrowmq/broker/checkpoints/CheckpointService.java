@@ -91,6 +91,10 @@ public final class CheckpointService implements ResetRecorder {
   private CheckpointResponse exchange(CheckpointRequest request, CheckpointStateMachine state) {
     CheckpointStateMachine.Decision decision = state.decide(request, time.nowMs(), time.steadyMs());
     CheckpointRow row = decision.row();
+    if (decision.status() == Status.ACCEPTED
+        && request.checkpoint().sequence() > state.row().sequence() + 1) {
+      rewinder.reportIfLost(request.group(), positionsOf(request));
+    }
     if (row.epoch() != state.row().epoch()) {
       rewind(request, state.row());
     }

@@ -44,6 +44,7 @@ public final class GroupRewinder {
   private final RecoveryLog recovery;
   private final ReplayTracker replays;
   private final BiConsumer<String, Map<QueueId, Long>> afterReset;
+  private final BiConsumer<String, String> onLostIncarnation;
 
   public GroupRewinder(
       MessageLog log,
@@ -53,7 +54,8 @@ public final class GroupRewinder {
       ShardHistory history,
       RecoveryLog recovery,
       ReplayTracker replays,
-      BiConsumer<String, Map<QueueId, Long>> afterReset) {
+      BiConsumer<String, Map<QueueId, Long>> afterReset,
+      BiConsumer<String, String> onLostIncarnation) {
     this.log = log;
     this.time = time;
     this.topics = topics;
@@ -62,6 +64,7 @@ public final class GroupRewinder {
     this.recovery = recovery;
     this.replays = replays;
     this.afterReset = afterReset;
+    this.onLostIncarnation = onLostIncarnation;
   }
 
   GroupPositions positions(CheckpointRequest request) {
@@ -142,6 +145,20 @@ public final class GroupRewinder {
     return TopicNames.isRetry(topic)
         ? topics.find(topic) != null
         : request.topics().contains(topic) && topics.readQueues(topic).contains(queue);
+  }
+
+  /**
+   * Reports a rewind of the store if a checkpoint's positions prove one. There may be no other
+   * evidence if the senders' databases went back too.
+   */
+  void reportIfLost(String group, GroupPositions reached) {
+    if (reached.queues().entrySet().stream()
+        .anyMatch(it ->
+            history.check(reached.incarnation(), it.getKey(), it.getValue().offset())
+                == PositionStatus.LOST)) {
+      onLostIncarnation.accept(
+          reached.incarnation(), "group " + group + " has a checkpoint beyond the stored messages");
+    }
   }
 
   @FunctionalInterface
