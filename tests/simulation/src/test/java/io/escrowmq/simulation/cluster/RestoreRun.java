@@ -252,6 +252,10 @@ public final class RestoreRun implements AutoCloseable {
     cluster.record("recovery", "begins");
     cluster.awaitNone(
         Invariant.AVAILABILITY, "clients have not finished: %s", cluster::unfinishedWork);
+    if (ledger.copyHasSent()) {
+      // The copy has counted as the restored database, so the original may have been refused.
+      services.get(Role.SENDER).admit();
+    }
     long deadlineMs = clients.steadyMs() + RECOVERY_TIMEOUT_MS;
     clients.sleepMs(QUIET_PERIOD_MS);
     TransferLedger.Reports reports;

@@ -129,6 +129,10 @@ final class TransferLedger {
         : hasApplied(Kind.COPY_RECEIVER) && (silent || hasApplied(Kind.RESTORE_RECEIVER));
   }
 
+  boolean copyHasSent() {
+    return copyHasSent;
+  }
+
   private boolean hasApplied(Kind... any) {
     return Stream.of(any).anyMatch(applied::contains);
   }

@@ -12,6 +12,7 @@ import io.escrowmq.simulation.threads.SimulatedProcess;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.internal.OwnerRows;
 import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -139,6 +140,12 @@ final class TransferService implements AutoCloseable {
 
   void kill() {
     instances.values().forEach(SimulatedProcess::kill);
+  }
+
+  /** Admits a database that was refused as a copy, as {@code ./mq table move} does. */
+  void admit() {
+    database.transact(it ->
+        Sql.on(it).update("delete from escrow_outbox_relay where name = ?", OwnerRows.DATABASE));
   }
 
   void backUp() {
