@@ -125,6 +125,17 @@ final class ServerClients implements AutoCloseable {
     return producer.send(message, queue(message.getTopic(), 0));
   }
 
+  /** Sends in the name of {@link #GROUP}, without joining that group. */
+  SendResult sendHalf(Message message) throws Exception {
+    String own = producer.getProducerGroup();
+    producer.setProducerGroup(GROUP);
+    try {
+      return send(message);
+    } finally {
+      producer.setProducerGroup(own);
+    }
+  }
+
   DefaultMQProducer producer() {
     return producer;
   }

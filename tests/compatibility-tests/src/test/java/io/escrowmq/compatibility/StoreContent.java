@@ -197,7 +197,7 @@ final class StoreContent {
     message.setKeys(name);
     MessageAccessor.putProperty(message, MessageConst.PROPERTY_TRANSACTION_PREPARED, "true");
     MessageAccessor.putProperty(message, MessageConst.PROPERTY_PRODUCER_GROUP, ServerClients.GROUP);
-    SendResult sent = clients.send(message);
+    SendResult sent = clients.sendHalf(message);
     long address = MessageDecoder.decodeMessageId(sent.getOffsetMsgId()).getOffset();
     Map<String, String> fields =
         Map.of(
