@@ -33,7 +33,7 @@ final class BrokerTables {
       Set.of(
           "CatalogKind",
           "LinkTables",
-          "SessionHandle",
+          "ReceivedPacketIds",
           "SessionWriter",
           "SharedGroupStarter",
           "StoreCopy");

@@ -49,6 +49,7 @@ record SessionContext(
     SessionStore sessionStore,
     FilterMemory filterMemory,
     MessageClock messageClock,
+    ReceivedPacketIds receivedIds,
     MetricValues<Event> counters) {
 
   /** The events that are counted. */
@@ -84,6 +85,7 @@ record SessionContext(
         new SessionStore(sessionWriter, random::number),
         new FilterMemory(new DeviceQuota(settings.filterMemory(), settings.filterMemoryPerUser())),
         new MessageClock(time, services.rows()),
+        new ReceivedPacketIds(),
         new MetricValues<>(Event.class));
   }
 

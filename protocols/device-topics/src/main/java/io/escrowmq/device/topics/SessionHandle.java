@@ -3,7 +3,6 @@ package io.escrowmq.device.topics;
 import io.escrowmq.device.topics.clients.DeviceConnection;
 import io.escrowmq.device.topics.clients.SubscribeRequest;
 import io.escrowmq.device.topics.messages.DeviceMessage;
-import io.escrowmq.device.topics.rows.DeviceTable;
 import io.escrowmq.device.topics.runtime.BrokerFailures;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.DeviceServices;
@@ -33,8 +32,6 @@ public final class SessionHandle {
    * client that acknowledges messages which it was never sent can exceed it.
    */
   private static final int MAX_PENDING_TASKS = 10_000;
-
-  private static final Bytes RECEIVED = Bytes.of((byte) 1);
 
   private final SessionEventLoop sessionEventLoop;
   private final SessionContext context;
@@ -99,12 +96,7 @@ public final class SessionHandle {
     }
     List<Mutation> rows = List.of();
     if (message.qos() == 2 && session.identity.stored()) {
-      String table = DeviceTable.RECEIVED.table();
-      Bytes key = keyOf(packetId);
-      rows =
-          List.of(
-              new Mutation.Require(table, key, Mutation.Require.ABSENT),
-              new Mutation.Put(table, key, RECEIVED));
+      rows = context.receivedIds().add(keyOf(packetId), message);
     } else if (message.qos() == 2) {
       if (received.get(packetId)) {
         return CompletableFuture.completedFuture(false);
@@ -151,10 +143,7 @@ public final class SessionHandle {
     }
     received.clear(packetId);
     return session.identity.stored()
-        ? context
-            .services()
-            .rows()
-            .write(List.of(new Mutation.Delete(DeviceTable.RECEIVED.table(), keyOf(packetId))))
+        ? context.services().rows().write(context.receivedIds().release(keyOf(packetId)))
         : CompletableFuture.completedFuture(true);
   }
 

@@ -59,6 +59,8 @@ record SessionRecovery(
           if (incarnation == null
               || !row.key().startsWith(Bytes.wrap(key.childKey(incarnation).toArray()))) {
             changes.add(() -> sessionWriter.delete(DeviceTable.RECEIVED, row.key()));
+          } else {
+            sessionContext.receivedIds().onRecovered(row);
           }
         });
     sessionWriter.scan(

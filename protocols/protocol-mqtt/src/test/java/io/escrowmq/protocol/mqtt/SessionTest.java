@@ -21,6 +21,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.WriteBatch;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,28 @@ final class SessionTest extends WithServer {
 
     assertThat(second.expectAccepted().sessionPresent()).isTrue();
     assertThat(take(second, 2)).containsExactly("1", "2");
+  }
+
+  /** A store that has lost a PUBREL is in the same state as one that never received it. */
+  @Test
+  void aRestoredPacketIdSuppressesOnlyItsOwnMessage() throws Exception {
+    try (MqttFixture own = MqttFixture.plain()) {
+      ConnectBuilder connect = ConnectBuilder.of("meter").durable();
+      MqttTestClient first = own.connect(connect);
+      first.send(first.message(4, 1, "readings", "old")).expect(ServerPacket.PUBREC);
+      own.restart();
+
+      MqttTestClient second = own.connect(connect);
+      for (String text : List.of("old", "new", "new")) {
+        second.send(second.message(4, 1, "readings", text)).expect(ServerPacket.PUBREC);
+      }
+      second.sendAck(ServerPacket.PUBREL, 1).expect(ServerPacket.PUBCOMP);
+      second.send(second.message(4, 1, "readings", "next")).expect(ServerPacket.PUBREC);
+
+      assertThat(own.stored("readings"))
+          .map(it -> StandardCharsets.UTF_8.decode(it.body().duplicate()).toString())
+          .containsExactly("old", "new", "next");
+    }
   }
 
   @Test
