@@ -57,7 +57,7 @@ public final class ReadComponents {
                 core.storage().tables(),
                 core.runtime(),
                 OffsetTable::storedIn),
-            replays::filter);
+            replays);
     startOffsets =
         new StartOffsets(core.storage(), checks, core.offsets(), core.rewinds().guard(), time);
     deliveries = new DeliveryTracker(time);

@@ -37,6 +37,7 @@ import io.escrowmq.spi.protocol.checkpoints.InboxCheckpoint;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageContext;
@@ -282,20 +283,20 @@ final class CheckpointScenariosTest {
   }
 
   private void send(QueueId queue, String letters) {
-    letters
-        .chars()
-        .mapToObj(Character::toString)
-        .forEach(text ->
-            broker
-                .sending()
-                .send(
-                    new SendRequestBuilder(queue.topic())
-                        .queue(queue.queue())
-                        .sender("payer", "", ADDRESS, time.nowMs())
-                        .contents("", StandardCharsets.UTF_8.encode(text))
-                        .build())
-                .toCompletableFuture()
-                .join());
+    letters.chars().mapToObj(Character::toString).forEach(text -> send(queue, "", text));
+  }
+
+  private void send(QueueId queue, String properties, String text) {
+    broker
+        .sending()
+        .send(
+            new SendRequestBuilder(queue.topic())
+                .queue(queue.queue())
+                .sender("payer", "", ADDRESS, time.nowMs())
+                .contents(properties, StandardCharsets.UTF_8.encode(text))
+                .build())
+        .toCompletableFuture()
+        .join();
   }
 
   private void reset(long offset) {
@@ -303,8 +304,12 @@ final class CheckpointScenariosTest {
   }
 
   private void sendAndGiveUp(String letter) {
-    long offset = storage.log().bounds(QUEUE).max();
     send(letter);
+    giveUpLast();
+  }
+
+  private void giveUpLast() {
+    long offset = storage.log().bounds(QUEUE).max() - 1;
     long position = broker.offsets().look(QUEUE, offset, 1).getFirst().position();
     broker
         .sending()
@@ -454,6 +459,43 @@ final class CheckpointScenariosTest {
     instance.consume("");
 
     assertThat(database.entries()).isEqualTo("axb");
+  }
+
+  @Test
+  void anIdWithTwoBodiesAndAPurgedDeadLetterIsListed() throws SQLException {
+    Instance instance = new Instance(database).consume("a");
+    List<String> backup = database.backUp();
+    String sameId = MessageProperties.format(Map.of(MessageProperties.UNIQUE_KEY, "derived"));
+    send(QUEUE, sameId, "x");
+    instance.consume("");
+    send(QUEUE, sameId, "y");
+    giveUpLast();
+    changeDeadLetter(new DeadLetterChange.Purge());
+    database.restore(backup);
+
+    instance.consume("b");
+
+    assertThat(database.entries()).isEqualTo("ab");
+    assertThat(event().unresolvedMessages()).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLateCommitDoesNotUndoAReturn(boolean afterProgress) throws SQLException {
+    Instance instance = new Instance(database).consume("a");
+    List<String> backup = database.backUp();
+    instance.consume("b".repeat(40)).consume("c");
+    database.restore(backup);
+    assertThat(instance.poll()).isEqualTo(State.OPEN);
+    if (afterProgress) {
+      instance.consume("");
+    }
+
+    broker.offsets().commit(GROUP, QUEUE, 42);
+    instance.consume("").consume("");
+
+    assertThat(database.entries()).isEqualTo("abc");
+    assertThat(broker.offsets().committed(GROUP, QUEUE, false)).hasValue(42);
   }
 
   @Test

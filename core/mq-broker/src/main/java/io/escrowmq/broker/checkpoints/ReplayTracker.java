@@ -29,14 +29,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
  * Records the resets of groups with checkpoints, and keeps a replay from delivering the messages
  * that an operator, a dead letter or a saga has excluded. Thread-safe; blocks.
  */
-public final class ReplayTracker {
+public final class ReplayTracker implements ReplayFilter.Source {
 
   private static final int VERSION = 1;
 
@@ -137,7 +136,12 @@ public final class ReplayTracker {
     replays.keySet().removeIf(key -> key.startsWith(CheckpointKeys.REPLAY.prefix(group)));
   }
 
-  /** Returns the filter for one read. Blocks only during a replay. */
+  @Override
+  public boolean isReplaying(String group, QueueId queue) {
+    return replays.containsKey(CheckpointKeys.REPLAY.of(group, queue));
+  }
+
+  @Override
   public MessageFilter filter(String group, QueueId queue, MessageFilter subscribed) {
     Replay replay = replays.isEmpty() ? null : replays.get(CheckpointKeys.REPLAY.of(group, queue));
     if (replay == null) {
@@ -149,14 +153,23 @@ public final class ReplayTracker {
             .get(CheckpointKeys.TABLE, CheckpointKeys.RESETS.of(group, queue))
             .map(QueueResets::decode)
             .orElse(QueueResets.NONE);
-    Predicate<Message> givenUp = new DeadLetterMatcher(storage, topics, group);
+    DeadLetterMatcher deadLetters = new DeadLetterMatcher(storage, topics, group);
     return new ReplayFilter(
         subscribed,
         message ->
             message.queueOffset() < replay.endOffset()
                 && (resets.skips(message.queueOffset())
-                    || (!resets.repeats(message.queueOffset()) && givenUp.test(message))
+                    || (!resets.repeats(message.queueOffset())
+                        && isGivenUp(deadLetters, message, replay))
                     || isExcludedBySaga(group, message, replay)));
+  }
+
+  private boolean isGivenUp(DeadLetterMatcher deadLetters, Message message, Replay replay) {
+    boolean givenUp = deadLetters.test(message);
+    if (givenUp && deadLetters.isAmbiguous(message)) {
+      report(message, replay, UnresolvedMessage.Reason.CONTENT_DIFFERS);
+    }
+    return givenUp;
   }
 
   private boolean isExcludedBySaga(String group, Message message, Replay replay) {
@@ -165,20 +178,24 @@ public final class ReplayTracker {
     }
     CommandReplay decision = SagaReplies.replayOf(message, storage.tables());
     if (decision == CommandReplay.REPORT) {
-      recovery.write(
-          recovery.unresolved(
-              replay.report(),
-              List.of(
-                  new UnresolvedMessage(
-                      message.uniqueKey().orElse(""),
-                      message.topic(),
-                      message.property(MessageProperties.KEYS).orElse(""),
-                      message.queue(),
-                      message.queueOffset(),
-                      message.storeTimeMs(),
-                      "",
-                      UnresolvedMessage.Reason.SAGA_NOT_REPLAYED))));
+      report(message, replay, UnresolvedMessage.Reason.SAGA_NOT_REPLAYED);
     }
     return decision != CommandReplay.DELIVER;
+  }
+
+  private void report(Message message, Replay replay, UnresolvedMessage.Reason reason) {
+    recovery.write(
+        recovery.unresolved(
+            replay.report(),
+            List.of(
+                new UnresolvedMessage(
+                    message.uniqueKey().orElse(""),
+                    message.topic(),
+                    message.property(MessageProperties.KEYS).orElse(""),
+                    message.queue(),
+                    message.queueOffset(),
+                    message.storeTimeMs(),
+                    "",
+                    reason))));
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.consuming;
 
+import io.escrowmq.broker.filter.ReplayFilter;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.spi.protocol.Heartbeat;
@@ -18,8 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * (request 220). A fence covers the range from the new offset to the end of the messages that have
  * been pulled since. A pull outside the range is redirected to the new offset, once for each
  * connection; a second such pull is a deliberate seek. A commit outside the range dates from before
- * the reset, and is dropped. The fence ends with a seek or the first progress. A consumer may never
- * commit, so a restart restores a fence only until a pull has passed its offset. Thread-safe.
+ * the reset, and is dropped. The fence ends with a seek or the first progress outside a replay. A
+ * consumer may never commit, so a restart restores a fence only until a pull has passed its offset.
+ * Thread-safe.
  */
 final class OffsetResetFences {
 
@@ -58,14 +60,17 @@ final class OffsetResetFences {
 
   private final ConsumerGroups consumers;
   private final OffsetTable offsets;
+  private final ReplayFilter.Source replays;
   private final TimeSource time;
   private final long startedMs;
   private final Map<Reader, Fence> fences = new ConcurrentHashMap<>();
 
   /** Restores the fences of the groups that have made no progress since their reset. Blocks. */
-  OffsetResetFences(ConsumerGroups consumers, OffsetTable offsets, TimeSource time) {
+  OffsetResetFences(
+      ConsumerGroups consumers, OffsetTable offsets, ReplayFilter.Source replays, TimeSource time) {
     this.consumers = consumers;
     this.offsets = offsets;
+    this.replays = replays;
     this.time = time;
     this.startedMs = time.steadyMs();
     offsets.unchangedSinceReset().forEach((group, reset) -> add(group, WHOLE_GROUP, reset, true));
@@ -175,7 +180,10 @@ final class OffsetResetFences {
     if (pulls && !progress) {
       return false;
     }
-    fences.remove(reader, fence);
+    // A late commit would skip the rest of a replay, whose effects the group's database lacks.
+    if (!pulls || !replays.isReplaying(group, queue)) {
+      fences.remove(reader, fence);
+    }
     return true;
   }
 

@@ -109,7 +109,8 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     this.waiters =
         new PullWaiters(
             storage, runtime, pullLimits, settings.limits().maxWaitingPulls(), this::resume);
-    this.fences = new OffsetResetFences(registry.consumers(), offsets, runtime.time());
+    this.fences =
+        new OffsetResetFences(registry.consumers(), offsets, checks.replays(), runtime.time());
     this.changes =
         new GroupChangeDispatcher(
             registry.consumers(), fences, waiters, popService, deliveries, checks.resizeGate());

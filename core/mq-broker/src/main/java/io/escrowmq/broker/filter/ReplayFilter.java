@@ -12,9 +12,14 @@ import java.util.function.Predicate;
 public record ReplayFilter(MessageFilter subscribed, Predicate<Message> excluded)
     implements MessageFilter {
 
-  /** Returns the filter for one read: the subscription's own, except during a replay. */
-  @FunctionalInterface
+  /** The replays of all groups. */
   public interface Source {
+    /** Does not block. */
+    boolean isReplaying(String group, QueueId queue);
+
+    /**
+     * Returns the filter for one read: the subscription's own, except during a replay. May block.
+     */
     MessageFilter filter(String group, QueueId queue, MessageFilter subscribed);
   }
 

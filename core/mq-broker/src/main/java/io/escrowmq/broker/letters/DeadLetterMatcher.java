@@ -2,6 +2,7 @@ package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Storage;
 import java.util.function.Predicate;
@@ -30,6 +31,15 @@ public final class DeadLetterMatcher implements Predicate<Message> {
   @Override
   public boolean test(Message message) {
     return removed.test(message) || (hasDeadLetters && hasWaitingDeadLetter(message));
+  }
+
+  /** Whether a removed dead letter may have been another message, with the same id. */
+  public boolean isAmbiguous(Message message) {
+    String origin = MessageOrigin.of(message).orElse(message.topic());
+    return removed.test(message)
+        && message.uniqueKey().stream()
+            .flatMap(id -> UnresolvedDeadLetters.copies(storage.index(), origin, id, 0).stream())
+            .anyMatch(it -> !it.body().equals(message.body()));
   }
 
   /** Bodies are compared, because an id that is reused for another body becomes a dead letter. */
