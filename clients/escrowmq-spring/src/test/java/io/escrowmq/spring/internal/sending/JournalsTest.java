@@ -224,6 +224,7 @@ class JournalsTest {
     sender.refresh(OLD_MS);
     String early = newKey(sender, database, journals, OLD_MS);
     jdbc.execute("create table backup as select * from escrow_tx");
+    String lostWithinMark = row(database, newKey(sender, database, journals, OLD_MS + 1), "C");
     sender.refresh(NOW_MS);
     String committed = row(database, newKey(sender, database, journals, NOW_MS), "C");
     assertThat(journals.outcome(newKey(sender, database, journals, NOW_MS)))
@@ -234,6 +235,7 @@ class JournalsTest {
 
     assertThat(journals.outcome(committed)).isEqualTo(Outcome.UNKNOWN);
     assertThat(database.access().<Boolean>withJournal(it -> it.mayBeForeign(committed))).isTrue();
+    assertThat(journals.outcome(lostWithinMark)).isEqualTo(Outcome.ROLLBACK);
     assertThat(journals.outcome(early)).isEqualTo(Outcome.ROLLBACK);
     assertThat(journals.outcome(newKey(sender, database, journals, NOW_MS + 1)))
         .isEqualTo(Outcome.ROLLBACK);
