@@ -1,5 +1,6 @@
 package io.escrowmq.outbox;
 
+import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ final class BrokerBindings {
 
   /** The shard is last, because it shows that a renaming is incomplete. */
   private static final List<String> ROW_PREFIXES =
-      List.of(SentBatchLog.ROW_PREFIX, RowStates.ASSIGNED, SHARD);
+      List.of(OwnerRows.SENT, RowStates.ASSIGNED, SHARD);
 
   private final RelayConnection connection;
   private final OutboxTable table;

@@ -269,8 +269,13 @@ final class RelayLease {
 
   /** Returns the rest of the names of the attributes with this prefix and value. */
   List<String> attributesWith(String prefix, String value) {
+    return namesAfter(prefix).stream().filter(it -> attribute(prefix + it).equals(value)).toList();
+  }
+
+  /** Returns the rest of the names of the rows with this prefix, as of the last read. */
+  List<String> namesAfter(String prefix) {
     return entries.keySet().stream()
-        .filter(name -> name.startsWith(prefix) && attribute(name).equals(value))
+        .filter(name -> name.startsWith(prefix))
         .map(name -> name.substring(prefix.length()))
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
+import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.List;
@@ -106,6 +107,7 @@ final class RowDispatcher {
             !listed.contains(session.broker())
                 && !session.broker().equals(lease.soleBroker())
                 && !session.hasAssignedRows()
+                && !session.sent().hasKeptBatches()
                 && !session.isAppending());
     routes.poll();
     scanner.poll();
@@ -223,6 +225,7 @@ final class RowDispatcher {
       if (listed.size() == 1 && sessions.isEmpty() && lease.soleBroker() == null) {
         lease.setSoleBroker(listed.get(0));
       }
+      openUnlistedSessions(listed);
     }
     for (String broker : listed) {
       session(broker);
@@ -230,6 +233,15 @@ final class RowDispatcher {
     String sole = lease.soleBroker();
     if (sole != null) {
       session(sole);
+    }
+  }
+
+  /** A restore can remove a whole shard, whose batches only this database has. */
+  private void openUnlistedSessions(List<String> listed) throws SQLException {
+    for (String broker : lease.namesAfter(OwnerRows.SENT)) {
+      if (!listed.contains(broker) && sentLogs.apply(broker).kept().newest(broker).isPresent()) {
+        session(broker);
+      }
     }
   }
 
@@ -375,7 +387,7 @@ final class RowDispatcher {
     return listed.isEmpty() || listed.contains(session.broker())
         ? problem
         : problem
-            + ". If the broker was renamed or removed, run './mq table release-broker "
+            + ". If a restore has removed its shard, add the shard again with 'cluster grow'. If the broker was renamed or removed on purpose, run './mq table release-broker "
             + session.broker()
             + " --url JDBC_URL'";
   }

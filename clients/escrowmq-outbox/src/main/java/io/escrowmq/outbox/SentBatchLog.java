@@ -2,6 +2,7 @@ package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.SentBatch;
+import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
@@ -16,9 +17,6 @@ import java.util.TreeMap;
  * the lease, so that a relay remembers a batch that both ends have lost. Not thread-safe.
  */
 final class SentBatchLog {
-  /** Followed by the broker's name. */
-  static final String ROW_PREFIX = "sent:";
-
   private final String broker;
   private final RelayConnection connection;
   private final String table;
@@ -61,6 +59,11 @@ final class SentBatchLog {
     return kept;
   }
 
+  /** Whether the database has had a kept batch in this epoch. */
+  boolean hasKeptBatches() {
+    return lastNumber > 0;
+  }
+
   /** Returns the last batch that this relay has recorded, whatever the database has. */
   LastBatch remembered() {
     return last;
@@ -83,7 +86,7 @@ final class SentBatchLog {
             "select source_id, heartbeat, inherited_batch, holder, epoch from "
                 + table
                 + " where name = ?",
-            List.of(ROW_PREFIX + broker),
+            List.of(OwnerRows.SENT + broker),
             row ->
                 new LastBatch(
                     new SentBatch(row.getString(1), row.getLong(2), row.getLong(3)),
@@ -107,7 +110,7 @@ final class SentBatchLog {
             batch.fingerprint(),
             -next.sentAtMs(),
             next.epoch(),
-            ROW_PREFIX + broker,
+            OwnerRows.SENT + broker,
             next.epoch());
     String update =
         "update "

@@ -191,6 +191,42 @@ abstract class RecoveryContract {
   }
 
   @Test
+  void theKeysOfAShardThatARestoreHasRemovedWaitUntilItIsAddedAgain() throws Exception {
+    loseAddedShard();
+    assertThat(brokers.bodies()).containsExactly("1");
+    takeOver(KEEPING);
+    assertThat(relay.machine.problem()).contains("broker b", "cluster grow");
+
+    brokers.names = List.of("b", "a");
+    brokers.down.clear();
+    assertDelivered("1", "2", "3");
+    assertReported(LossKind.BROKER_REPLAYED);
+  }
+
+  @Test
+  void theKeptBatchesOfAReleasedBrokerDelayNothing() throws Exception {
+    loseAddedShard();
+    database.execute("delete from escrow_outbox_relay where name = 'sent:b'");
+    takeOver(KEEPING);
+    assertDelivered("1", "3");
+  }
+
+  private void loseAddedShard() throws Exception {
+    send("1");
+    Runnable restore = brokers.backup();
+    brokers.names = List.of("a", "b");
+    brokers.layout = 2;
+    send("2");
+    restore.run();
+    brokers.names = List.of("a");
+    brokers.layout = 1;
+    brokers.down.add("b");
+    relay.run(5_000);
+    send("3");
+    relay.run(2_000);
+  }
+
+  @Test
   void aLostTopicDelaysOnlyItsOwnMessages() throws Exception {
     Runnable restore = brokers.backup();
     send("1", "2");

@@ -140,7 +140,8 @@ final class TableCommand extends ParentCommand {
       name = "release-broker",
       description = {
         "Releases the outbox rows that wait for a broker that will never return.",
-        "The last batch for that broker may arrive twice, with the same message ids."
+        "The last batch for that broker may arrive twice, with the same message ids.",
+        "Its kept batches are not sent to the other brokers."
       })
   int releaseBroker(
       @Parameters(paramLabel = "BROKER", description = "The broker's name") String broker,

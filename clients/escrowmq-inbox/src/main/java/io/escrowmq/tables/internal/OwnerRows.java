@@ -8,6 +8,9 @@ public final class OwnerRows {
   /** The row that identifies the database server, or marks the table as a refused copy. */
   public static final String DATABASE = "database";
 
+  /** Followed by a broker's name: the row with the last batch that the broker has acknowledged. */
+  public static final String SENT = "sent:";
+
   /**
    * The assignments that end the lease of a running relay. No relay has this holder, so the next
    * relay waits for the lease's timeout, within which the former holder stops.

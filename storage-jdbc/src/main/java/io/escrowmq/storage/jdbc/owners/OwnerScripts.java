@@ -52,6 +52,7 @@ public record OwnerScripts(TableSchema schema) {
         "update %s_relay set %s".formatted(outbox, OwnerRows.REVOKE_LEASE),
         "update %s_relay set sole_broker = null where name = 'lease' and sole_broker = '%s'"
             .formatted(outbox, broker),
+        "delete from %s_relay where name = '%s%s'".formatted(outbox, OwnerRows.SENT, broker),
         "update %s set state = 'new' where state = 'broker:%s'".formatted(outbox, broker));
   }
 
