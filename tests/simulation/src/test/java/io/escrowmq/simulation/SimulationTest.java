@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SimulationTest {
   /** Cheap seeds that together cover all kinds of steps, and a copy and a restore onto a disk. */
   private static final List<Integer> SEEDS =
-      List.of(37, 93, 98, 100, 106, 125, 151, 157, 170, 172, 186, 203, 241, 269, 284);
+      List.of(37, 93, 98, 100, 106, 125, 151, 157, 170, 172, 186, 203, 241, 269, 284, 843, 1089);
 
   private static final int STEPS_ON_DISK = 30;
   private static final int MAX_SEED = 2_000;
