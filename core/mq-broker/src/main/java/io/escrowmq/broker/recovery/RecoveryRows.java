@@ -77,8 +77,7 @@ final class RecoveryRows {
   }
 
   static Mutation.Put put(RecoveryReport it) {
-    return put(
-        REPORTS_TABLE,
+    return reportRow(
         key(it.id(), HEADER),
         writer()
             .text(it.kind().name())
@@ -90,8 +89,7 @@ final class RecoveryRows {
   }
 
   static Mutation.Put put(RecoveryId id, Closure it) {
-    return put(
-        REPORTS_TABLE,
+    return reportRow(
         key(id, CLOSURE),
         writer()
             .text(it.event())
@@ -103,15 +101,12 @@ final class RecoveryRows {
   }
 
   static Mutation.Put put(RecoveryId id, Repair repair, String step, long count) {
-    return put(
-        DETAILS_TABLE,
-        key(id, REPAIR, digest(repair.name(), step)),
-        writer().text(repair.name()).number(count));
+    return detailRow(
+        key(id, REPAIR, digest(repair.name(), step)), writer().text(repair.name()).number(count));
   }
 
   static Mutation.Put put(RecoveryId id, UnrepairedPeriod it) {
-    return put(
-        DETAILS_TABLE,
+    return detailRow(
         key(id, PERIOD, digest(it.subject(), Long.toString(it.fromMs()), it.reason())),
         writer()
             .text(bounded(it.subject()))
@@ -122,8 +117,7 @@ final class RecoveryRows {
 
   static Mutation.Put put(RecoveryId id, ListedMessage listed) {
     UnresolvedMessage it = listed.message();
-    return put(
-        DETAILS_TABLE,
+    return detailRow(
         messageKey(id, it.messageId()),
         writer()
             .number(listed.shard())
@@ -137,8 +131,12 @@ final class RecoveryRows {
             .text(it.reason().name()));
   }
 
-  private static Mutation.Put put(String table, Bytes key, ByteWriter value) {
-    return new Mutation.Put(table, key, Bytes.wrap(value.toArray()));
+  private static Mutation.Put reportRow(Bytes key, ByteWriter value) {
+    return new Mutation.Put(REPORTS_TABLE, key, Bytes.wrap(value.toArray()));
+  }
+
+  private static Mutation.Put detailRow(Bytes key, ByteWriter value) {
+    return new Mutation.Put(DETAILS_TABLE, key, Bytes.wrap(value.toArray()));
   }
 
   static RecoveryReport report(TableRow row) {
