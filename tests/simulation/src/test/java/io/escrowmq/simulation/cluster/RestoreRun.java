@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 /** Passes transfers through three services and a cluster, whose stores are restored and copied. */
 public final class RestoreRun implements AutoCloseable {
   private static final int ACCOUNTS = 4;
+  private static final int QUEUES = 2;
   private static final int MAX_RETRIES = 1_000;
   private static final int MAX_LISTED_MESSAGES = 1_000;
   private static final long WARM_UP_MS = 3_000;
@@ -98,7 +99,8 @@ public final class RestoreRun implements AutoCloseable {
               OfficialConsumer.GROUP,
               GroupConfig.of(OfficialConsumer.GROUP, MAX_RETRIES));
           for (Role role : Role.listeners()) {
-            draft.put(CatalogKind.TOPIC, role.input(), TopicConfig.of(role.input(), 2));
+            draft.put(CatalogKind.TOPIC, role.input(), TopicConfig.of(role.input(), QUEUES));
+            ledger.onQueuesSet(role.input(), QUEUES);
             draft.put(CatalogKind.GROUP, role.group(), GroupConfig.of(role.group(), MAX_RETRIES));
           }
         }));
@@ -236,6 +238,7 @@ public final class RestoreRun implements AutoCloseable {
   }
 
   private void resize(String topic, int queues) {
+    ledger.onQueuesSet(topic, queues);
     cluster.submit(
         "resize",
         () ->

@@ -37,6 +37,8 @@ final class TransferLedger {
 
   private final List<Reports> exported = new ArrayList<>();
   private final Set<Sent> lostByBroker = new HashSet<>();
+  private final Map<String, Integer> mostQueues = new HashMap<>();
+  private boolean queuesRemoved;
   private boolean copyHasSent;
 
   /** A transfer on one hop. */
@@ -96,6 +98,16 @@ final class TransferLedger {
         "restored", "the brokers without " + lost.stream().map(Sent::toString).sorted().toList());
   }
 
+  void onQueuesSet(String topic, int queues) {
+    queuesRemoved |= queues < mostQueues.merge(topic, queues, Math::max);
+  }
+
+  /** A listener does not read a removed queue again. */
+  private boolean mayMissRemovedQueue() {
+    return queuesRemoved
+        && (hasApplied(Kind.RESTORE_MIDDLE, Kind.RESTORE_RECEIVER) || mayAdmitCopy(Role.RECEIVER));
+  }
+
   void onStored(int shard, Message message) {
     if (Role.listeners().stream().anyMatch(it -> it.input().equals(message.topic()))) {
       Sent sent = new Sent(message.topic(), Transfer.of(message));
@@ -108,9 +120,10 @@ final class TransferLedger {
     }
   }
 
-  /** Whether only one store went back or was copied, and the relays have kept all batches. */
+  /** Whether only one store went back or was copied, and a repair finds all messages. */
   private boolean isExact() {
     return !copyHasSent
+        && !mayMissRemovedQueue()
         && !configuration.batchesExpire()
         && Kind.restoresAndCopies().stream().filter(applied::contains).count() <= 1;
   }
@@ -158,7 +171,8 @@ final class TransferLedger {
   Optional<Violation> compare(
       String topic, List<Transfer> debits, List<Transfer> credits, Reports reports) {
     List<Sent> listed = listed(reports).filter(it -> it.topic().equals(topic)).toList();
-    boolean mayBeLost = configuration.batchesExpire() && hasApplied(Kind.RESTORE_BROKER);
+    boolean mayBeLost =
+        mayMissRemovedQueue() || (configuration.batchesExpire() && hasApplied(Kind.RESTORE_BROKER));
     Optional<Violation> lost =
         unlessEmpty(
             Invariant.TRANSFER,
