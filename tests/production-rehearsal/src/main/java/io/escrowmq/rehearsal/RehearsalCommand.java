@@ -96,7 +96,8 @@ public final class RehearsalCommand implements Callable<Integer> {
           Site.install(
               tree.toAbsolutePath(), installed, directory, product, substitutions, cleanup);
       Progress.heading("Starting the applications");
-      new Rehearsal(site, new Load(site, cleanup)).run(drills);
+      new Rehearsal(site, new Load(site, !drills.getFirst().beginsOnRelease(), cleanup))
+          .run(drills);
     } catch (Exception e) {
       failed = true;
       throw e;

@@ -54,6 +54,7 @@ final class RollingUpdateDrill implements Drill {
       require("the topic has kept its queues", queues(servers).equals(List.of(2, 2, 3)));
     }
     upgradeTables(site);
+    load.banks().enableRepairs();
   }
 
   @Override

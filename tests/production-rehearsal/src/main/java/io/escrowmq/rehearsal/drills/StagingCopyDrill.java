@@ -11,7 +11,6 @@ import io.escrowmq.rehearsal.load.Load;
 import io.escrowmq.rehearsal.site.Machine;
 import io.escrowmq.rehearsal.site.RecoveryEvents;
 import io.escrowmq.rehearsal.site.Site;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -107,18 +106,10 @@ final class StagingCopyDrill implements Drill {
 
   private static List<BankApplication> startCopies(Site site, Load load, Machine machine)
       throws Exception {
-    List<BankApplication> copies = new ArrayList<>();
-    for (BankService service : BankService.values()) {
-      copies.add(
-          load.banks()
-              .launcher()
-              .start(
-                  service, machine, site.applicationDatabases().administratorUrl(copyOf(service))));
-    }
-    for (BankApplication copy : copies) {
-      copy.awaitStart();
-    }
-    return copies;
+    return load.banks()
+        .launcher()
+        .startAll(
+            machine, service -> site.applicationDatabases().administratorUrl(copyOf(service)));
   }
 
   private static String copyOf(BankService service) {

@@ -10,21 +10,41 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Starts Spring services with the guide's settings, and connects to their databases. */
 public final class BankLauncher {
   private final Site site;
   private final Cleanup cleanup;
+  private boolean repairs;
   private int starts;
 
-  BankLauncher(Site site, Cleanup cleanup) {
+  BankLauncher(Site site, boolean repairs, Cleanup cleanup) {
     this.site = site;
     this.cleanup = cleanup;
+    this.repairs = repairs;
+  }
+
+  void enableRepairs() {
+    repairs = true;
   }
 
   public BankDatabase connect(String database) {
     return new BankDatabase(site.applicationDatabases().administratorUrl(database), cleanup);
+  }
+
+  /** Starts all services on the databases with the given URLs, and waits for them. */
+  public List<BankApplication> startAll(Machine machine, Function<BankService, String> urls)
+      throws Exception {
+    List<BankApplication> applications = new ArrayList<>();
+    for (BankService service : BankService.values()) {
+      applications.add(start(service, machine, urls.apply(service)));
+    }
+    for (BankApplication application : applications) {
+      application.awaitStart();
+    }
+    return applications;
   }
 
   /** Starts a service without waiting. The machine determines the brokers' addresses. */
@@ -33,6 +53,9 @@ public final class BankLauncher {
     Map<String, String> settings = new HashMap<>(machine.properties("spring-settings"));
     if (service != BankService.GENERAL_LEDGER) {
       settings.putAll(machine.properties("spring-sender-settings"));
+    }
+    if (!repairs) {
+      settings.keySet().removeIf(key -> key.startsWith("escrowmq.client.recovery."));
     }
     List<String> arguments = new ArrayList<>();
     settings.forEach((key, value) -> arguments.add("--" + key + "=" + value));

@@ -1,10 +1,8 @@
 package io.escrowmq.rehearsal.load;
 
 import io.escrowmq.rehearsal.bank.SagaEvent;
-import io.escrowmq.rehearsal.site.ApplicationDatabases;
 import io.escrowmq.rehearsal.site.Cleanup;
 import io.escrowmq.rehearsal.site.Site;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -13,28 +11,37 @@ import java.util.stream.Stream;
 public final class BankWorkload implements Workload {
   private static final int MIN_NEW_TRANSFERS = 20;
 
+  private final Site site;
   private final BankLauncher launcher;
   private final BankDatabase debit;
   private final BankDatabase credit;
   private final BankDatabase ledger;
   private final long initialCents;
+  private List<BankApplication> applications;
 
-  BankWorkload(Site site, Cleanup cleanup) throws Exception {
-    launcher = new BankLauncher(site, cleanup);
-    ApplicationDatabases databases = site.applicationDatabases();
-    List<BankApplication> applications = new ArrayList<>();
+  BankWorkload(Site site, boolean repairs, Cleanup cleanup) throws Exception {
+    this.site = site;
+    launcher = new BankLauncher(site, repairs, cleanup);
     for (BankService service : BankService.values()) {
-      databases.create(service.database(), service.tables());
-      applications.add(
-          launcher.start(service, site.applications(), databases.url(service.database())));
+      site.applicationDatabases().create(service.database(), service.tables());
     }
-    for (BankApplication application : applications) {
-      application.awaitStart();
-    }
+    applications = startApplications();
     debit = launcher.connect(BankService.DEBIT_BANK.database());
     credit = launcher.connect(BankService.CREDIT_BANK.database());
     ledger = launcher.connect(BankService.GENERAL_LEDGER.database());
     initialCents = debit.cents() + credit.cents();
+  }
+
+  private List<BankApplication> startApplications() throws Exception {
+    return launcher.startAll(
+        site.applications(), service -> site.applicationDatabases().url(service.database()));
+  }
+
+  /** Restarts the services with the settings that the previous release's servers do not support. */
+  public void enableRepairs() throws Exception {
+    applications.forEach(application -> application.process().close());
+    launcher.enableRepairs();
+    applications = startApplications();
   }
 
   public BankLauncher launcher() {

@@ -22,10 +22,10 @@ public final class Load {
   private final LightWorkload statements;
   private final List<Workload> workloads;
 
-  /** Starts the applications. */
-  public Load(Site site, Cleanup cleanup) throws Exception {
+  /** Starts the applications, with or without the guide's repairs of a restore. */
+  public Load(Site site, boolean repairs, Cleanup cleanup) throws Exception {
     this.site = site;
-    banks = new BankWorkload(site, cleanup);
+    banks = new BankWorkload(site, repairs, cleanup);
     OfficialClients clients = new OfficialClients(site, cleanup);
     statements = cleanup.add(new LightWorkload(site));
     workloads =
