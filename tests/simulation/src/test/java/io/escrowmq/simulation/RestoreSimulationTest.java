@@ -87,9 +87,12 @@ class RestoreSimulationTest {
 
   /** A pause of the middle service makes a restored broker lose undelivered messages. */
   private static Scenario duringTransfers(List<Kind> faults, Set<Safeguard> disabled) {
+    // The original's queue locks would keep a pulling copy out, even without checkpoints.
+    Listening listening =
+        faults.equals(List.of(Kind.COPY_RECEIVER)) ? Listening.POP : Listening.ORDERED_PULL;
     return new RestoreScenario(
         1,
-        configuration(Listening.ORDERED_PULL, disabled),
+        configuration(listening, disabled),
         faults.stream()
             .flatMap(fault ->
                 Stream.of(
