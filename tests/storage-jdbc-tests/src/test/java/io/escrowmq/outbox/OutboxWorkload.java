@@ -81,6 +81,9 @@ public final class OutboxWorkload implements Workload {
     private final FakeBrokers brokers = new FakeBrokers();
     private SteppedRelay relay;
 
+    /** Not the relay's own, which may reuse a count from before the rows were rejected. */
+    private final OutboxAdmin operator;
+
     /** A multiple of the page size, so that both runs have full pages. */
     private final int rows;
 
@@ -88,6 +91,7 @@ public final class OutboxWorkload implements Workload {
       this.run = run;
       this.database = database;
       this.relay = new SteppedRelay(database, brokers);
+      this.operator = new OutboxAdmin(database.pool(Callable::call), TABLE, relay);
       this.rows = run.rows() / 1_000 * RowStore.MAX_PAGE_ROWS;
     }
 
@@ -134,7 +138,7 @@ public final class OutboxWorkload implements Workload {
       insert(rows + 1, "keyed", "0");
       run.tablesFilled();
       run.measureEachCall("reject", () -> relay.run(3_500));
-      assertThat(relay.admin.count().blockedRows()).isEqualTo(rows);
+      assertThat(operator.count().blockedRows()).isEqualTo(rows);
     }
 
     void besideWaitingRows() throws Exception {
@@ -144,8 +148,8 @@ public final class OutboxWorkload implements Workload {
           () -> {
             // Twice, because MySQL records a statement only after its response.
             for (int call = 0; call < 2; call++) {
-              assertThat(relay.admin.count().rejectedRows()).isEqualTo(rows + 1);
-              assertThat(relay.admin.rejected(10)).hasSize(10);
+              assertThat(operator.count().rejectedRows()).isEqualTo(rows + 1);
+              assertThat(operator.rejected(10)).hasSize(10);
             }
           });
     }
