@@ -107,7 +107,10 @@ final class RelayStateMachine {
       }
       dispatcher = null;
       copies.restart();
-      setProblem(copies.isRefused() ? copies.refusal() : ownership.problem());
+      setRefusal(
+          copies.isRefused() && ownership.problem() == null
+              ? copies.refusal()
+              : ownership.problem());
     }
     nextPollMs = context.nowMs() + RelayLease.RENEWAL_INTERVAL_MS;
   }
@@ -189,6 +192,14 @@ final class RelayStateMachine {
       log.info("outbox {}: the relay has recovered", context.name());
     }
     problem = current;
+  }
+
+  /** A refusal is logged even after another problem, because only an operator can end it. */
+  private void setRefusal(@Nullable String refusal) {
+    if (refusal != null && problem != null && !refusal.equals(problem)) {
+      log.warn("outbox {}: messages stay in the table: {}", context.name(), refusal);
+    }
+    setProblem(refusal);
   }
 
   /** Wakes the holder of the lease. Thread-safe. */

@@ -219,6 +219,10 @@ class OutboxOwnershipTest {
         new SteppedRelay(copy.pool(Callable::call), keeping, production).run(8_000);
         assertThat(String.valueOf(relay.machine.problem()).contains("is a copy of"))
             .isEqualTo(alive);
+        SteppedRelay corrected =
+            new SteppedRelay(copy.pool(Callable::call), keeping, cluster("second", "staging:9876"));
+        corrected.run(8_000);
+        assertThat(corrected.machine.problem()).contains("--to second");
       }
     }
     assertThat(production.bodies()).containsExactly("restored");

@@ -20,7 +20,8 @@ import java.util.Set;
  */
 final class StagingCopyDrill implements Drill {
   private static final int MIN_STAGING_ORDERS = 20;
-  private static final String CLUSTER_IN_REFUSAL = "(?<=table move outbox --to )\\w+";
+  private static final String CLUSTER_IN_REFUSAL =
+      "(?<=unsent messages, run './mq table move outbox --to )\\w+";
 
   @Override
   public String name() {
