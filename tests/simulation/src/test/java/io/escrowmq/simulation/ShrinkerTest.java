@@ -45,7 +45,7 @@ class ShrinkerTest {
         .isEqualTo(Engine.MEMORY);
     assertThat(shrunk.report())
         .contains("has disappeared", "a: LoseMessages[]")
-        .endsWith("./mq test --simulate --seed " + failure.scenario().seed());
+        .endsWith("./mq test --simulate --brokers --seed " + failure.scenario().seed());
   }
 
   private static BrokerScenario scenarioWithLoss(long seed) {
