@@ -24,7 +24,10 @@ record KeyLayout(int version, List<Share> shares) {
   /** The version of a route that names none. */
   static final int FIRST_VERSION = 1;
 
-  /** No broker has this version, so a send with it only finds an earlier attempt. */
+  /**
+   * A send with a negative version only finds an earlier attempt, once the broker has the positive
+   * version or a later one.
+   */
   static final int LOOKUP_VERSION = -1;
 
   /** The write queues of one broker. */

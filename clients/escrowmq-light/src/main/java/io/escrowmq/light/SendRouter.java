@@ -65,7 +65,10 @@ final class SendRouter {
           .earlierLayouts()
           .forEach(layout ->
               targetOf(message, layout)
-                  .ifPresent(it -> former.put(it.broker(), destinationOf(it))));
+                  .ifPresent(it ->
+                      former.put(
+                          it.broker(),
+                          new Destination(it::broker, it.queue(), -current.version()))));
     }
     former.remove(current.broker());
     List<Destination> all = new ArrayList<>(former.values());

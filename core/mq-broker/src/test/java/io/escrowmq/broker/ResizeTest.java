@@ -111,10 +111,27 @@ final class ResizeTest {
         .map(BrokerFixture::codeOf)
         .containsOnly(ErrorCode.STALE_LAYOUT);
     assertThat(layout().targetsOf(Optional.of("a"), "known"))
-        .containsExactly(new Target(0, 0, 1), new Target(1, 0, 2));
+        .containsExactly(new Target(0, 0, -2), new Target(1, 0, 2));
     assertThat(get(sending.send(Requests.to(TOPIC).build())).queueOffset())
         .as("an official producer")
         .isEqualTo(2);
+  }
+
+  @Test
+  void aShardThatHasNotSwitchedYetStoresNoRepetition() {
+    SendRequest first = request("a1", layout());
+    get(cluster.broker(0).sending().sendOnce(first, SendKey.of("known")));
+    resize(1, 1);
+    Target former = layout().resized(List.of(1)).targetsOf(Optional.of("a"), "known").getFirst();
+    SendRequest repeated = first.toBuilder().layoutVersion(former.version()).build();
+    Runnable lookup =
+        () -> get(cluster.broker(former.shard()).sending().sendOnce(repeated, SendKey.of("known")));
+
+    assertThat(BrokerFixture.codeOf(lookup)).isEqualTo(ErrorCode.OVERLOADED);
+    resize(1, 0);
+    assertThat(BrokerFixture.codeOf(lookup)).isEqualTo(ErrorCode.STALE_LAYOUT);
+    drain();
+    assertThat(received).containsExactly("a1");
   }
 
   @Test
@@ -124,6 +141,11 @@ final class ResizeTest {
     drain();
     cluster.broker(0).topics().delete(TOPIC);
     cluster.settle();
+    SendRequest lookup = request("a2", layout().lookups().getFirst());
+    assertThat(
+            BrokerFixture.codeOf(
+                () -> get(cluster.broker(0).sending().sendOnce(lookup, SendKey.of("new")))))
+        .isEqualTo(ErrorCode.STALE_LAYOUT);
     cluster.stop(1);
     cluster.start(1);
     send("a2");

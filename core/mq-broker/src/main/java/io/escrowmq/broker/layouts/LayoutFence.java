@@ -60,14 +60,16 @@ public final class LayoutFence {
     LayoutState state = states.apply(request.topic());
     LayoutRow row = state.row();
     int version = request.layoutVersion();
-    if (!state.switching() && version != TopicLayout.NO_VERSION && version != row.version()) {
+    // A lookup waits for its layout, because until then the first attempt can still arrive here.
+    boolean switching = state.switching() || -version > row.version();
+    if (!switching && version != TopicLayout.NO_VERSION && version != row.version()) {
       throw new BrokerException(
           ErrorCode.STALE_LAYOUT,
           "the message was routed by layout %s of topic %s, but this broker has layout %s"
               .formatted(version, request.topic(), row.version()),
           "Fetch the route of the topic, and send the message again.");
     }
-    checkOpen(request, row, isSuspended || state.switching());
+    checkOpen(request, row, isSuspended || switching);
   }
 
   private void checkOpen(SendRequest request, LayoutRow row, boolean switching) {

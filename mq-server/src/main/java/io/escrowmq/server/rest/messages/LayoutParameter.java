@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 final class LayoutParameter {
   private static final String NAME = "routedByLayout";
-  private static final Pattern FORMAT = Pattern.compile("(\\d{1,9}):(\\d{1,5}(?:,\\d{1,5})*+)");
+  private static final Pattern FORMAT = Pattern.compile("(-?\\d{1,9}):(\\d{1,5}(?:,\\d{1,5})*+)");
 
   private LayoutParameter() {}
 

@@ -160,7 +160,7 @@ final class SendRouting {
     private static BulkSent sendRest(RoutedTopic topic, BulkParts parts, BulkSent before) {
       List<String> targets = new ArrayList<>(parts.targets(topic, topic.layout()));
       Collections.fill(targets.subList(0, before.stored()), STORED);
-      for (TopicLayout earlier : topic.layout().earlier()) {
+      for (TopicLayout earlier : topic.layout().lookups()) {
         List<String> former = parts.targets(topic, earlier);
         for (String broker : Set.copyOf(former)) {
           List<Integer> moved =

@@ -100,13 +100,22 @@ public record TopicLayout(int version, List<Integer> queues, List<TopicLayout> e
   }
 
   /**
+   * Returns the former layouts with the negative of this version, with which a send only looks for
+   * its first attempt. With a former version, a shard that has not switched yet would store the
+   * message.
+   */
+  public List<TopicLayout> lookups() {
+    return earlier.stream().map(it -> new TopicLayout(-version, it.queues, List.of())).toList();
+  }
+
+  /**
    * Returns the destinations of a send with an idempotency key, to be tried in order for as long as
    * the result is {@code STALE_LAYOUT}. The last destination is that of this layout. Each other one
    * is a shard that may have the first send, and then returns its receipt.
    */
   public List<Target> targetsOf(Optional<String> orderingKey, String idempotencyKey) {
     List<Target> targets = new ArrayList<>();
-    for (TopicLayout layout : Stream.concat(earlier.stream(), Stream.of(this)).toList()) {
+    for (TopicLayout layout : Stream.concat(lookups().stream(), Stream.of(this)).toList()) {
       Target target =
           orderingKey.map(layout::queueOf).orElseGet(() -> layout.shardOf(idempotencyKey));
       targets.removeIf(it -> it.shard() == target.shard());

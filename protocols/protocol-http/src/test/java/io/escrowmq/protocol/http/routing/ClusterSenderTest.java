@@ -134,6 +134,6 @@ final class ClusterSenderTest {
                     stale())
                 .getFirst())
         .isCompleted();
-    assertThat(calls).containsExactly("0/1", "0/1", "1/2");
+    assertThat(calls).containsExactly("0/1", "0/-2", "1/2");
   }
 }
