@@ -79,12 +79,12 @@ final class ReroutingTest {
     former.addLayout("b", next);
 
     CompletableFuture<Sent> known = client.sendAsync(keyed("1").idempotencyKey("old"));
-    expect(former, "1", 1).stored(7);
+    expect(former, "1", -2).stored(7);
     assertThat(known.join().broker()).isEqualTo("a");
 
     CompletableFuture<Sent> fresh =
         client.sendAsync(Outgoing.to("accounts", "2").idempotencyKey("new"));
-    expect(former, "2", 1).answer(ProtocolCodes.STALE_LAYOUT);
+    expect(former, "2", -2).answer(ProtocolCodes.STALE_LAYOUT);
     expect(next, "2", 2).stored(0);
     assertThat(fresh.join().broker()).isEqualTo("b");
   }
