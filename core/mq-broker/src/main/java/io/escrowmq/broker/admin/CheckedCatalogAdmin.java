@@ -101,7 +101,21 @@ final class CheckedCatalogAdmin implements CatalogAdmin {
   @Override
   public CatalogResult change(List<ConfigurationEdit> edits) {
     List<ConfigurationEdit> checked = edits.stream().map(this::checked).toList();
+    requireUserOfAllShards();
     return permissionChecker.asAuthor(() -> admin.change(checked));
+  }
+
+  /** Only this shard has authenticated the caller, but the change reaches all shards. */
+  private void requireUserOfAllShards() {
+    permissionChecker.throwIfRejected(
+        permissionChecker
+            .caller()
+            .user()
+            .flatMap(user -> admin.find(CatalogKind.USER, user.name()))
+            .filter(it -> it.differs() && !it.byShard().keySet().containsAll(admin.shards()))
+            .map(it ->
+                "user %s exists on only some brokers. Name a broker, or resolve the difference that './mq cluster differences' shows"
+                    .formatted(it.name())));
   }
 
   private ConfigurationEdit checked(ConfigurationEdit edit) {
