@@ -66,7 +66,8 @@ final class InboxCleanerIT {
   @Test
   void onlyAnApplicationThatOptsInDeletesRows(TestServer.Running running, CapturedOutput output)
       throws Exception {
-    DataSource source = inboxWith(0, 2);
+    // The shared server may know a relay that keeps batches, which protects two more days of rows.
+    DataSource source = inboxWith(0, 5);
     ApplicationContextRunner application =
         new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
