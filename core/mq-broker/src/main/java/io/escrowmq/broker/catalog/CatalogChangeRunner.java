@@ -179,10 +179,13 @@ final class CatalogChangeRunner {
       // Such a server has no table in which to confirm a version.
       time.sleep(Duration.ofMillis(ClusterCatalog.POLL_MS * 3 / 2));
     }
-    List<Integer> pending =
-        new ArrayList<>(IntStream.range(0, written.head().shards()).boxed().toList());
+    Set<Integer> known = new TreeSet<>();
+    List<Integer> pending = new ArrayList<>();
     BooleanSupplier allApplied =
         () -> {
+          // A shard that is added meanwhile can start from an older replica of the catalog.
+          int count = Math.max(written.head().shards(), shards.peers().count());
+          IntStream.range(0, count).filter(known::add).forEach(pending::add);
           pending.removeIf(shard ->
               shards
                   .status(shard, written)
