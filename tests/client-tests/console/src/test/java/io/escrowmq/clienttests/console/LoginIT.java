@@ -39,6 +39,10 @@ final class LoginIT {
     PrivateAuthority authority = PrivateAuthority.create(folder.resolve("ca.pem"));
     directory = new LdapServer(authority, false);
     provider = new OpenIdServer(folder, null);
+    // The provider loads its classes at the first requests, which must not count as an outage.
+    for (String path : List.of("/.well-known/openid-configuration", "/jwks")) {
+      URI.create(provider.issuer() + path).toURL().openStream().close();
+    }
     Path password = Files.writeString(folder.resolve("password"), "\uFEFFreader-secret\r\n");
     set(TcpGate.State.CLOSED);
     String ldap = "--escrowmq.security.ldap.";
