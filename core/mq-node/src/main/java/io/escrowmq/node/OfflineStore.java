@@ -176,7 +176,7 @@ public final class OfflineStore {
             : List.of(location.shard())) {
       List<Mutation> mutations;
       try (Storage store = read(location.withShard(shard), context)) {
-        mutations = change.apply(store);
+        mutations = mutationsOf(store, change);
       }
       if (!mutations.isEmpty()) {
         translateErrors(
@@ -192,10 +192,16 @@ public final class OfflineStore {
     }
   }
 
+  private static List<Mutation> mutationsOf(
+      Storage store, Function<Storage, List<Mutation>> change) {
+    List<Mutation> changes = change.apply(store);
+    return store.maintenance().clock().map(it -> it.preservingAges(changes)).orElse(changes);
+  }
+
   private static void amend(
       StoreLocation location, Storage store, Function<Storage, List<Mutation>> change) {
     try {
-      BrokerExceptions.run(() -> StoreWrites.inChunks(store, change.apply(store)));
+      BrokerExceptions.run(() -> StoreWrites.inChunks(store, mutationsOf(store, change)));
     } catch (BrokerException e) {
       throw new StorageCopyException(
           Reason.FAILED, location.name() + ": " + e.getMessage(), e.remedy(), e);

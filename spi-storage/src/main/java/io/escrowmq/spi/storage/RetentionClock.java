@@ -123,6 +123,18 @@ public final class RetentionClock {
     persist();
   }
 
+  /**
+   * Prepends this clock's row to a command's changes if the store has no such row. Otherwise the
+   * next opening would count the whole time before the command's write as the age of the data.
+   */
+  public synchronized List<Mutation> preservingAges(List<Mutation> changes) {
+    List<Mutation> all = new ArrayList<>(changes);
+    if (!all.isEmpty() && tables.get(TABLE, SEEN).isEmpty()) {
+      all.addFirst(new Mutation.Put(TABLE, SEEN, encode(seenMs)));
+    }
+    return all;
+  }
+
   private void warnIfAhead(TimeMark now) {
     TimeMark last = marks.getLast();
     Duration unseen = Duration.ofMillis(now.storeMs - last.storeMs - (now.seenMs - last.seenMs));
