@@ -138,7 +138,7 @@ public final class ReplayTracker implements ReplayFilter.Source {
 
   @Override
   public boolean isReplaying(String group, QueueId queue) {
-    return replays.containsKey(CheckpointKeys.REPLAY.of(group, queue));
+    return !replays.isEmpty() && replays.containsKey(CheckpointKeys.REPLAY.of(group, queue));
   }
 
   @Override
