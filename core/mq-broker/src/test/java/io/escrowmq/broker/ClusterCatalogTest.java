@@ -106,6 +106,20 @@ final class ClusterCatalogTest {
   }
 
   @Test
+  void aShardThatIsAddedDuringAChangeIsPendingUntilItHasTheChange() {
+    change(it -> it.put(USER, "ann", ANN));
+    cluster.stop(2);
+    cluster.after(
+        ClusterCatalog.POLL_MS * 3 / 2,
+        () -> {
+          cluster.unreadable.addAll(Set.of(0, 1));
+          cluster.addShard();
+        });
+
+    assertThat(change(it -> it.remove(USER, "ann")).pendingShards()).containsExactly(2, 3);
+  }
+
+  @Test
   void aReturningShardCatchesUpWhileTheCatalogHasNoOwner() {
     change(it -> it.put(USER, "ann", ANN));
     cluster.stop(2);
