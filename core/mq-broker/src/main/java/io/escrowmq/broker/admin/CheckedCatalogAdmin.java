@@ -3,16 +3,22 @@ package io.escrowmq.broker.admin;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.broker.catalog.CatalogResult;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.access.PermissionChecker;
+import io.escrowmq.spi.protocol.security.Authority;
+import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Checks one caller's permissions on the catalog, which equal those on one broker's objects. */
@@ -23,6 +29,10 @@ final class CheckedCatalogAdmin implements CatalogAdmin {
 
   private final CatalogAdmin admin;
   private final PermissionChecker permissionChecker;
+
+  private interface PermissionCheck {
+    void run(PermissionChecker checker);
+  }
 
   CheckedCatalogAdmin(
       BrokerServices broker, CatalogAdmin admin, PermissionChecker permissionChecker) {
@@ -100,70 +110,103 @@ final class CheckedCatalogAdmin implements CatalogAdmin {
 
   @Override
   public CatalogResult change(List<ConfigurationEdit> edits) {
-    List<ConfigurationEdit> checked = edits.stream().map(this::checked).toList();
-    requireUserOfAllShards();
+    Consumer<PermissionCheck> onAllShards =
+        requireOnAllShards(checker -> edits.forEach(edit -> requireToApply(checker, edit)));
+    List<ConfigurationEdit> checked =
+        edits.stream()
+            .map(it ->
+                it instanceof ConfigurationEdit.Update<?> update
+                    ? checkingValues(update, onAllShards)
+                    : it)
+            .toList();
     return permissionChecker.asAuthor(() -> admin.change(checked));
   }
 
-  /** Only this shard has authenticated the caller, but the change reaches all shards. */
-  private void requireUserOfAllShards() {
-    permissionChecker.throwIfRejected(
-        permissionChecker
-            .caller()
-            .user()
-            .flatMap(user -> admin.find(CatalogKind.USER, user.name()))
-            .filter(it -> it.differs() && !it.byShard().keySet().containsAll(admin.shards()))
-            .map(it ->
-                "user %s exists on only some brokers. Name a broker, or resolve the difference that './mq cluster differences' shows"
-                    .formatted(it.name())));
+  /**
+   * Runs a check with the caller's permissions on each shard, because a change reaches all shards.
+   *
+   * @return runs further checks with the same permissions
+   */
+  private Consumer<PermissionCheck> requireOnAllShards(PermissionCheck first) {
+    first.run(permissionChecker);
+    Map<Integer, Authority> shards =
+        ShardAuthority.ofDiffering(admin, permissionChecker.authority(), permissionChecker.user());
+    shards.forEach((shard, authority) -> requireOn(shard, authority, first));
+    return check -> {
+      check.run(permissionChecker);
+      shards.forEach((shard, authority) -> requireOn(shard, authority, check));
+    };
   }
 
-  private ConfigurationEdit checked(ConfigurationEdit edit) {
+  private void requireOn(int shard, Authority authority, PermissionCheck check) {
+    Caller caller = permissionChecker.caller();
+    PermissionChecker checker =
+        new PermissionChecker(authority, caller, permissionChecker.cluster());
+    try {
+      if (caller.currentPrincipal(authority).isEmpty()) {
+        checker.throwIfRejected(
+            Optional.of(
+                "user " + caller.userName() + " is absent, is disabled, or has another secret"));
+      }
+      check.run(checker);
+    } catch (BrokerException e) {
+      if (e.code() != ErrorCode.NO_PERMISSION) {
+        throw e;
+      }
+      throw new BrokerException(
+          e.code(),
+          "the change reaches all brokers, but on shard " + shard + ", " + e.getMessage(),
+          "Name a broker, or ask an administrator of all brokers, such as escrowmq.security.admin-user, to resolve the difference that './mq cluster differences' shows.",
+          e);
+    }
+  }
+
+  private void requireToApply(PermissionChecker checker, ConfigurationEdit edit) {
     boolean removal = edit instanceof ConfigurationEdit.Removal;
     if (removal && edit.kind().equals(CatalogKind.TOPIC)) {
-      permissionChecker.requireToDeleteTopic(broker, edit.name());
+      checker.requireToDeleteTopic(broker, edit.name());
     } else if (removal && edit.kind().equals(CatalogKind.GROUP)) {
-      permissionChecker.requireToDeleteGroup(broker, edit.name());
+      checker.requireToDeleteGroup(broker, edit.name());
     } else {
-      requireToChange(edit.kind(), edit.name(), Optional.empty());
+      requireToChange(checker, edit.kind(), edit.name(), Optional.empty());
     }
-    return edit instanceof ConfigurationEdit.Update<?> update ? checkingValues(update) : edit;
   }
 
-  private <V> ConfigurationEdit checkingValues(ConfigurationEdit.Update<V> edit) {
+  private <V> ConfigurationEdit checkingValues(
+      ConfigurationEdit.Update<V> edit, Consumer<PermissionCheck> onAllShards) {
     return new ConfigurationEdit.Update<>(
         edit.kind(),
         edit.name(),
         before -> {
           Optional<V> after = edit.change().apply(before);
-          requireToChange(edit.kind(), edit.name(), after);
+          onAllShards.accept(checker -> requireToChange(checker, edit.kind(), edit.name(), after));
           return after;
         });
   }
 
   @Override
   public CatalogResult resolve(CatalogKind<?> kind, String name, int shard) {
-    requireToChange(
-        kind,
-        name,
-        admin.find(kind, name).flatMap(it -> Optional.ofNullable(it.byShard().get(shard))));
+    Optional<?> value =
+        admin.find(kind, name).flatMap(it -> Optional.ofNullable(it.byShard().get(shard)));
+    var _ = requireOnAllShards(checker -> requireToChange(checker, kind, name, value));
     return permissionChecker.asAuthor(() -> admin.resolve(kind, name, shard));
   }
 
-  private void requireToChange(CatalogKind<?> kind, String name, Optional<?> value) {
+  private void requireToChange(
+      PermissionChecker checker, CatalogKind<?> kind, String name, Optional<?> value) {
     if (kind.equals(CatalogKind.TOPIC)) {
-      permissionChecker.requireToChangeTopic(broker, name);
+      checker.requireToChangeTopic(broker, name);
     } else if (kind.equals(CatalogKind.GROUP)) {
-      permissionChecker.requireGroup(name, PermissionChecker.CREATE_OR_UPDATE);
+      checker.requireGroup(name, PermissionChecker.CREATE_OR_UPDATE);
     } else if (kind.equals(CatalogKind.PAUSE)) {
-      permissionChecker.requireGroup(name, PermissionChecker.UPDATE);
+      checker.requireGroup(name, PermissionChecker.UPDATE);
     } else if (kind.equals(CatalogKind.CHECK_RULES)) {
-      permissionChecker.requireToChangeRules(
+      checker.requireToChangeRules(
           CatalogKind.scopeOf(name),
           CatalogKind.subjectOf(name),
           value.map(CheckRulesDesk.Rules.class::cast));
     } else {
-      permissionChecker.requireRole(Role.ADMIN, "change the " + kind.label() + " " + name);
+      checker.requireRole(Role.ADMIN, "change the " + kind.label() + " " + name);
     }
   }
 }
