@@ -141,7 +141,7 @@ final class ResizeTest {
     drain();
     cluster.broker(0).topics().delete(TOPIC);
     cluster.settle();
-    SendRequest lookup = request("a2", layout().lookups().getFirst());
+    SendRequest lookup = request("a2", layout().attempts(it -> it.queueOf("a")).getFirst());
     assertThat(
             BrokerFixture.codeOf(
                 () -> get(cluster.broker(0).sending().sendOnce(lookup, SendKey.of("new")))))

@@ -22,6 +22,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -158,28 +159,24 @@ final class SendRouting {
     }
 
     private static BulkSent sendRest(RoutedTopic topic, BulkParts parts, BulkSent before) {
-      List<String> targets = new ArrayList<>(parts.targets(topic, topic.layout()));
-      Collections.fill(targets.subList(0, before.stored()), STORED);
-      for (TopicLayout earlier : topic.layout().lookups()) {
-        List<String> former = parts.targets(topic, earlier);
-        for (String broker : Set.copyOf(former)) {
-          List<Integer> moved =
-              IntStream.range(0, targets.size())
-                  .filter(it ->
-                      former.get(it).equals(broker)
-                          && !List.of(STORED, broker).contains(targets.get(it)))
-                  .boxed()
-                  .toList();
-          Optional<BulkFailure> failure =
-              findFirstSends(
-                  moved, it -> parts.send(broker, earlier, it), it -> targets.set(it, STORED));
-          if (failure.isPresent()) {
-            return new BulkSent(
-                before.stored(),
-                before.repeated(),
-                targets.size() - before.stored(),
-                failure.get());
-          }
+      List<String> targets = new ArrayList<>(Collections.nCopies(before.stored(), STORED));
+      Map<Attempt, List<Integer>> lookups = new LinkedHashMap<>();
+      for (int index = before.stored(); index < parts.messages().size(); index++) {
+        List<Attempt> attempts = parts.attempts(topic, index);
+        targets.add(attempts.getLast().broker());
+        for (Attempt lookup : attempts.subList(0, attempts.size() - 1)) {
+          lookups.computeIfAbsent(lookup, _ -> new ArrayList<>()).add(index);
+        }
+      }
+      for (var lookup : lookups.entrySet()) {
+        Optional<BulkFailure> failure =
+            findFirstSends(
+                lookup.getValue().stream().filter(it -> !targets.get(it).equals(STORED)).toList(),
+                it -> parts.send(lookup.getKey().broker(), lookup.getKey().layout(), it),
+                it -> targets.set(it, STORED));
+        if (failure.isPresent()) {
+          return new BulkSent(
+              before.stored(), before.repeated(), targets.size() - before.stored(), failure.get());
         }
       }
       return sendParts(
@@ -199,13 +196,20 @@ final class SendRouting {
     }
   }
 
+  /** One of a message's {@link TopicLayout#attempts}, with its broker. */
+  private record Attempt(String broker, TopicLayout layout) {}
+
   /** The messages of a bulk send, of which any selection can be forwarded. */
   private record BulkParts(
       ScatterGather request, List<@Nullable BulkMessage> messages, List<SendKey> keys) {
-    List<String> targets(RoutedTopic topic, TopicLayout layout) {
-      return messages.stream()
-          .map(it -> it == null ? "" : keyProperties(it.keys(), it.orderingKey(), it.properties()))
-          .map(it -> topic.brokerOf(layout, topic.keyOf(it).orElse(keys.getFirst().text())))
+    List<Attempt> attempts(RoutedTopic topic, int index) {
+      String key =
+          Optional.ofNullable(messages.get(index))
+              .flatMap(
+                  it -> topic.keyOf(keyProperties(it.keys(), it.orderingKey(), it.properties())))
+              .orElse(keys.getFirst().text());
+      return topic.layout().attempts(it -> it.queueOf(key)).stream()
+          .map(it -> new Attempt(topic.brokerOf(it, key), it))
           .toList();
     }
 

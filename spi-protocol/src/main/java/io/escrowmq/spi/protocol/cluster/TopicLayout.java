@@ -2,10 +2,12 @@ package io.escrowmq.spi.protocol.cluster;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A topic's write queues by shard, and the rule that maps a key to a shard and a queue. The light
@@ -100,27 +102,28 @@ public record TopicLayout(int version, List<Integer> queues, List<TopicLayout> e
   }
 
   /**
-   * Returns the former layouts with the negative of this version, with which a send only looks for
-   * its first attempt. With a former version, a shard that has not switched yet would store the
-   * message.
+   * Returns the layouts by which a send with an idempotency key is tried, in order, for as long as
+   * the result is {@code STALE_LAYOUT}. The last one is this layout. Each other one leads to a
+   * further shard that may have the first send, and has the negative of this version, with which
+   * that shard only looks for the send. With a former version, a shard that has not switched yet
+   * would store the message.
+   *
+   * @param destination the message's destination in a layout
    */
-  public List<TopicLayout> lookups() {
-    return earlier.stream().map(it -> new TopicLayout(-version, it.queues, List.of())).toList();
+  public List<TopicLayout> attempts(Function<TopicLayout, Target> destination) {
+    SequencedMap<Integer, TopicLayout> byShard = new LinkedHashMap<>();
+    for (TopicLayout former : earlier) {
+      byShard.putLast(
+          destination.apply(former).shard(), new TopicLayout(-version, former.queues, List.of()));
+    }
+    byShard.putLast(destination.apply(this).shard(), this);
+    return List.copyOf(byShard.values());
   }
 
-  /**
-   * Returns the destinations of a send with an idempotency key, to be tried in order for as long as
-   * the result is {@code STALE_LAYOUT}. The last destination is that of this layout. Each other one
-   * is a shard that may have the first send, and then returns its receipt.
-   */
+  /** Returns the destinations of the {@link #attempts} of a send with an idempotency key. */
   public List<Target> targetsOf(Optional<String> orderingKey, String idempotencyKey) {
-    List<Target> targets = new ArrayList<>();
-    for (TopicLayout layout : Stream.concat(lookups().stream(), Stream.of(this)).toList()) {
-      Target target =
-          orderingKey.map(layout::queueOf).orElseGet(() -> layout.shardOf(idempotencyKey));
-      targets.removeIf(it -> it.shard() == target.shard());
-      targets.add(target);
-    }
-    return targets;
+    Function<TopicLayout, Target> destination =
+        layout -> orderingKey.map(layout::queueOf).orElseGet(() -> layout.shardOf(idempotencyKey));
+    return attempts(destination).stream().map(destination).toList();
   }
 }
