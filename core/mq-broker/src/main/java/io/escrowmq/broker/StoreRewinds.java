@@ -9,7 +9,7 @@ import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryLog;
-import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
@@ -116,7 +116,7 @@ public final class StoreRewinds {
               position.incarnation(),
               "group %s had reached offset %s of %s"
                   .formatted(group, position.offset(), position.queue()));
-      recovery.write(recovery.repaired(event, Repair.CONSUMERS_RETURNED, group, 1));
+      recovery.write(recovery.repaired(event, RepairKind.CONSUMERS_RETURNED, group, 1));
     } catch (BrokerException e) {
       countedGroups.remove(group);
       LOG.warn("the return of group {} cannot be recorded: {}", group, e.describe());

@@ -4,7 +4,7 @@ import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.recovery.RecoveryEvent;
-import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.recovery.UnresolvedMessage.Reason;
 import io.escrowmq.spi.protocol.OutboxBatch;
@@ -269,7 +269,7 @@ final class OutboxRecoveryTest {
         new Loss(Kind.BROKER_REPLAYED, "bank", 0, 1, 9, 50),
         new Loss(Kind.BROKER_NOT_KEPT, "bank", 0, 1, 5, 0));
     reconcile(KEEP_MS, List.of(), new Loss(Kind.BROKER_REPLAYED, "bank", 0, 1, 9, 20));
-    assertThat(event().repaired()).isEqualTo(Map.of(Repair.MESSAGES_RESENT, 50L));
+    assertThat(event().repaired()).isEqualTo(Map.of(RepairKind.MESSAGES_RESENT, 50L));
     assertThat(event().unrepaired()).extracting(UnrepairedPeriod::toMs).containsExactly(5L);
   }
 

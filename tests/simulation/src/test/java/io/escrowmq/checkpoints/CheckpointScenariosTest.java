@@ -10,7 +10,7 @@ import io.escrowmq.broker.letters.DeadLetterChange;
 import io.escrowmq.broker.messages.DerivedMessageIds;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryKind;
-import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -351,7 +351,7 @@ final class CheckpointScenariosTest {
 
     assertThat(database.entries()).isEqualTo("abcde");
     assertThat(event().state()).isEqualTo(RecoveryEvent.State.REPAIRED);
-    assertThat(event().repaired()).containsEntry(Repair.MESSAGES_REREAD, 2L);
+    assertThat(event().repaired()).containsEntry(RepairKind.MESSAGES_REREAD, 2L);
   }
 
   @ParameterizedTest

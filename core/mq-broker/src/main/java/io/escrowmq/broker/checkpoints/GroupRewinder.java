@@ -5,7 +5,7 @@ import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryLog;
-import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.StoreWrites;
@@ -128,10 +128,10 @@ public final class GroupRewinder {
     List<Mutation> rows = new ArrayList<>();
     gaps.values().forEach(gap -> rows.addAll(recovery.unrepaired(report, gap)));
     if (refusal.isEmpty()) {
-      rows.addAll(recovery.repaired(report, Repair.CONSUMERS_RETURNED, group, 1));
+      rows.addAll(recovery.repaired(report, RepairKind.CONSUMERS_RETURNED, group, 1));
     }
     if (reread > 0) {
-      rows.addAll(recovery.repaired(report, Repair.MESSAGES_REREAD, group, reread));
+      rows.addAll(recovery.repaired(report, RepairKind.MESSAGES_REREAD, group, reread));
     }
     recovery.write(rows);
     replays.begin(group, targets.keySet(), report);

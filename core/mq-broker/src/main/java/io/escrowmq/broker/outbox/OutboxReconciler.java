@@ -3,7 +3,7 @@ package io.escrowmq.broker.outbox;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryLog;
-import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
@@ -144,7 +144,7 @@ public final class OutboxReconciler {
           recovery.write(
               recovery.repaired(
                   brokerRewound(occurrence, loss),
-                  Repair.MESSAGES_RESENT,
+                  RepairKind.MESSAGES_RESENT,
                   occurrence,
                   loss.messages()));
       case BROKER_NOT_KEPT -> reportPeriod(brokerRewound(occurrence, loss), origin, loss, NOT_KEPT);

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public record RecoveryEvent(
     List<RecoveryReport> reports,
-    Map<Repair, Long> repaired,
+    Map<RepairKind, Long> repaired,
     List<UnrepairedPeriod> unrepaired,
     long unrepairedPeriods,
     long unresolvedMessages,
@@ -87,7 +87,7 @@ public record RecoveryEvent(
     }
     return switch (kind()) {
       case BROKER_REWOUND ->
-          repaired.containsKey(Repair.MESSAGES_RESENT) ? State.REPAIRED : State.DETECTED;
+          repaired.containsKey(RepairKind.MESSAGES_RESENT) ? State.REPAIRED : State.DETECTED;
       case RECEIVER_REWOUND, SENDER_REWOUND -> State.REPAIRED;
       case COPY_REFUSED -> State.DETECTED;
     };

@@ -146,7 +146,7 @@ public final class RecoveryEventService implements RecoveryEvents {
   }
 
   private static RecoveryEvent count(ReportIndex index, ReportGroup group) {
-    Map<Repair, Long> repaired = new EnumMap<>(Repair.class);
+    Map<RepairKind, Long> repaired = new EnumMap<>(RepairKind.class);
     rows(index, group, RecoveryRows.REPAIR)
         .map(RecoveryRows::repair)
         .filter(it -> it.getValue() > 0)

@@ -111,7 +111,7 @@ public final class RecoveryLog {
    * Counts a repair. The counts of all steps add up, and a repeated step keeps its larger count.
    * Blocks.
    */
-  public List<Mutation> repaired(RecoveryId id, Repair repair, String step, long count) {
+  public List<Mutation> repaired(RecoveryId id, RepairKind repair, String step, long count) {
     Mutation.Put row = RecoveryRows.put(id, repair, step, count);
     long stored =
         storage

@@ -100,7 +100,7 @@ final class RecoveryRows {
             .number(it.messages()));
   }
 
-  static Mutation.Put put(RecoveryId id, Repair repair, String step, long count) {
+  static Mutation.Put put(RecoveryId id, RepairKind repair, String step, long count) {
     return detailRow(
         key(id, REPAIR, digest(repair.name(), step)), writer().text(repair.name()).number(count));
   }
@@ -156,9 +156,9 @@ final class RecoveryRows {
     return new Closure(in.text(), in.number(), in.text(), in.text(), in.number(), in.number());
   }
 
-  static Map.Entry<Repair, Long> repair(TableRow row) {
+  static Map.Entry<RepairKind, Long> repair(TableRow row) {
     ByteReader in = reader(row);
-    return Map.entry(constant(in, Repair.class), in.number());
+    return Map.entry(constant(in, RepairKind.class), in.number());
   }
 
   static UnrepairedPeriod period(TableRow row) {

@@ -37,12 +37,12 @@ final class RecoveryEventServiceTest {
       RecoveryLog log = log(report % 3);
       RecoveryId id =
           log.open(BROKER_REWOUND, "", "client " + report % 6, backupMs - report % 3, now());
-      log.write(log.repaired(id, Repair.MESSAGES_RESENT, "batch", report < 6 ? 10 : 4));
+      log.write(log.repaired(id, RepairKind.MESSAGES_RESENT, "batch", report < 6 ? 10 : 4));
       cluster.pass(Duration.ofMillis(1));
     }
     cluster.restore(1, cluster.backUp(1));
 
-    assertThat(event().repaired()).isEqualTo(Map.of(Repair.MESSAGES_RESENT, 60L));
+    assertThat(event().repaired()).isEqualTo(Map.of(RepairKind.MESSAGES_RESENT, 60L));
     assertThat(event().fromMs()).isEqualTo(backupMs - 2);
     assertThat(event().state()).isEqualTo(State.REPAIRED);
     assertThat(log(1).events().reportedHere()).containsExactly(event());

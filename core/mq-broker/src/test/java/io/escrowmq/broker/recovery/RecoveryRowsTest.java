@@ -46,12 +46,12 @@ final class RecoveryRowsTest {
                   "hash",
                   UnresolvedMessage.Reason.NO_TRANSACTION));
       List<Object> values =
-          List.of(report, closure, Map.entry(Repair.MESSAGES_RESENT, n), period, message);
+          List.of(report, closure, Map.entry(RepairKind.MESSAGES_RESENT, n), period, message);
       List<Mutation.Put> rows =
           List.of(
               RecoveryRows.put(report),
               RecoveryRows.put(ID, closure),
-              RecoveryRows.put(ID, Repair.MESSAGES_RESENT, text, n),
+              RecoveryRows.put(ID, RepairKind.MESSAGES_RESENT, text, n),
               RecoveryRows.put(ID, period),
               RecoveryRows.put(ID, message));
       for (int type = 0; type < rows.size(); type++) {

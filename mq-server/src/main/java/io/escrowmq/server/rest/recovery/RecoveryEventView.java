@@ -3,7 +3,7 @@ package io.escrowmq.server.rest.recovery;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryKind;
-import io.escrowmq.broker.recovery.Repair;
+import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.server.overview.RecoveryInspection;
 import java.time.Instant;
 import java.util.List;
@@ -31,7 +31,7 @@ record RecoveryEventView(
     Instant noticedAt,
     @Nullable Instant from,
     Instant to,
-    Map<Repair, Long> repaired,
+    Map<RepairKind, Long> repaired,
     List<UnrepairedPeriodView> unrepaired,
     long unrepairedPeriods,
     long unresolvedMessages,

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.recovery;
 
 /** A count of automatic repairs. */
-public enum Repair {
+public enum RepairKind {
   /** Messages that a relay has sent again. */
   MESSAGES_RESENT,
   /** Messages that a consumer group reads again. */
