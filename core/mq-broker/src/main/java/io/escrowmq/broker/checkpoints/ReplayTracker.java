@@ -23,6 +23,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,7 @@ public final class ReplayTracker implements ReplayFilter.Source {
   private final TopicManager topics;
   private final OffsetTable offsets;
   private final RecoveryLog recovery;
+  private final ResetCache resetCache = new ResetCache(this::readResets);
   private final Map<Bytes, Replay> replays = new ConcurrentHashMap<>();
 
   public ReplayTracker(
@@ -71,24 +73,28 @@ public final class ReplayTracker implements ReplayFilter.Source {
     }
     Function<QueueId, QueueResets> resets = resetsOf(group);
     Map<QueueId, Long> current = offsets.all(group);
+    Map<Bytes, QueueResets> changed = new HashMap<>();
     List<Mutation> rows = new ArrayList<>();
-    targets.forEach((queue, to) ->
-        rows.add(
-            new Mutation.Put(
-                CheckpointKeys.TABLE,
-                CheckpointKeys.RESETS.of(group, queue),
-                resets
-                    .apply(queue)
-                    .plus(new QueueResets.Reset(current.getOrDefault(queue, 0L), to))
-                    .encode())));
+    targets.forEach((queue, to) -> {
+      Bytes key = CheckpointKeys.RESETS.of(group, queue);
+      QueueResets next =
+          resets.apply(queue).plus(new QueueResets.Reset(current.getOrDefault(queue, 0L), to));
+      changed.put(key, next);
+      rows.add(new Mutation.Put(CheckpointKeys.TABLE, key, next.encode()));
+    });
+    resetCache.beforeWrite(group, changed);
     return rows;
   }
 
+  private Map<Bytes, QueueResets> readResets(String group) {
+    return TableScan.all(
+            storage.tables(), CheckpointKeys.TABLE, CheckpointKeys.RESETS.prefix(group))
+        .stream()
+        .collect(Collectors.toMap(TableRow::key, QueueResets::decode));
+  }
+
   Function<QueueId, QueueResets> resetsOf(String group) {
-    Map<Bytes, QueueResets> all =
-        TableScan.all(storage.tables(), CheckpointKeys.TABLE, CheckpointKeys.RESETS.prefix(group))
-            .stream()
-            .collect(Collectors.toMap(TableRow::key, QueueResets::decode));
+    Map<Bytes, QueueResets> all = resetCache.get(group);
     return queue -> all.getOrDefault(CheckpointKeys.RESETS.of(group, queue), QueueResets.NONE);
   }
 
@@ -133,6 +139,7 @@ public final class ReplayTracker implements ReplayFilter.Source {
   }
 
   void forget(String group) {
+    resetCache.forget(group);
     replays.keySet().removeIf(key -> key.startsWith(CheckpointKeys.REPLAY.prefix(group)));
   }
 
