@@ -11,6 +11,7 @@ import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.PopAnswer;
@@ -29,6 +30,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
 import io.escrowmq.tx.RandomBytesSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -137,6 +139,29 @@ final class ShardHistoryTest {
     assertThat(push(3)).isEqualTo("FOUND 17");
     send(3);
     assertThat(push(19)).isEqualTo("FOUND 20");
+  }
+
+  @Test
+  void aGroupWithoutPushConsumersCommitsAnyOffsetOnceClientsHaveReconnected() {
+    restart();
+    send(3);
+    cluster.manual.advance(Duration.ofMinutes(16));
+
+    broker().offsets().commit(GROUP, ORDERS, 18, "");
+
+    assertThat(broker().offsets().committed(GROUP, ORDERS, false)).hasValue(18);
+  }
+
+  @Test
+  void aLatePushConsumerCannotCommitALostOffsetBeforeItsHeartbeat() {
+    restore();
+    join(connection, "other");
+    broker().offsets().commit(GROUP, new QueueId(TopicNames.retryOf(GROUP), 0), 0);
+    restart();
+    cluster.manual.advance(Duration.ofMinutes(16));
+
+    assertThat(codeOf(() -> broker().offsets().commit(GROUP, ORDERS, 15, "")))
+        .isEqualTo(ErrorCode.INVALID_PARAMETER);
   }
 
   @Test

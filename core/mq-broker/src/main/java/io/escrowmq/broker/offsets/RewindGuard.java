@@ -5,6 +5,7 @@ import io.escrowmq.broker.incarnations.PositionStatus;
 import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.PullRequest;
@@ -143,8 +144,22 @@ public final class RewindGuard implements PositionServices {
     if (isTrusted(position)) {
       return true;
     }
-    OffsetSource source = sourceOf(position, commit.kind() != CommitSource.Kind.OTHER);
+    OffsetSource source = sourceOf(position, mayBeAutomatic(group, commit));
     return isServed(position, source) || compareWithOpenings(position, source).isEmpty();
+  }
+
+  /**
+   * Pull consumers and tools also commit one-way. Once clients have reconnected, such a commit is
+   * attributed to a push consumer only if the group reads its retry topic, as push consumers do.
+   */
+  private boolean mayBeAutomatic(String group, CommitSource commit) {
+    return switch (commit.kind()) {
+      case PULL -> true;
+      case REQUEST ->
+          isReconnecting()
+              || offsets.find(group, new QueueId(TopicNames.retryOf(group), 0)).isPresent();
+      case OTHER -> false;
+    };
   }
 
   /** Records that the group has read the queue up to the offset. */
