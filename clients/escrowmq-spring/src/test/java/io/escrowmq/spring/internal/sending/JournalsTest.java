@@ -1,7 +1,6 @@
 package io.escrowmq.spring.internal.sending;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.journal.Journal;
 import io.escrowmq.light.Outcome;
@@ -242,17 +241,16 @@ class JournalsTest {
   }
 
   @Test
-  void anotherClusterIsRefusedUnlessItHasReplacedTheOwner() throws SQLException {
+  void clustersShareAJournalAndOnlyAReplacementBecomesItsOwner() throws SQLException {
     BusinessDatabase database = cloned("north");
     JournalDirectory journals = new JournalDirectory(database.access());
-    for (String owner : List.of("a@prod", "b@prod", "c@test")) {
+    for (String owner : List.of("a@prod", "b@prod", "c@test", "d@other")) {
       JournalRegistrar sender = registrar(journals, owner);
       newKey(sender, database, journals, NOW_MS);
       sender.refresh(NOW_MS);
     }
 
-    assertThatThrownBy(() -> newKey(registrar(journals, "d@laptop"), database, journals, NOW_MS))
-        .hasMessageContainingAll("belongs to the cluster b", "./mq table move journal --to d");
+    assertThat(database.access().<String>withJournal(it -> it.owner().cluster())).isEqualTo("b");
   }
 
   private static JournalRegistrar registrar(JournalDirectory journals, String owner) {
