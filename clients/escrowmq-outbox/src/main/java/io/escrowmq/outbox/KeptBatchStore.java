@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeptBatchStore {
   /** Brokers add the same time to the age up to which inboxes keep their rows. */
-  private static final long MAX_OUTAGE_MS = Duration.ofDays(2).toMillis();
+  static final long MAX_OUTAGE_MS = Duration.ofDays(2).toMillis();
 
   private static final long EXPIRY_INTERVAL_MS = 10_000;
   private static final int MAX_EXPIRED_BATCHES = 100;

@@ -28,7 +28,7 @@ public final class SenderRegistry {
   private static final long REFRESH_INTERVAL_MS = 3_600_000;
 
   /** Each end keeps its batches this much longer while the other end may be in a restore. */
-  private static final long MAX_OUTAGE_MS = Duration.ofDays(2).toMillis();
+  public static final long MAX_OUTAGE_MS = Duration.ofDays(2).toMillis();
 
   private final Storage storage;
   private final RelayRegistry relays;
