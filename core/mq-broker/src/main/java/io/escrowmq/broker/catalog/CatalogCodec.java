@@ -108,8 +108,16 @@ final class CatalogCodec {
         row(in),
         new TopicChanges.Loss(in.number(), in.number(), in.number(), in.number()),
         in.optional(ByteReader::text),
-        in.optional(
-            _ -> new TopicCheck.Refusal(ErrorCode.valueOf(in.text()), in.text(), in.text())));
+        in.optional(_ -> new TopicCheck.Refusal(errorCode(in), in.text(), in.text())));
+  }
+
+  private static ErrorCode errorCode(ByteReader in) {
+    String name = in.text();
+    try {
+      return ErrorCode.valueOf(name);
+    } catch (IllegalArgumentException e) {
+      throw in.malformed("the error code " + name + " is unknown");
+    }
   }
 
   private static ByteWriter write(Optional<Bytes> row, ByteWriter out) {

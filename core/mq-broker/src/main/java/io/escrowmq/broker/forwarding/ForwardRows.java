@@ -63,6 +63,17 @@ final class ForwardRows {
       int count,
       int sizeBytes) {
 
+    static BatchHeader decode(int target, TableRow row) {
+      ByteReader in = reader(row);
+      return new BatchHeader(
+          target, in.int64(), in.int64(), in.int64(), in.int64(), in.int32(), in.int32());
+    }
+
+    Bytes encode() {
+      ByteWriter out = new ByteWriter().int8(VERSION).int64(sequence).int64(previous);
+      return Bytes.wrap(out.int64(total).int64(sentAtMs).int32(count).int32(sizeBytes).toArray());
+    }
+
     private List<Bytes> chunkKeys() {
       String prefix = "data/" + target + "/" + HexFormat.of().toHexDigits(sequence) + "/";
       return IntStream.range(0, Math.ceilDiv(sizeBytes, CHUNK_BYTES))
@@ -97,13 +108,7 @@ final class ForwardRows {
   /** Returns the rows of the batch that follows the cursor. All messages are for one shard. */
   static List<Mutation> append(
       Cursor sent, long sequence, long nowMs, List<ForwardedMessage> messages) {
-    ByteWriter out = new ByteWriter();
-    for (ForwardedMessage one : messages) {
-      byte[] bytes = new byte[one.message().size()];
-      one.message().bytes().get(bytes);
-      out.int64(one.deliverAtMs()).bytes32(bytes);
-    }
-    byte[] data = out.toArray();
+    byte[] data = encodeMessages(messages);
     int count = messages.size();
     BatchHeader batch =
         new BatchHeader(
@@ -121,10 +126,7 @@ final class ForwardRows {
       rows.add(new Mutation.Put(TABLE, key, Bytes.wrap(Arrays.copyOfRange(data, from, to))));
       from = to;
     }
-    ByteWriter header = new ByteWriter().int8(VERSION).int64(sequence).int64(batch.previous);
-    header.int64(batch.total).int64(nowMs).int32(count).int32(data.length);
-    rows.add(
-        new Mutation.Put(TABLE, batchKey(batch.target, sequence), Bytes.wrap(header.toArray())));
+    rows.add(new Mutation.Put(TABLE, batchKey(batch.target, sequence), batch.encode()));
     return rows;
   }
 
@@ -137,10 +139,7 @@ final class ForwardRows {
             Optional.of(batchKey(target, after)),
             PAGE_BATCHES)
         .stream()
-        .map(ForwardRows::reader)
-        .map(in ->
-            new BatchHeader(
-                target, in.int64(), in.int64(), in.int64(), in.int64(), in.int32(), in.int32()))
+        .map(row -> BatchHeader.decode(target, row))
         .toList();
   }
 
@@ -158,12 +157,32 @@ final class ForwardRows {
       }
       data.raw(chunk.value().toArray());
     }
-    ByteReader in = ByteReader.ofRow("forwarded messages", data.toArray());
+    return batches.isEmpty()
+        ? List.of()
+        : decodeMessages(batches.getFirst().target, data.toArray());
+  }
+
+  static byte[] encodeMessages(List<ForwardedMessage> messages) {
+    ByteWriter out = new ByteWriter();
+    for (ForwardedMessage one : messages) {
+      byte[] bytes = new byte[one.message().size()];
+      one.message().bytes().get(bytes);
+      out.int64(one.deliverAtMs()).bytes32(bytes);
+    }
+    return out.toArray();
+  }
+
+  static List<ForwardedMessage> decodeMessages(int target, byte[] data) {
+    ByteReader in = ByteReader.ofRow("forwarded messages", data);
     List<ForwardedMessage> messages = new ArrayList<>();
     while (in.hasMore()) {
       long deliverAtMs = in.int64();
-      Message message = Message.wrap(ByteBuffer.wrap(in.bytes32()));
-      messages.add(new ForwardedMessage(batches.getFirst().target, message, deliverAtMs));
+      try {
+        Message message = Message.wrap(ByteBuffer.wrap(in.bytes32()));
+        messages.add(new ForwardedMessage(target, message, deliverAtMs));
+      } catch (IllegalArgumentException e) {
+        throw in.malformed(String.valueOf(e.getMessage()));
+      }
     }
     return messages;
   }

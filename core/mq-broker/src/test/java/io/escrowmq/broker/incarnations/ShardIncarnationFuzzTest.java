@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.api.FuzzedDataProvider;
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.escrowmq.broker.RowFuzzer;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -12,6 +13,14 @@ import org.junit.jupiter.api.Test;
 /** The texts that clients present, and the stored history. */
 final class ShardIncarnationFuzzTest {
   private static final String SHARD = "0123456789abcdef";
+
+  private final RowFuzzer<List<ShardIncarnation>> histories =
+      new RowFuzzer<>(row -> ShardIncarnation.decode(row.value()), ShardIncarnation::encode);
+
+  @FuzzTest(maxDuration = "60s")
+  void decode(byte[] bytes) {
+    histories.check(bytes);
+  }
 
   @FuzzTest(maxDuration = "60s")
   void anyTextIsAnIncarnationOrUnknown(FuzzedDataProvider data) {
@@ -29,6 +38,7 @@ final class ShardIncarnationFuzzTest {
     assertThat(ShardIncarnation.decode(ShardIncarnation.encode(all)))
         .as("seed %s", seed)
         .isEqualTo(all);
+    histories.checkMutationsOf(all.subList(0, 3));
     for (ShardIncarnation one : all) {
       assertThat(ShardIncarnation.parse(SHARD, one.text(SHARD))).contains(one);
       char[] changed = one.text(SHARD).toCharArray();

@@ -2,6 +2,7 @@ package io.escrowmq.broker.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableRow;
@@ -63,7 +64,8 @@ final class RecoveryRowsTest {
     }
   }
 
-  private static void check(byte[] bytes) {
+  @FuzzTest(maxDuration = "60s")
+  void check(byte[] bytes) {
     for (Function<TableRow, Object> decoder : DECODERS) {
       try {
         assertThat(decoder.apply(rowOf(bytes))).isNotNull();
