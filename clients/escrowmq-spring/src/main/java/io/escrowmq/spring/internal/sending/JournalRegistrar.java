@@ -39,7 +39,7 @@ final class JournalRegistrar {
   private final JournalKeys keys;
   private final TableOwner self;
   private final Supplier<CompletableFuture<String>> clusterId;
-  private final Set<Target> used = ConcurrentHashMap.newKeySet();
+  private final Set<Target> accepted = ConcurrentHashMap.newKeySet();
   private final Set<Target> claimed = new HashSet<>();
   private final Map<Target, SenderMark> marks = new ConcurrentHashMap<>();
 
@@ -57,16 +57,35 @@ final class JournalRegistrar {
     this.clusterId = clusterId;
   }
 
-  /** Returns a key for a sender's transaction. */
+  /**
+   * Returns a key for a sender's transaction.
+   *
+   * @throws IllegalStateException if the journal belongs to another cluster
+   */
   String newKey(Identity journal, JournalTable table, long nowMs) throws SQLException {
     Target target = new Target(journal, table.login().route());
     // Cached test contexts share a journal, and each has its own server.
-    if (!self.isTest() && !used.contains(target) && table.location().equals(journal.location())) {
-      used.add(target);
+    if (!self.isTest()
+        && !accepted.contains(target)
+        && table.location().equals(journal.location())
+        && accepts(table.owner())) {
+      accepted.add(target);
     }
     SenderMark mark = marks.get(target);
     return keys.next(
         journal.id(), journal.location(), table.login(), nowMs, mark != null && mark.covers(nowMs));
+  }
+
+  /** Returns false while no broker answers; the hold of the message then fails by itself. */
+  private boolean accepts(TableOwner recorded) {
+    if (!self.needsIdFor(recorded)) {
+      return true;
+    }
+    Optional<TableOwner> owner = lookUp();
+    if (owner.isPresent() && owner.get().judge(recorded) == Verdict.FOREIGN) {
+      throw new IllegalStateException(owner.get().refusal("journal", recorded));
+    }
+    return owner.isPresent();
   }
 
   private Optional<TableOwner> lookUp() {
@@ -78,7 +97,7 @@ final class JournalRegistrar {
 
   /** Extends the marks, and claims the journals into which this process has sent. */
   synchronized void refresh(long nowMs) {
-    Optional<TableOwner> owner = claimed.containsAll(used) ? Optional.empty() : lookUp();
+    Optional<TableOwner> owner = claimed.containsAll(accepted) ? Optional.empty() : lookUp();
     journals
         .candidates()
         .forEach((tenant, database) -> {
@@ -100,7 +119,7 @@ final class JournalRegistrar {
       return false;
     }
     Target target = new Target(journal.get(), table.login().route());
-    if (owner.isPresent() && used.contains(target) && !claimed.contains(target)) {
+    if (owner.isPresent() && accepted.contains(target) && !claimed.contains(target)) {
       claim(target, table, owner.get());
     }
     extendMark(target, table, nowMs);
@@ -110,14 +129,10 @@ final class JournalRegistrar {
   private void claim(Target target, JournalTable table, TableOwner owner) throws SQLException {
     TableOwner recorded = table.owner();
     if (owner.judge(recorded) == Verdict.FOREIGN) {
-      // Clusters can share a journal, because each process sends only its own messages.
-      log.warn(
-          "The journal in {} belongs to the cluster {}, but this process sends to the cluster {}. Unless both share the journal on purpose, correct the server address or the database URL, or run './mq table move journal --to {} --url JDBC_URL'",
-          target.journal().location(),
-          recorded.cluster(),
-          owner.cluster(),
-          owner.cluster());
-    } else if (!owner.replacing(recorded).equals(recorded)) {
+      accepted.remove(target);
+      return;
+    }
+    if (!owner.replacing(recorded).equals(recorded)) {
       table.setOwner(owner);
       log.info(
           "The journal in {} belongs to the cluster {}",

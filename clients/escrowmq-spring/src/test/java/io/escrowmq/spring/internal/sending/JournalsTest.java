@@ -1,6 +1,7 @@
 package io.escrowmq.spring.internal.sending;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.journal.Journal;
 import io.escrowmq.light.Outcome;
@@ -241,16 +242,17 @@ class JournalsTest {
   }
 
   @Test
-  void clustersShareAJournalAndOnlyAReplacementBecomesItsOwner() throws SQLException {
+  void anotherClusterIsRefusedUnlessItHasReplacedTheOwner() throws SQLException {
     BusinessDatabase database = cloned("north");
     JournalDirectory journals = new JournalDirectory(database.access());
-    for (String owner : List.of("a@prod", "b@prod", "c@test", "d@other")) {
+    for (String owner : List.of("a@prod", "b@prod", "c@test")) {
       JournalRegistrar sender = registrar(journals, owner);
       newKey(sender, database, journals, NOW_MS);
       sender.refresh(NOW_MS);
     }
 
-    assertThat(database.access().<String>withJournal(it -> it.owner().cluster())).isEqualTo("b");
+    assertThatThrownBy(() -> newKey(registrar(journals, "d@laptop"), database, journals, NOW_MS))
+        .hasMessageContainingAll("belongs to the cluster b", "./mq table move journal --to d");
   }
 
   private static JournalRegistrar registrar(JournalDirectory journals, String owner) {
