@@ -49,6 +49,7 @@ import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.TableOwner;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -143,6 +144,7 @@ final class CheckpointScenariosTest {
     private final Checkpointer checkpointer;
     private CheckpointSession session;
     private long next = -1;
+    private TableOwner cluster = new TableOwner("production", "mq1");
 
     Instance(Database own) {
       this(Map.of("", own.source));
@@ -157,8 +159,14 @@ final class CheckpointScenariosTest {
               id,
               new CheckpointDatabase(TableSchema.DEFAULT, ProcessedRows.INBOX, () -> tenants),
               CheckpointScenariosTest.this::exchange,
+              () -> cluster,
               time::nanos);
       session = checkpointer.newSession();
+    }
+
+    Instance connect(String clusterId, String address) {
+      cluster = new TableOwner(clusterId, address);
+      return this;
     }
 
     State poll() throws SQLException {
@@ -630,6 +638,66 @@ final class CheckpointScenariosTest {
     instance.consume("C");
 
     assertThat(List.of(database.entries(), upper.entries())).containsExactly("abc", "ABC");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"staging", "test"})
+  void aListenerOfAnotherClusterIsRefusedAndChangesNothing(String address) throws SQLException {
+    new Instance(database).consume("a").checkpointer.leave();
+    List<String> before = database.backUp();
+    Instance stray = new Instance(database).connect("other", address);
+    send("x");
+
+    assertThatThrownBy(stray::poll).hasMessageContaining("table move inbox --to other");
+
+    assertThatThrownBy(stray::process).isInstanceOf(CheckpointPendingException.class);
+    assertThat(database.backUp()).isEqualTo(before);
+  }
+
+  @Test
+  void aRunningListenerStopsWhenItReachesAnotherCluster() throws SQLException {
+    Instance instance = new Instance(database).consume("a").connect("other", "staging");
+    send("x");
+
+    assertThatThrownBy(instance::poll).hasMessageContaining("belongs to the cluster production");
+    assertThatThrownBy(instance::process).isInstanceOf(CheckpointPendingException.class);
+  }
+
+  @Test
+  void aClusterThatReplacesTheOwnerTakesTheInbox() throws SQLException {
+    Instance instance = new Instance(database).consume("a").connect("recreated", "mq1");
+    assertThat(instance.poll()).isEqualTo(State.WAITING);
+    time.advance(Duration.ofSeconds(4));
+
+    instance.consume("b");
+
+    assertThatThrownBy(new Instance(database).connect("other", "staging")::poll)
+        .hasMessageContaining("belongs to the cluster recreated");
+  }
+
+  @Test
+  void aRunningOwnerKeepsItsInboxFromAClusterWithTheSameAddress() throws SQLException {
+    Instance owner = new Instance(database).consume("a");
+    Instance stray = new Instance(database).connect("other", "mq1");
+    assertThat(stray.poll()).isEqualTo(State.WAITING);
+
+    assertThat(owner.poll()).isEqualTo(State.OPEN);
+
+    for (int attempt = 0; attempt < 3; attempt++) {
+      time.advance(Duration.ofMinutes(1));
+      assertThatThrownBy(stray::poll).hasMessageContaining("belongs to the cluster production");
+    }
+  }
+
+  @Test
+  void theServersOfTestsShareAnInbox() throws SQLException {
+    new Instance(database)
+        .connect("first", "test")
+        .consume("a")
+        .connect("second", "test")
+        .consume("b");
+
+    assertThat(database.entries()).isEqualTo("ab");
   }
 
   @Test

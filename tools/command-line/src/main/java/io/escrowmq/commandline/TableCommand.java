@@ -33,6 +33,7 @@ final class TableCommand extends ParentCommand {
   enum Table {
     OUTBOX,
     JOURNAL,
+    INBOX,
     INTAKE
   }
 
@@ -87,7 +88,7 @@ final class TableCommand extends ParentCommand {
     if (owners.isEmpty()) {
       throw new CliException(
           ExitCode.NOT_FOUND,
-          "the database has no outbox, journal or intake",
+          "the database has no outbox, journal, intake or inbox with checkpoints",
           "Check --url and --schema.");
     }
     owners.forEach((table, cluster) ->
@@ -102,7 +103,8 @@ final class TableCommand extends ParentCommand {
         "First stop the processes that use the table with the former cluster."
       })
   int move(
-      @Parameters(paramLabel = "TABLE", description = "outbox, journal or intake") Table table,
+      @Parameters(paramLabel = "TABLE", description = "outbox, journal, inbox or intake")
+          Table table,
       @Option(
               names = "--to",
               paramLabel = "CLUSTER",
@@ -113,7 +115,7 @@ final class TableCommand extends ParentCommand {
       @Mixin DatabaseOptions database) {
     if (cluster.isPresent() == (table == Table.INTAKE)) {
       throw CliException.usage(
-          "an outbox or a journal needs --to, and an intake takes none",
+          "an outbox, a journal or an inbox needs --to, and an intake takes none",
           "Copy the command from the error of the refused process.");
     }
     List<String> script =
@@ -121,6 +123,7 @@ final class TableCommand extends ParentCommand {
             switch (table) {
               case OUTBOX -> it.moveOutbox(cluster.orElseThrow());
               case JOURNAL -> it.moveJournal(cluster.orElseThrow());
+              case INBOX -> it.moveInbox(cluster.orElseThrow());
               case INTAKE -> it.moveIntake();
             });
     if (print) {

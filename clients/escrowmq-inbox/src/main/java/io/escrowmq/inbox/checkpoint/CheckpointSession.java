@@ -2,6 +2,7 @@ package io.escrowmq.inbox.checkpoint;
 
 import io.escrowmq.inbox.checkpoint.CheckpointTable.Address;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.TableOwner;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -38,7 +39,10 @@ public final class CheckpointSession {
     OPEN,
     /** The broker has not accepted the checkpoint yet. */
     WAITING,
-    /** The database has gone back in time, or the group has returned. Ends the session. */
+    /**
+     * The database has gone back in time or is of another cluster, or the group has returned. Ends
+     * the session.
+     */
     REWOUND,
     /** The database is a copy whose original is in use. Ends the session. */
     COPY
@@ -50,6 +54,7 @@ public final class CheckpointSession {
   private record Failure(SQLException cause, long retryNanos) {}
 
   private final Supplier<Map<String, TenantCheckpointer>> listedTenants;
+  private final Supplier<TableOwner> cluster;
   private final TableSchema schema;
   private final LongSupplier nanos;
   private final AtomicLong stamps = new AtomicLong();
@@ -59,9 +64,11 @@ public final class CheckpointSession {
 
   CheckpointSession(
       Supplier<Map<String, TenantCheckpointer>> listedTenants,
+      Supplier<TableOwner> cluster,
       TableSchema schema,
       LongSupplier nanos) {
     this.listedTenants = listedTenants;
+    this.cluster = cluster;
     this.schema = schema;
     this.nanos = nanos;
   }
@@ -104,21 +111,23 @@ public final class CheckpointSession {
                     it,
                     new ExpectedRows(stamps),
                     Collections.synchronizedMap(new WeakHashMap<>()))));
+    TableOwner own = cluster.get();
     List<State> results = new ArrayList<>();
     for (Map.Entry<String, Tenant> tenant : tenants.entrySet()) {
-      checkpoint(tenant.getKey(), tenant.getValue(), stamp).ifPresent(results::add);
+      checkpoint(tenant.getKey(), tenant.getValue(), stamp, own).ifPresent(results::add);
     }
     state = results.isEmpty() ? State.WAITING : Collections.max(results);
     return state == State.OPEN;
   }
 
   /** Returns empty for a failing tenant on which no progress depends. */
-  private Optional<State> checkpoint(String name, Tenant tenant, long stamp) throws SQLException {
+  private Optional<State> checkpoint(String name, Tenant tenant, long stamp, TableOwner own)
+      throws SQLException {
     long startNanos = nanos.getAsLong();
     Failure failure = failures.get(name);
     if (failure == null || startNanos - failure.retryNanos() >= 0) {
       try {
-        State result = tenant.checkpointer().checkpoint(tenant.expected(), stamp);
+        State result = tenant.checkpointer().checkpoint(tenant.expected(), stamp, own);
         failures.remove(name);
         return Optional.of(result);
       } catch (SQLException e) {

@@ -1,16 +1,19 @@
 package io.escrowmq.inbox.checkpoint;
 
+import io.escrowmq.tables.internal.TableOwner;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /** The checkpoints of one instance of a consumer group at one broker. Thread-safe. */
 public final class Checkpointer {
 
   private final CheckpointDatabase database;
+  private final Supplier<TableOwner> cluster;
   private final LongSupplier nanos;
   private final BiFunction<String, DataSource, TenantCheckpointer> factory;
   private final Map<String, TenantCheckpointer> tenants = new ConcurrentSkipListMap<>();
@@ -19,6 +22,7 @@ public final class Checkpointer {
    * Creates an instance without contacting the database or the broker.
    *
    * @param member a random id of this process
+   * @param cluster requests the id of the broker's cluster, and throws without an answer
    * @param nanos a monotonic clock
    */
   public Checkpointer(
@@ -27,7 +31,9 @@ public final class Checkpointer {
       String member,
       CheckpointDatabase database,
       CheckpointBroker broker,
+      Supplier<TableOwner> cluster,
       LongSupplier nanos) {
+    this.cluster = cluster;
     this.database = database;
     this.nanos = nanos;
     this.factory =
@@ -44,7 +50,7 @@ public final class Checkpointer {
    * Begins a session. The consumer must have dropped the messages and offsets of the previous one.
    */
   public CheckpointSession newSession() {
-    return new CheckpointSession(this::currentTenants, database.schema(), nanos);
+    return new CheckpointSession(this::currentTenants, cluster, database.schema(), nanos);
   }
 
   private Map<String, TenantCheckpointer> currentTenants() {

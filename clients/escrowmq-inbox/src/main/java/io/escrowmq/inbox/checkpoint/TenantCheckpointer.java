@@ -9,7 +9,9 @@ import io.escrowmq.inbox.checkpoint.CheckpointSession.State;
 import io.escrowmq.inbox.checkpoint.CheckpointTable.Address;
 import io.escrowmq.inbox.checkpoint.CheckpointTable.Row;
 import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.internal.TableOwner;
 import java.sql.SQLException;
+import java.sql.SQLNonTransientException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,7 @@ final class TenantCheckpointer {
   private final CheckpointBroker broker;
   private final String member;
   private final LongSupplier nanos;
+  private final InboxOwnership ownership;
   private volatile Address address = new Address("", "");
 
   /** The checkpoint that the broker has reported as outdated. */
@@ -52,6 +55,7 @@ final class TenantCheckpointer {
     this.broker = broker;
     this.member = member;
     this.nanos = nanos;
+    this.ownership = new InboxOwnership(table.database().schema(), nanos);
     this.refreshNanos = nanos.getAsLong();
   }
 
@@ -70,11 +74,28 @@ final class TenantCheckpointer {
   /**
    * Covers the transactions up to a stamp. Any instance's checkpoint covers them if it was written
    * after this call began, the database still has their rows afterwards, and the broker accepts it.
+   *
+   * @throws SQLNonTransientException if the inbox belongs to another cluster
    */
-  synchronized State checkpoint(ExpectedRows expected, long stamp) throws SQLException {
+  synchronized State checkpoint(ExpectedRows expected, long stamp, TableOwner cluster)
+      throws SQLException {
     if (expected.checkpoint().isEmpty() || isRefreshDue()) {
       address = query(connection -> Address.of(connection, table.database().schema()));
     }
+    InboxOwnership.Decision decision = query(connection -> ownership.decide(connection, cluster));
+    if (decision.admitted()) {
+      return exchange(expected, stamp);
+    }
+    if (expected.checkpoint().isPresent()) {
+      return State.REWOUND;
+    }
+    if (decision.refusal().isPresent()) {
+      throw new SQLNonTransientException(decision.refusal().get());
+    }
+    return State.WAITING;
+  }
+
+  private State exchange(ExpectedRows expected, long stamp) throws SQLException {
     List<String> keys = expected.keysUntil(stamp);
     Row row = read();
     long firstSequence = row.checkpoint().sequence();

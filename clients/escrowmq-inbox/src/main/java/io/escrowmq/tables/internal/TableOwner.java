@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The cluster that an outbox, a journal or an intake belongs to, and the rule for other clusters. A
- * table stores its owner as the text {@code CLUSTER@ADDRESS}.
+ * The cluster that an outbox, a journal, an inbox or an intake belongs to, and the rule for other
+ * clusters. A table stores its owner as the text {@code CLUSTER@ADDRESS}.
  *
  * @param cluster the cluster's id; empty if the server has none or has not answered
  * @param address {@code HOST:PORT} with a hash of the host's name for a server on localhost, {@code
@@ -126,7 +126,7 @@ public record TableOwner(String cluster, String address) {
     return cluster.isEmpty() || tunnel ? recorded : this;
   }
 
-  /** Returns the cause and the remedy for a refused table of the kind outbox or journal. */
+  /** Returns the cause and the remedy for a refused table of the kind outbox, journal or inbox. */
   public String refusal(String kind, TableOwner recorded) {
     String cause =
         "the %s belongs to the cluster %s, but this process is connected to "
@@ -134,8 +134,12 @@ public record TableOwner(String cluster, String address) {
     return cluster.isEmpty()
         ? cause + "a server without a cluster id. Correct the server address, or upgrade the server"
         : cause
-            + "the cluster %s. Correct the server address or the database URL. To move the table with its unsent messages, run './mq table move %s --to %s --url JDBC_URL'"
-                .formatted(cluster, kind, cluster);
+            + "the cluster %s. Correct the server address or the database URL. To move the table%s, run './mq table move %s --to %s --url JDBC_URL'"
+                .formatted(
+                    cluster,
+                    kind.equals("inbox") ? "" : " with its unsent messages",
+                    kind,
+                    cluster);
   }
 
   private boolean isOnThisHost() {

@@ -5,6 +5,7 @@ import io.escrowmq.storage.jdbc.database.JdbcUrl;
 import io.escrowmq.storage.jdbc.database.PrimaryConnector;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.InboxOwnerRow;
 import io.escrowmq.tables.internal.JournalTable;
 import io.escrowmq.tables.internal.OwnerRows;
 import io.escrowmq.tables.internal.Sql;
@@ -42,6 +43,9 @@ public final class ApplicationDatabase {
       Map<String, String> owners = new TreeMap<>();
       if (exists(connection, JournalTable.NAME)) {
         owners.put("journal", new JournalTable(schema, connection).owner().cluster());
+      }
+      if (exists(connection, InboxOwnerRow.TABLE)) {
+        owners.put("inbox", InboxOwnerRow.read(schema, connection).owner().cluster());
       }
       if (exists(connection, "escrow_outbox_relay")) {
         owners.put(

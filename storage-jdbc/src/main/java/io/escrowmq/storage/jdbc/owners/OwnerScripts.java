@@ -2,6 +2,7 @@ package io.escrowmq.storage.jdbc.owners;
 
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.InboxOwnerRow;
 import io.escrowmq.tables.internal.JournalTable;
 import io.escrowmq.tables.internal.OwnerRows;
 import io.escrowmq.tables.internal.TableOwner;
@@ -34,6 +35,13 @@ public record OwnerScripts(TableSchema schema) {
             .formatted(journal, JournalTable.OWNER_ROW),
         "insert into %s (tx_id, state) values ('%s%s', 'J')"
             .formatted(journal, JournalTable.OWNER_ROW, ownerText(cluster)));
+  }
+
+  /** Keeps the checkpoints, to which the groups of a copied store return. */
+  public List<String> moveInbox(String cluster) {
+    return List.of(
+        "update %s set message_key = '%s' where %s"
+            .formatted(schema.qualify(InboxOwnerRow.TABLE), ownerText(cluster), InboxOwnerRow.KEY));
   }
 
   /** Frees an intake for the next server that starts. */

@@ -319,6 +319,24 @@ final class CheckpointsIT {
   }
 
   @Test
+  void theInboxOfAnotherClusterReceivesNothingUntilItIsMoved() throws SQLException {
+    Database database = postgres(name);
+    database.sql.update(
+        "insert into escrow_inbox_checkpoint values ('-', '-', 'owner', 0, 2, 0, '-', 'production@mq1')");
+    send(0, 1);
+
+    EscrowListeners listeners =
+        start(database, InOrder.class, "half").getBean(EscrowListeners.class);
+
+    until(() -> listeners.problems().toString().contains("belongs to the cluster production"));
+    assertThat(database.entries()).isEmpty();
+    String cluster =
+        listeners.problems().toString().replaceFirst("(?s).*move inbox --to (\\w+).*", "$1");
+    database.sql.update("update escrow_inbox_checkpoint set message_key = ?", cluster + "@");
+    until(() -> database.entries().equals(texts(0, 1)));
+  }
+
+  @Test
   void theSettingIsRefusedWithoutItsTableOrADatabase() {
     ApplicationContextRunner application =
         new ApplicationContextRunner()

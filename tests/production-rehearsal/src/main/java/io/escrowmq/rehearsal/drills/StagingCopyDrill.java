@@ -41,8 +41,13 @@ final class StagingCopyDrill implements Drill {
     site.staging().start(site);
     BankDatabase debit = load.banks().launcher().connect(copyOf(BankService.DEBIT_BANK));
     runCopiesOnProductionBrokers(site, load, debit);
-    runProductionDatabaseOnStagingBroker(site, load);
-    runStaging(site, load, debit);
+    List<BankApplication> staging = startCopies(site, load, site.staging().server());
+    runStaging(site, load, debit, staging.getFirst());
+    // Without staging's receivers, only the owner keeps production's databases out of the groups.
+    staging.stream().skip(1).forEach(BankApplication::kill);
+    List<StandingOrder> _ = awaitNewOrders(debit);
+    staging.getFirst().kill();
+    runProductionDatabasesOnStagingBroker(site, load);
     site.staging().stop();
     RecoveryEvents events = new RecoveryEvents(site);
     events.close(events.ofKind("COPY_REFUSED"));
@@ -62,27 +67,12 @@ final class StagingCopyDrill implements Drill {
     require("the copy has credited no payment of production", credit.paymentIds().equals(copied));
   }
 
-  private static void runProductionDatabaseOnStagingBroker(Site site, Load load) throws Exception {
-    BankService service = BankService.DEBIT_BANK;
-    BankApplication application =
-        load.banks()
-            .launcher()
-            .start(
-                service,
-                site.staging().server(),
-                site.applicationDatabases().url(service.database()));
-    application.awaitLog("is refused production's outbox", CLUSTER_IN_REFUSAL);
-    load.awaitProgress();
-    load.recount();
-    application.kill();
-  }
-
-  private static void runStaging(Site site, Load load, BankDatabase debit) throws Exception {
+  private static void runStaging(
+      Site site, Load load, BankDatabase debit, BankApplication debitBank) throws Exception {
     Machine server = site.staging().server();
-    List<BankApplication> copies = startCopies(site, load, server);
     server.setVariable(
-        "CLUSTER", copies.getFirst().awaitLog("is refused the copied outbox", CLUSTER_IN_REFUSAL));
-    for (BankService service : List.of(BankService.DEBIT_BANK, BankService.CREDIT_BANK)) {
+        "CLUSTER", debitBank.awaitLog("is refused the copied outbox", CLUSTER_IN_REFUSAL));
+    for (BankService service : BankService.values()) {
       server.setVariable(
           "APPLICATION_URL", site.applicationDatabases().administratorUrl(copyOf(service)));
       server.follow("move-tables");
@@ -94,7 +84,23 @@ final class StagingCopyDrill implements Drill {
         () -> ledger.standingOrders().containsAll(own));
     load.awaitProgress();
     load.recount();
-    copies.forEach(BankApplication::kill);
+  }
+
+  /** Staging's broker has unread payments, whose credits the recount would find. */
+  private static void runProductionDatabasesOnStagingBroker(Site site, Load load) throws Exception {
+    List<BankApplication> applications =
+        load.banks()
+            .launcher()
+            .startAll(
+                site.staging().server(),
+                service -> site.applicationDatabases().url(service.database()));
+    applications.getFirst().awaitLog("is refused production's outbox", CLUSTER_IN_REFUSAL);
+    for (BankApplication application : applications) {
+      application.awaitLog("is refused production's inbox", "table move inbox --to");
+    }
+    load.awaitProgress();
+    load.recount();
+    applications.forEach(BankApplication::kill);
   }
 
   private static List<StandingOrder> awaitNewOrders(BankDatabase debit) throws Exception {

@@ -5,12 +5,22 @@ import io.escrowmq.simulation.cluster.TransferService.Role;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
 import io.escrowmq.spi.protocol.checkpoints.InboxCheckpoint;
+import io.escrowmq.tables.internal.TableOwner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Set;
 
 /** Carries a listener's checkpoints to a simulated broker. */
 record CheckpointTransport(ClusterClient client, Role role, int shard) implements CheckpointBroker {
+  /** Requests the cluster's id. */
+  TableOwner cluster(String address) {
+    return client
+        .attempt(shard, it -> it.offsets().positions().identity())
+        .map(it -> TableOwner.reachedAt(List.of(address)).withCluster(it.clusterId()))
+        .orElseThrow(() -> new UncheckedIOException(new IOException("the request has failed")));
+  }
+
   @Override
   public CheckpointBroker.Response exchange(CheckpointBroker.Request request) {
     var stored = request.checkpoint();

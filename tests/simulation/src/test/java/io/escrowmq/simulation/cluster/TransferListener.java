@@ -75,13 +75,15 @@ final class TransferListener {
     this.group = service.role().group();
     this.client = new ClusterClient(cluster, process.toString());
     this.connection = ClusterClient.connection(process.toString());
+    CheckpointTransport transport = new CheckpointTransport(client, service.role(), shard);
     this.checkpointer =
         new Checkpointer(
             group,
             SimulatedServer.brokerOf(shard),
             Long.toHexString(process.random().nextLong()),
             CheckpointDatabase.of(service.database().pool(process::delay)),
-            new CheckpointTransport(client, service.role(), shard),
+            transport,
+            () -> transport.cluster(cluster.name()),
             process::nanos);
     this.current = newSession();
   }

@@ -91,7 +91,9 @@ public final class CheckpointSupervisor {
         name -> {
           RemoteCheckpointBroker remote = new RemoteCheckpointBroker(client, name, group, topics);
           return new Broker(
-              remote, new Checkpointer(group, name, member, tables, remote, System::nanoTime));
+              remote,
+              new Checkpointer(
+                  group, name, member, tables, remote, remote::cluster, System::nanoTime));
         };
   }
 
@@ -153,7 +155,8 @@ public final class CheckpointSupervisor {
           onCopy();
         } else if (end == State.REWOUND) {
           log.warn(
-              "The database of group {} has gone back in time; the group subscribes again", group);
+              "The database of group {} has gone back in time, or its cluster has changed; the group subscribes again",
+              group);
         }
       }
     } catch (InterruptedException e) {

@@ -30,6 +30,7 @@ final class CheckpointWorker {
       new AtomicReference<>(new CompletableFuture<>());
   private volatile boolean closed;
   private volatile Optional<String> problem = Optional.empty();
+  private String loggedCause = "";
 
   private CheckpointWorker(String name, CheckpointSession session) {
     this.name = name;
@@ -100,9 +101,12 @@ final class CheckpointWorker {
     } catch (RuntimeException e) { // includes a failure of the application's list of tenants
       failure = Optional.of(String.valueOf(e.getMessage()));
     }
-    if (failure.isPresent() && problem.isEmpty() && !closed) {
+    // The message of one cause can vary in durations and counts.
+    String cause = failure.orElse("").replaceAll("\\d", "");
+    if (failure.isPresent() && !cause.equals(loggedCause) && !closed) {
       log.warn("The checkpoints of {} fail, and are retried: {}", name, failure.get());
     }
+    loggedCause = cause;
     problem = failure.map(it -> "the checkpoints of " + name + " fail: " + it);
     return accepted;
   }

@@ -1,11 +1,14 @@
 package io.escrowmq.spring.internal.checkpoints;
 
 import io.escrowmq.inbox.checkpoint.CheckpointBroker;
+import io.escrowmq.light.ClientLogin;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.tables.internal.TableOwner;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +33,15 @@ final class RemoteCheckpointBroker implements CheckpointBroker {
   /** Returns the broker's time of the group's last return, or 0. */
   long returnedAtMs() {
     return returnedAtMs.get();
+  }
+
+  /** Requests the cluster's id each time, because a server can be replaced at its address. */
+  TableOwner cluster() {
+    StoreIdentity store =
+        Wire.await(client.wire().storeIdentity(broker))
+            .orElseThrow(() -> Wire.unsupported(CheckpointSupervisor.UNSUPPORTED));
+    return TableOwner.reachedAt(ClientLogin.of(client.get()).nameServers())
+        .withCluster(store.clusterId());
   }
 
   @Override

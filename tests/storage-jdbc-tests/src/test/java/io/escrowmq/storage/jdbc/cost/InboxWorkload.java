@@ -179,7 +179,15 @@ public final class InboxWorkload implements Workload {
     CheckpointDatabase database =
         new CheckpointDatabase(TableSchema.DEFAULT, rows, () -> Map.of("", source));
     CheckpointSession session =
-        new Checkpointer(group, "broker", "member", database, broker, () -> 0).newSession();
+        new Checkpointer(
+                group,
+                "broker",
+                "member",
+                database,
+                broker,
+                () -> new TableOwner("cluster", group),
+                () -> 0)
+            .newSession();
     assertThat(session.checkpoint()).isTrue();
     session.begin(source.getConnection()).committed(List.of(key));
     assertThat(session.checkpoint()).isTrue();
