@@ -5,6 +5,7 @@ import io.escrowmq.spi.protocol.JointServices.Added;
 import io.escrowmq.spi.protocol.JointServices.OpenRequest;
 import io.escrowmq.spi.protocol.JointServices.Opened;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -104,19 +105,24 @@ final class MultiMessageAppender {
 
   /** Opens a transaction that has moved here from another shard. */
   CompletionStage<Opened> adopt(OpenRequest request, TxHandle handle) {
-    return open(request, handle, effects::adopted);
+    return open(request, handle, List.of(), effects::adopted);
   }
 
-  CompletionStage<Opened> open(OpenRequest request, TxHandle handle) {
-    return open(request, handle, effects::held);
+  CompletionStage<Opened> open(OpenRequest request, TxHandle handle, List<Mutation> keyRows) {
+    return open(request, handle, keyRows, effects::held);
   }
 
   private CompletionStage<Opened> open(
-      OpenRequest request, TxHandle handle, Consumer<TransactionStateMachine.Held> onHeld) {
+      OpenRequest request,
+      TxHandle handle,
+      List<Mutation> keyRows,
+      Consumer<TransactionStateMachine.Held> onHeld) {
     long nowMs = effects.time().nowMs();
     HalfMessage half = anchorOf(request, nowMs);
     TransactionStateMachine.Held held = holdAnchor(half, handle, nowMs);
-    return writeAnchor(half, held, held.batch(), onHeld);
+    WriteBatch batch =
+        WriteBatch.builder().addAll(held.batch().mutations()).addAll(keyRows).build();
+    return writeAnchor(half, held, batch, onHeld);
   }
 
   /**

@@ -111,7 +111,7 @@ public final class MultiMessageCoordinator {
   /** Opens a transaction, or returns the one that is already open under this key. */
   public CompletionStage<Opened> open(OpenRequest request) {
     TxHandle handle = handleOf(request);
-    return GuardedStages.guarded(() -> appender.open(request, handle));
+    return GuardedStages.guarded(() -> appender.open(request, handle, List.of()));
   }
 
   /**
@@ -277,7 +277,7 @@ public final class MultiMessageCoordinator {
             });
   }
 
-  private static void checkKey(String key) {
+  static void checkKey(String key) {
     if (key.isEmpty() || key.getBytes(UTF_8).length > MAX_KEY_BYTES) {
       throw MultiMessageErrors.badKey(
           "a transaction key must have 1 to " + MAX_KEY_BYTES + " bytes of UTF-8: '" + key + "'");

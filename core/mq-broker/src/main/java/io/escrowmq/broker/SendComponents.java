@@ -1,5 +1,6 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.catalog.PlacedTopic;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.runtime.IdGenerator;
@@ -12,12 +13,14 @@ import io.escrowmq.broker.sending.MultiMessageTxService;
 import io.escrowmq.broker.sending.RecordBatchSender;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.sending.ReplyForwarder;
+import io.escrowmq.broker.sending.RoutedKeyLookup;
 import io.escrowmq.broker.sending.SendBackDeduplicator;
 import io.escrowmq.broker.sending.SendDeduplicator;
 import io.escrowmq.broker.sending.SendService;
 import io.escrowmq.broker.sending.SingleMessageSender;
 import io.escrowmq.broker.sending.TransactionService;
 import io.escrowmq.spi.protocol.BrokerIdentity;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import java.util.function.Supplier;
 
 /** Creates and wires the components that admit and store messages. */
@@ -95,8 +98,7 @@ public final class SendComponents {
             deduplicator,
             core.counters(),
             core.settings().limits().maxMessageBytes()),
-        new MultiMessageTxService(
-            core.coordinator().multiMessage(), admission, core.admissionControl(), core.counters()),
+        multiMessage(core, admission),
         admission,
         core.admissionControl(),
         delayed,
@@ -116,5 +118,19 @@ public final class SendComponents {
         idGenerator,
         encoder,
         core.runtime().time());
+  }
+
+  private static MultiMessageTxService multiMessage(BrokerCore core, MessageAdmission admission) {
+    RoutedKeyLookup routedKeys =
+        new RoutedKeyLookup(
+            core.runtime().peers(),
+            core.runtime().workers(),
+            () -> core.catalog().image().topic(SagaDesk.TOPIC).map(PlacedTopic::layout));
+    return new MultiMessageTxService(
+        core.coordinator().multiMessage(),
+        admission,
+        core.admissionControl(),
+        core.counters(),
+        routedKeys);
   }
 }

@@ -38,7 +38,7 @@ public record StoreFeatures(Map<String, String> descriptions) {
               ClusterCatalog.FEATURE_TABLE,
               "the catalog of a cluster with several shards",
               MovedTransactionRows.TABLE,
-              "transactions that have moved between shards",
+              "transactions that were routed or moved between shards",
               "topic-layouts",
               "the queue ends of resized topics"));
 

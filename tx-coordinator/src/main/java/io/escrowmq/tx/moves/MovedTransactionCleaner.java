@@ -6,13 +6,14 @@ import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletes the rows of moved transactions after the decision retention. Owned by the check
- * scheduler's thread.
+ * Deletes the rows of moved transactions and routed keys after the decision retention. Owned by the
+ * check scheduler's thread.
  */
 public final class MovedTransactionCleaner {
 
@@ -38,7 +39,9 @@ public final class MovedTransactionCleaner {
       return completedFuture(false);
     }
     nextMs = nowMs + INTERVAL_MS;
-    List<Mutation> batch = new MovedTransactionRows(storage).deleteForgotten(MAX_MOVES_PER_PASS);
+    List<Mutation> batch =
+        new ArrayList<>(new MovedTransactionRows(storage).deleteForgotten(MAX_MOVES_PER_PASS));
+    batch.addAll(RoutedKeyRows.deleteForgotten(storage, MAX_MOVES_PER_PASS, nowMs));
     unfinished = batch.size() >= MAX_MOVES_PER_PASS;
     return batch.isEmpty()
         ? completedFuture(false)

@@ -26,23 +26,50 @@ public final class MultiMessageTxService implements JointServices, TransactionMo
   private final MessageAdmission admission;
   private final BrokerAdmissionControl admissionControl;
   private final BrokerCounters counters;
+  private final RoutedKeyLookup routedKeys;
 
   public MultiMessageTxService(
       MultiMessageCoordinator transactions,
       MessageAdmission admission,
       BrokerAdmissionControl admissionControl,
-      BrokerCounters counters) {
+      BrokerCounters counters,
+      RoutedKeyLookup routedKeys) {
     this.transactions = transactions;
     this.admission = admission;
     this.admissionControl = admissionControl;
     this.counters = counters;
+    this.routedKeys = routedKeys;
   }
 
   @Override
   public CompletionStage<Opened> open(OpenRequest request) {
     return admissionControl.serve(() -> {
       TopicNames.checkGroup(request.producerGroup());
-      return transactions.open(request);
+      TxHandle _ = transactions.handleOf(request); // validates the key
+      return routedKeys
+          .isOpenedElsewhere(request.producerGroup(), request.key())
+          .thenCompose(routed -> {
+            if (routed) {
+              throw new BrokerException(
+                  ErrorCode.TRANSACTION_DUPLICATE,
+                  "transaction "
+                      + request.key()
+                      + " was already opened for the whole cluster, on another broker",
+                  "Repeat the request at the cluster-wide HTTP port, or in the REST API without naming a broker. For a new transaction, use a new key.");
+            }
+            return transactions.open(request);
+          });
+    });
+  }
+
+  @Override
+  public CompletionStage<Opened> openRouted(OpenRequest request) {
+    return admissionControl.serve(() -> {
+      TopicNames.checkGroup(request.producerGroup());
+      // The key's rows are a store feature, which a single shard must not need.
+      return routedKeys.hasOtherShards()
+          ? transactions.moves().openRouted(request)
+          : transactions.open(request);
     });
   }
 

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,17 @@ public record TransactionHandlers(
 
   /** {@code POST transactions}. */
   public CompletionStage<OpenResponse> open(OpenRequest request) {
+    return openWith(request, multiMessage()::open);
+  }
+
+  /** See {@link TransactionMoves#openRouted}. */
+  public CompletionStage<OpenResponse> openRouted(OpenRequest request) {
+    return openWith(request, moves()::openRouted);
+  }
+
+  private CompletionStage<OpenResponse> openWith(
+      OpenRequest request,
+      Function<JointServices.OpenRequest, CompletionStage<JointServices.Opened>> opener) {
     Optional<Duration> immunity =
         Optional.ofNullable(request.checkImmunitySeconds()).map(Duration::ofSeconds);
     if (immunity.filter(Duration::isNegative).isPresent()) {
@@ -85,8 +97,8 @@ public record TransactionHandlers(
     }
     String group = required("group", request.group());
     String key = required("key", request.key());
-    return multiMessage()
-        .open(new JointServices.OpenRequest(group, key, identity, immunity))
+    return opener
+        .apply(new JointServices.OpenRequest(group, key, identity, immunity))
         .thenApply(it -> new OpenResponse(it.transactionId(), it.repeated()));
   }
 

@@ -72,6 +72,12 @@ record CheckedMultiMessageTx(
   }
 
   @Override
+  public CompletionStage<Opened> openRouted(OpenRequest request) {
+    return PermissionChecker.checkThenCall(
+        () -> requireProducer(request.producerGroup()), () -> joint.moves().openRouted(request));
+  }
+
+  @Override
   public CompletionStage<KeyLookup> find(String producerGroup, String key) {
     return PermissionChecker.checkThenCall(
         () -> requireProducer(producerGroup), () -> joint.moves().find(producerGroup, key));

@@ -117,6 +117,20 @@ public sealed interface TransactionCall<R> {
     }
   }
 
+  /** See {@link TransactionMoves#openRouted}. */
+  record OpenRouted(TransactionHandlers.OpenRequest request)
+      implements TransactionCall<TransactionHandlers.OpenResponse> {
+    @Override
+    public CompletionStage<TransactionHandlers.OpenResponse> run(TransactionHandlers handlers) {
+      return handlers.openRouted(request);
+    }
+
+    @Override
+    public Class<TransactionHandlers.OpenResponse> resultType() {
+      return TransactionHandlers.OpenResponse.class;
+    }
+  }
+
   /** See {@link TransactionMoves#find}. */
   record Find(String group, String key) implements TransactionCall<TransactionMoves.KeyLookup> {
     @Override

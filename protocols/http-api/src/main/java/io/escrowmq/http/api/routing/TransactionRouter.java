@@ -95,7 +95,8 @@ public final class TransactionRouter {
       case TransactionCall.End it -> atHolder(it, it.id(), it.request().group());
       case TransactionCall.AnswerCheck it -> atHolder(it, it.handle(), it.group());
       case TransactionCall.OpenChecks it -> openChecks(it);
-      case TransactionCall.Find _,
+      case TransactionCall.OpenRouted _,
+          TransactionCall.Find _,
           TransactionCall.Locate _,
           TransactionCall.Move _,
           TransactionCall.Adopt _ ->
@@ -117,7 +118,7 @@ public final class TransactionRouter {
             ? Optional.of(Map.entry(home, atHome))
             : findElsewhere(find, atHome.transactionId(), homes);
     if (known.isEmpty()) {
-      return await(transport.call(home, call));
+      return await(transport.call(home, new TransactionCall.OpenRouted(call.request())));
     }
     KeyLookup found = known.get().getValue();
     int _ = follow(known.get().getKey(), found.location().orElseThrow()).requireOpen(key);

@@ -1,0 +1,102 @@
+package io.escrowmq.broker;
+
+import static io.escrowmq.broker.BrokerFixture.codeOf;
+import static io.escrowmq.broker.BrokerFixture.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.tx.moves.MovedTransactionCleaner;
+import io.escrowmq.tx.moves.MovedTransactionRows;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** One transaction key, used through a router and directly at a shard. */
+final class RoutedTransactionKeyTest {
+  /** Routers open the keys "b" and "d" on shard 0. */
+  private static final JointServices.OpenRequest REQUEST = request("b");
+
+  private final CatalogCluster cluster = new CatalogCluster(2);
+
+  @BeforeEach
+  void activateCatalog() {
+    cluster.settle();
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void anotherShardRefusesARoutedKeyEvenWhileItsShardIsUnserved() {
+    String id = get(shard(0).moves().openRouted(REQUEST)).transactionId();
+    assertThat(get(shard(0).open(REQUEST)).transactionId()).isEqualTo(id);
+    assertRefused(REQUEST);
+    get(
+        shard(1)
+            .moves()
+            .adopt(get(shard(0).moves().move(id, "producers", 1)).move().orElseThrow()));
+    cluster.stop(0);
+    assertRefused(REQUEST);
+  }
+
+  @Test
+  void theDirectClientsOfTwoShardsStayIndependent() {
+    get(shard(0).open(REQUEST));
+    assertThat(get(shard(1).open(REQUEST)).repeated()).isFalse();
+    cluster.unreadable.add(0);
+    assertThat(get(shard(1).open(request("d"))).repeated()).isFalse();
+  }
+
+  @Test
+  void aRoutedKeyIsForgottenWithItsDecisionAlsoBehindAnUndecidedOne() {
+    get(shard(0).moves().openRouted(request("d")));
+    cluster.settle();
+    get(shard(0).moves().openRouted(REQUEST));
+    cluster.settle();
+    String id = get(shard(0).moves().openRouted(REQUEST)).transactionId();
+    get(
+        shard(0)
+            .end(
+                new JointServices.EndRequest(
+                    id,
+                    "producers",
+                    "client",
+                    TransactionServices.Decision.ROLLBACK,
+                    Optional.empty(),
+                    false)));
+    cleanUpAfter(Duration.ofSeconds(1));
+    assertRefused(REQUEST);
+
+    cleanUpAfter(Duration.ofDays(8));
+
+    assertThat(get(shard(1).open(REQUEST)).repeated()).isFalse();
+    assertRefused(request("d"));
+    assertThat(TableScan.all(cluster.storage(0).tables(), MovedTransactionRows.TABLE)).hasSize(2);
+  }
+
+  private void cleanUpAfter(Duration duration) {
+    cluster.manual.advance(duration);
+    cluster.storage(0).maintenance().retain();
+    get(new MovedTransactionCleaner(cluster.storage(0)).cleanUp(cluster.time().nowMs()));
+  }
+
+  private void assertRefused(JointServices.OpenRequest request) {
+    assertThat(codeOf(() -> get(shard(1).open(request))))
+        .isEqualTo(ErrorCode.TRANSACTION_DUPLICATE);
+  }
+
+  private JointServices shard(int number) {
+    return cluster.broker(number).sending().multiMessageTransactions();
+  }
+
+  private static JointServices.OpenRequest request(String key) {
+    return new JointServices.OpenRequest("producers", key, "client", Optional.empty());
+  }
+}
