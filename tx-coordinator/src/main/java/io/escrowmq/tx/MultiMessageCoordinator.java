@@ -20,6 +20,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.DecisionLoop.Step;
+import io.escrowmq.tx.moves.RoutedKeyRows;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.MultiMessageEntry;
 import io.escrowmq.tx.requests.TxHandle;
@@ -112,6 +113,15 @@ public final class MultiMessageCoordinator {
   public CompletionStage<Opened> open(OpenRequest request) {
     TxHandle handle = handleOf(request);
     return GuardedStages.guarded(() -> appender.open(request, handle, List.of()));
+  }
+
+  /** See {@link JointServices#openRouted}. */
+  public CompletionStage<Opened> openRouted(OpenRequest request) {
+    TxHandle handle = handleOf(request);
+    List<Mutation> rows =
+        RoutedKeyRows.put(
+            request.producerGroup(), request.key(), handle.holdId(), effects.time().nowMs());
+    return GuardedStages.guarded(() -> appender.open(request, handle, rows));
   }
 
   /**
@@ -277,7 +287,7 @@ public final class MultiMessageCoordinator {
             });
   }
 
-  static void checkKey(String key) {
+  private static void checkKey(String key) {
     if (key.isEmpty() || key.getBytes(UTF_8).length > MAX_KEY_BYTES) {
       throw MultiMessageErrors.badKey(
           "a transaction key must have 1 to " + MAX_KEY_BYTES + " bytes of UTF-8: '" + key + "'");

@@ -11,10 +11,8 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.DecisionLoop.Step;
 import io.escrowmq.tx.moves.MovedTransactionRows;
-import io.escrowmq.tx.moves.RoutedKeyRows;
 import io.escrowmq.tx.requests.TxHandle;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -44,16 +42,6 @@ final class MultiMessageMover implements TransactionMoves {
     this.effects = effects;
     this.loop = loop;
     this.appender = appender;
-  }
-
-  @Override
-  public CompletionStage<JointServices.Opened> openRouted(JointServices.OpenRequest request) {
-    MultiMessageCoordinator.checkKey(request.key());
-    TxHandle handle = handleGenerator.multiMessage(request.producerGroup(), request.key());
-    List<Mutation> rows =
-        RoutedKeyRows.put(
-            request.producerGroup(), request.key(), handle.holdId(), effects.time().nowMs());
-    return GuardedStages.guarded(() -> appender.open(request, handle, rows));
   }
 
   @Override

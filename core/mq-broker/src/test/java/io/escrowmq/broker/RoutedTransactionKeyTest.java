@@ -35,7 +35,7 @@ final class RoutedTransactionKeyTest {
 
   @Test
   void anotherShardRefusesARoutedKeyEvenWhileItsShardIsUnserved() {
-    String id = get(shard(0).moves().openRouted(REQUEST)).transactionId();
+    String id = get(shard(0).openRouted(REQUEST)).transactionId();
     assertThat(get(shard(0).open(REQUEST)).transactionId()).isEqualTo(id);
     assertRefused(REQUEST);
     get(
@@ -56,11 +56,11 @@ final class RoutedTransactionKeyTest {
 
   @Test
   void aRoutedKeyIsForgottenWithItsDecisionAlsoBehindAnUndecidedOne() {
-    get(shard(0).moves().openRouted(request("d")));
+    get(shard(0).openRouted(request("d")));
     cluster.settle();
-    get(shard(0).moves().openRouted(REQUEST));
+    get(shard(0).openRouted(REQUEST));
     cluster.settle();
-    String id = get(shard(0).moves().openRouted(REQUEST)).transactionId();
+    String id = get(shard(0).openRouted(REQUEST)).transactionId();
     get(
         shard(0)
             .end(

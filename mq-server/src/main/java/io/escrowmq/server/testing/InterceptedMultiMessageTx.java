@@ -55,6 +55,11 @@ final class InterceptedMultiMessageTx implements JointServices {
   }
 
   @Override
+  public CompletionStage<Opened> openRouted(OpenRequest request) {
+    return transactions.openRouted(request);
+  }
+
+  @Override
   public TransactionMoves moves() {
     return transactions.moves();
   }

@@ -75,6 +75,11 @@ public interface JointServices {
         new UnsupportedOperationException("this broker does not list undecided transactions"));
   }
 
+  /** Like {@link #open}, for a whole cluster: the other shards then refuse to open the key. */
+  default CompletionStage<Opened> openRouted(OpenRequest request) {
+    return open(request);
+  }
+
   /** Returns the service that moves transactions between the shards of a cluster. */
   default TransactionMoves moves() {
     throw new UnsupportedOperationException("this broker does not move transactions");

@@ -194,6 +194,11 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
       }
 
       @Override
+      public CompletionStage<Opened> openRouted(OpenRequest request) {
+        return joint.openRouted(request);
+      }
+
+      @Override
       public TransactionMoves moves() {
         return joint.moves();
       }

@@ -68,7 +68,7 @@ public final class MultiMessageTxService implements JointServices, TransactionMo
       TopicNames.checkGroup(request.producerGroup());
       // The key's rows are a store feature, which a single shard must not need.
       return routedKeys.hasOtherShards()
-          ? transactions.moves().openRouted(request)
+          ? transactions.openRouted(request)
           : transactions.open(request);
     });
   }

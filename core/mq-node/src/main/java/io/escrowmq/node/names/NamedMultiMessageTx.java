@@ -68,6 +68,11 @@ final class NamedMultiMessageTx implements JointServices {
   }
 
   @Override
+  public CompletionStage<Opened> openRouted(OpenRequest request) {
+    return joint().openRouted(request);
+  }
+
+  @Override
   public TransactionMoves moves() {
     return joint().moves();
   }

@@ -80,9 +80,9 @@ public record TransactionHandlers(
     return openWith(request, multiMessage()::open);
   }
 
-  /** See {@link TransactionMoves#openRouted}. */
+  /** See {@link JointServices#openRouted}. */
   public CompletionStage<OpenResponse> openRouted(OpenRequest request) {
-    return openWith(request, moves()::openRouted);
+    return openWith(request, multiMessage()::openRouted);
   }
 
   private CompletionStage<OpenResponse> openWith(

@@ -74,7 +74,7 @@ record CheckedMultiMessageTx(
   @Override
   public CompletionStage<Opened> openRouted(OpenRequest request) {
     return PermissionChecker.checkThenCall(
-        () -> requireProducer(request.producerGroup()), () -> joint.moves().openRouted(request));
+        () -> requireProducer(request.producerGroup()), () -> joint.openRouted(request));
   }
 
   @Override

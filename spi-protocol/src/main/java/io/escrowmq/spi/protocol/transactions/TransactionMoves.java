@@ -1,6 +1,5 @@
 package io.escrowmq.spi.protocol.transactions;
 
-import io.escrowmq.spi.protocol.JointServices;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -13,9 +12,6 @@ import java.util.concurrent.CompletionStage;
  * io.escrowmq.spi.protocol.JointServices}.
  */
 public interface TransactionMoves {
-
-  /** Opens a transaction for the whole cluster, so that the other shards refuse to open its key. */
-  CompletionStage<JointServices.Opened> openRouted(JointServices.OpenRequest request);
 
   /** Looks a key up among the transactions that this shard has opened. Opens nothing. */
   CompletionStage<KeyLookup> find(String producerGroup, String key);

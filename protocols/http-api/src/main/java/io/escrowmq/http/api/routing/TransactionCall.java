@@ -117,7 +117,7 @@ public sealed interface TransactionCall<R> {
     }
   }
 
-  /** See {@link TransactionMoves#openRouted}. */
+  /** See {@link JointServices#openRouted}. */
   record OpenRouted(TransactionHandlers.OpenRequest request)
       implements TransactionCall<TransactionHandlers.OpenResponse> {
     @Override
