@@ -297,14 +297,15 @@ final class OutboxOwnership {
     return comparison.problem;
   }
 
-  /** Returns whether a send into the table at a location should wait for this relay's decision. */
-  boolean isDeciding(String target) {
+  /** Returns how long a send into the table at a location may wait for this relay's decision. */
+  long remainingWaitMs(String target) {
     if (takeover == Takeover.POSSIBLE && target.equals(location)) {
       decideByMs = context.nowMs() + TAKEOVER_TIMEOUT_MS;
       takeover = Takeover.REQUESTED;
     }
-    return (location == null || (target.equals(location) && refusal == null))
-        && context.nowMs() < decideByMs;
+    return location == null || (target.equals(location) && refusal == null)
+        ? Math.max(0, decideByMs - context.nowMs())
+        : 0;
   }
 
   Optional<String> refusal(String target) {

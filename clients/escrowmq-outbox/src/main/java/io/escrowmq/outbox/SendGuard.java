@@ -1,6 +1,5 @@
 package io.escrowmq.outbox;
 
-import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.PropertyCodec;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -9,6 +8,8 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Passes the decisions of relays to the sends of their {@link OutboxTable}. A send costs nothing
@@ -20,12 +21,11 @@ final class SendGuard {
    */
   static final String SENDER_PROPERTY = "ESCROW_OUTBOX_SENDER";
 
-  private static final long POLL_MS = 5;
-
   private final Set<OutboxOwnership> attached = new HashSet<>();
   private final Set<OutboxOwnership> unaccepted = ConcurrentHashMap.newKeySet();
   private final Set<OutboxOwnership> relayedByOthers = ConcurrentHashMap.newKeySet();
   private volatile String user = "";
+  private volatile CountDownLatch nextUpdate = new CountDownLatch(1);
 
   synchronized void attach(OutboxOwnership relay, String relayUser) {
     // A process with several users has the permissions of each.
@@ -43,6 +43,9 @@ final class SendGuard {
     if (attached.contains(relay)) {
       setMember(unaccepted, relay, !accepted);
       setMember(relayedByOthers, relay, !relayingUser.equals(user));
+      CountDownLatch awaited = nextUpdate;
+      nextUpdate = new CountDownLatch(1);
+      awaited.countDown();
     }
   }
 
@@ -71,16 +74,27 @@ final class SendGuard {
     }
     String location = table.location(connection);
     for (OutboxOwnership relay : unaccepted) {
-
-      while (relay.isDeciding(location)
-          && unaccepted.contains(relay)
-          && !Thread.currentThread().isInterrupted()) {
-        ClientClock.SYSTEM.trySleep(POLL_MS);
-      }
+      awaitDecision(relay, location);
       Optional<String> refusal = relay.refusal(location);
       if (refusal.isPresent()) {
         throw new SQLNonTransientException(refusal.get());
       }
+    }
+  }
+
+  private void awaitDecision(OutboxOwnership relay, String location) {
+    try {
+      while (true) {
+        // The latch is read before the state, so that no update is missed.
+        CountDownLatch update = nextUpdate;
+        long waitMs = relay.remainingWaitMs(location);
+        if (waitMs == 0 || !unaccepted.contains(relay)) {
+          return;
+        }
+        boolean unused = update.await(waitMs, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 }
