@@ -3,6 +3,7 @@ package io.escrowmq.spring.internal.sending;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Transaction;
+import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import java.util.List;
 import java.util.Optional;
@@ -27,11 +28,12 @@ final class EarlyHold {
 
   private final Transaction transaction;
   private final Set<EarlyHold> unclaimed;
-  private final long startedMs = System.currentTimeMillis();
+  private final long startedMs;
   private @Nullable ClientException failure;
   private long failedMs;
 
-  private EarlyHold(Transaction transaction, Set<EarlyHold> unclaimed) {
+  private EarlyHold(Transaction transaction, Set<EarlyHold> unclaimed, long startedMs) {
+    this.startedMs = startedMs;
     this.transaction = transaction;
     this.unclaimed = unclaimed;
   }
@@ -41,14 +43,15 @@ final class EarlyHold {
    *
    * @param unclaimed a concurrent set; the thread that removes a hold from the set owns the hold
    */
-  static EarlyHold start(Transaction transaction, Outgoing message, Set<EarlyHold> unclaimed) {
-    EarlyHold hold = new EarlyHold(transaction, unclaimed);
+  static EarlyHold start(
+      Transaction transaction, Outgoing message, Set<EarlyHold> unclaimed, ClientClock clock) {
+    EarlyHold hold = new EarlyHold(transaction, unclaimed, clock.nowMs());
     try {
       transaction.sendAllAsync(List.of(message));
       unclaimed.add(hold);
     } catch (ClientException e) {
       hold.failure = e;
-      hold.failedMs = System.currentTimeMillis();
+      hold.failedMs = clock.nowMs();
     }
     return hold;
   }

@@ -64,10 +64,14 @@ final class HalfProducer {
                 wire.storeIdentity().thenApply(it -> it.map(StoreIdentity::clusterId).orElse("")));
   }
 
+  long nowMs() {
+    return wire.clock().nowMs();
+  }
+
   /** Expires early holds, as long as the client runs. */
   void sweepPeriodically() {
     wire.later(SWEEP_INTERVAL, this::sweepPeriodically);
-    long nowMs = System.currentTimeMillis();
+    long nowMs = nowMs();
     earlyHolds.forEach(hold -> hold.expire(nowMs));
   }
 
@@ -76,11 +80,11 @@ final class HalfProducer {
   }
 
   void register() {
-    registrar.refresh(System.currentTimeMillis());
+    registrar.refresh(nowMs());
   }
 
   String newKey(JournalDirectory.Identity journal, JournalTable table) throws SQLException {
-    String key = registrar.newKey(journal, table, System.currentTimeMillis());
+    String key = registrar.newKey(journal, table, nowMs());
     if (!hasSent.get() && hasSent.compareAndSet(false, true)) {
       // A short job may end before the periodic registration.
       DaemonThreads.start("journal", this::register);
@@ -93,7 +97,7 @@ final class HalfProducer {
   }
 
   EarlyHold holdEarly(String key, Outgoing message) {
-    return EarlyHold.start(begin(key), message, earlyHolds);
+    return EarlyHold.start(begin(key), message, earlyHolds, wire.clock());
   }
 
   /** Adds messages, and waits until all messages of the transaction are held durably. */

@@ -173,7 +173,7 @@ final class HalfTransaction implements CommitPath.Participant {
     Row first = rows.get(0);
     Optional<Transaction> claimed = Optional.empty();
     if (early != null && early.key().equals(first.key())) {
-      claimed = early.claim(System.currentTimeMillis());
+      claimed = early.claim(producer.nowMs());
       if (claimed.isEmpty()) {
         // The rollback of the expired hold may be lost, so its key must not be committed.
         new JournalTable(database.schema(), connection).delete(List.of(first.key()));

@@ -8,6 +8,7 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Transaction;
+import io.escrowmq.light.internal.ClientClock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,7 +32,8 @@ class EarlyHoldTest {
                 .begin("payment");
         long startMs = System.currentTimeMillis();
         EarlyHold hold =
-            EarlyHold.start(transaction, Outgoing.to("transfers", "1"), new HashSet<>());
+            EarlyHold.start(
+                transaction, Outgoing.to("transfers", "1"), new HashSet<>(), ClientClock.SYSTEM);
 
         assertThatThrownBy(() -> hold.claim(startMs)).isInstanceOf(ClientException.class);
         assertThat(hold.claim(startMs + Duration.ofHours(1).toMillis())).isEmpty();
