@@ -1,9 +1,15 @@
 package io.escrowmq.spring;
 
 import io.escrowmq.inbox.Inbox;
+import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.spring.internal.client.DeliveryHorizonClient;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.InboxOwnerRow;
+import io.escrowmq.tables.internal.TableLocator;
+import io.escrowmq.tables.internal.TableOwner;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -103,15 +109,21 @@ public final class InboxCleaner implements SmartLifecycle {
   /** Runs one pass. Passes are rare, so no connection to the brokers is kept between them. */
   void clean() {
     try (SharedClient client = new SharedClient(address, "inbox-cleaner")) {
-      clean(it -> new DeliveryHorizonClient(client).oldestAge(it.group(), it.topics()));
+      clean(
+          it -> new DeliveryHorizonClient(client).oldestAge(it.group(), it.topics()),
+          () -> clusterOf(client));
     }
+  }
+
+  private static String clusterOf(SharedClient client) {
+    return Wire.await(client.wire().storeIdentity()).map(StoreIdentity::clusterId).orElse("");
   }
 
   /**
    * Deletes the rows that were obsolete in both this pass and the previous one. A single pass would
    * miss a message that a consumer still has in memory.
    */
-  void clean(Function<ListenerState, Duration> oldestAge) {
+  void clean(Function<ListenerState, Duration> oldestAge, Supplier<String> cluster) {
     for (ListenerState listener : listeners.get()) {
       String group = listener.group();
       try {
@@ -119,7 +131,7 @@ public final class InboxCleaner implements SmartLifecycle {
         Horizon before = previous.put(group, now);
         if (before != null) {
           Horizon older = before.currentAge().compareTo(now.currentAge()) > 0 ? before : now;
-          database.tenants().forEach((name, tenant) -> delete(group, name, tenant, older));
+          database.tenants().forEach((name, tenant) -> delete(group, name, tenant, older, cluster));
         }
       } catch (RuntimeException e) { // includes a failure of the application's list of tenants
         onFailure("group " + group, e);
@@ -127,8 +139,14 @@ public final class InboxCleaner implements SmartLifecycle {
     }
   }
 
-  private void delete(String group, String tenantName, BusinessDatabase tenant, Horizon horizon) {
+  private void delete(
+      String group,
+      String tenantName,
+      BusinessDatabase tenant,
+      Horizon horizon,
+      Supplier<String> cluster) {
     try {
+      requireOwner(tenant, cluster);
       DataSource source = tenant.access().source();
       Duration age = horizon.currentAge().plus(margin);
       Horizon done = cleaned.get(List.of(group, tenantName));
@@ -141,6 +159,25 @@ public final class InboxCleaner implements SmartLifecycle {
       }
     } catch (SQLException | RuntimeException e) { // one tenant must not stop the others
       onFailure("group " + group + (tenantName.isEmpty() ? "" : " and tenant " + tenantName), e);
+    }
+  }
+
+  /** Only the brokers of the inbox's owner know which messages can arrive again. */
+  private static void requireOwner(BusinessDatabase tenant, Supplier<String> cluster)
+      throws SQLException {
+    TableSchema schema = tenant.access().schema();
+    TableOwner owner =
+        tenant
+            .access()
+            .withAutoCommit(it ->
+                new TableLocator(schema, InboxOwnerRow.TABLE).exists(it)
+                    ? InboxOwnerRow.read(schema, it).owner()
+                    : TableOwner.NONE);
+    if (!owner.cluster().isEmpty()) {
+      String own = cluster.get();
+      if (!own.equals(owner.cluster())) {
+        throw new IllegalStateException(owner.withCluster(own).refusal("inbox", owner));
+      }
     }
   }
 

@@ -116,16 +116,18 @@ final class InboxCleanerIT {
             .withTenants(EscrowTenants.of(Map.of("a", first, "b", withoutTable, "c", last)));
     InboxCleaner cleaner = cleaner(database, running, Duration.ofDays(2));
 
-    cleaner.clean(listener -> Duration.ofDays(5));
-    cleaner.clean(listener -> {
-      throw new IllegalStateException("a broker is down");
-    });
+    cleaner.clean(listener -> Duration.ofDays(5), () -> "");
+    cleaner.clean(
+        listener -> {
+          throw new IllegalStateException("a broker is down");
+        },
+        () -> "");
     assertThat(rows(first)).hasSize(4);
-    cleaner.clean(listener -> Duration.ZERO);
+    cleaner.clean(listener -> Duration.ZERO, () -> "");
     assertThat(rows(first)).containsExactly(0, 3, 6);
     assertThat(rows(last)).isEmpty();
     assertThat(cleaner.failures()).isEqualTo(2);
-    cleaner.clean(listener -> Duration.ofDays(3));
+    cleaner.clean(listener -> Duration.ofDays(3), () -> "");
     assertThat(rows(first)).containsExactly(0, 3);
     assertThatThrownBy(() -> cleaner(database, running, Duration.ofMillis(7)))
         .hasMessageContaining("at least 1h");

@@ -1,0 +1,44 @@
+package io.escrowmq.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.tables.ApplicationTable;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+class InboxCleanerTest {
+
+  @ParameterizedTest
+  @CsvSource({"true, production, 1", "true, staging, 0", "false, staging, 1"})
+  void onlyTheOwnersBrokersMakeRowsObsolete(boolean checkpoints, String cluster, long deleted)
+      throws SQLException {
+    var source =
+        new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    BusinessDatabase database = new BusinessDatabase(source);
+    database.createTables();
+    JdbcTemplate sql = new JdbcTemplate(source);
+    sql.update("insert into escrow_inbox values ('bank', 'old', 1000, null)");
+    if (checkpoints) {
+      database.create(ApplicationTable.INBOX_CHECKPOINT);
+      sql.update(
+          "insert into escrow_inbox_checkpoint values ('-', '-', 'owner', 0, 2, 0, X'2D', 'production@mq1')");
+    }
+    InboxCleaner cleaner =
+        new InboxCleaner(
+            database,
+            ServerAddress.of("unused:9876"),
+            () -> List.of(new ListenerState("bank", List.of("t"), "", false, "")),
+            Duration.ofHours(1));
+
+    cleaner.clean(listener -> Duration.ZERO, () -> cluster);
+    cleaner.clean(listener -> Duration.ZERO, () -> cluster);
+
+    assertThat(cleaner.deletedRows()).isEqualTo(deleted);
+  }
+}
