@@ -184,7 +184,10 @@ public final class RestoreRun implements AutoCloseable {
     }
   }
 
-  /** Connects a relay with production's database to a copy of the brokers, and frees the lease. */
+  /**
+   * Connects a relay and a listener with production's databases to a copy of the brokers, and frees
+   * the lease.
+   */
   private void runStagingBroker(RestoreStep step) {
     SharedDatabase copy =
         cluster
@@ -206,6 +209,9 @@ public final class RestoreRun implements AutoCloseable {
     staging.start();
     TransferService sender = services.get(Role.SENDER);
     sender.startRelay(staging, staging.clients());
+    if (configuration.has(Safeguard.CHECKPOINTS) && configuration.has(Safeguard.NEW_CLUSTER_ID)) {
+      services.get(Role.RECEIVER).startForeignListener(staging);
+    }
     IntStream.range(0, configuration.instances())
         .forEach(it -> sender.pause(it, 2 * step.durationMs()));
     clients.sleepMs(3 * step.durationMs());

@@ -3,17 +3,22 @@ package io.escrowmq.simulation.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.inbox.InboxClocks;
+import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
+import io.escrowmq.inbox.checkpoint.CheckpointSession;
+import io.escrowmq.inbox.checkpoint.Checkpointer;
 import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Wire;
 import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.simulation.cluster.RestoreConfiguration.Safeguard;
+import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.simulation.threads.SimulatedProcess;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.internal.OwnerRows;
 import io.escrowmq.tables.internal.Sql;
+import java.io.UncheckedIOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -125,6 +130,35 @@ final class TransferService implements AutoCloseable {
 
   void startRelay(SimulatedCluster brokers, SimulatedProcess process) {
     RelayTransport.startRelay(brokers, process, database, outbox());
+  }
+
+  /** Presents the database to another cluster, which must never be allowed to deliver. */
+  void startForeignListener(SimulatedCluster brokers) {
+    SimulatedProcess process = brokers.clients();
+    var transport = new CheckpointTransport(new ClusterClient(brokers, name), role, 0);
+    CheckpointSession session =
+        new Checkpointer(
+                role.group(),
+                SimulatedServer.brokerOf(0),
+                name,
+                CheckpointDatabase.of(database.pool(process::delay)),
+                request -> {
+                  Invariant.TRANSFER.require(false, "%s has accepted a staging cluster", name);
+                  return transport.exchange(request);
+                },
+                () -> transport.cluster(brokers.name()),
+                process::nanos)
+            .newSession();
+    process.repeat(
+        "checkpoints",
+        1_000,
+        () -> {
+          try {
+            session.checkpoint();
+          } catch (SQLException | UncheckedIOException e) {
+            cluster.record("foreign-listener-failed", e.toString());
+          }
+        });
   }
 
   private OutboxTable outbox() {
