@@ -22,13 +22,15 @@ final class TableCommandTest {
         Statement sql = connection.createStatement()) {
       sql.execute(CliRun.of("ddl", "--vendor", "h2").out());
       sql.execute("insert into escrow_outbox_relay values ('lease', 's', 1, 1, 1, 0, 'gone')");
-      for (String table : List.of("outbox", "journal", "outbox", "journal")) {
+      sql.execute(
+          "insert into escrow_inbox_checkpoint values ('-', '-', 'owner', 0, 2, 0, X'2D', 'production@mq1')");
+      for (String table : List.of("outbox", "journal", "inbox", "outbox", "journal", "inbox")) {
         CliRun run = CliRun.of("table", "move", table, "--to", CLUSTER, "--url", url);
         assertThat(run.out()).as(run.err()).contains(CLUSTER);
       }
 
       assertThat(CliRun.of("table", "owners", "--url", url).out())
-          .contains("journal  " + CLUSTER, "outbox   " + CLUSTER);
+          .contains("inbox    " + CLUSTER, "journal  " + CLUSTER, "outbox   " + CLUSTER);
       for (int code : List.of(ExitCode.OK, ExitCode.NOT_FOUND)) {
         assertThat(CliRun.of("table", "release-broker", "gone", "--url", url).code())
             .isEqualTo(code);

@@ -4,13 +4,19 @@ import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.tx.moves.MovedTransactionCleaner;
 import io.escrowmq.tx.moves.MovedTransactionRows;
+import io.escrowmq.tx.moves.RoutedKeyRows;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +85,47 @@ final class RoutedTransactionKeyTest {
     assertThat(get(shard(1).open(REQUEST)).repeated()).isFalse();
     assertRefused(request("d"));
     assertThat(TableScan.all(cluster.storage(0).tables(), MovedTransactionRows.TABLE)).hasSize(2);
+  }
+
+  @Test
+  void theRowsOfARoutedKeyKeepTheirFormat() {
+    Bytes byKey = hex("6b 0009 70726f647563657273 0001 62");
+    Bytes byTime = hex("72 00000000000003e8 0000000000000001 0000000000000002");
+    Mutation[] rows = {
+      new Mutation.Put("tx-moved", byKey, Bytes.EMPTY), new Mutation.Put("tx-moved", byTime, byKey)
+    };
+    assertThat(RoutedKeyRows.put("producers", "b", new HoldId(1, 2), 1_000)).containsExactly(rows);
+
+    StoreWrites.atomic(cluster.storage(0), rows);
+
+    assertRefused(REQUEST);
+    cleanUpAfter(Duration.ofSeconds(1));
+    assertThat(TableScan.all(cluster.storage(0).tables(), "tx-moved")).isEmpty();
+  }
+
+  @Test
+  void aMoveThatWasStoredWithoutKeyRowsIsFoundAndDeletedBesideRoutedKeys() {
+    String id = get(shard(0).open(REQUEST)).transactionId();
+    get(shard(0).moves().move(id, "producers", 1));
+    cluster.stop(0);
+    cluster.start(0);
+    cluster.settle();
+    String routed = get(shard(0).openRouted(request("d"))).transactionId();
+    get(shard(0).moves().move(routed, "producers", 1));
+    cleanUpAfter(Duration.ofSeconds(1));
+
+    assertThat(get(shard(0).moves().find("producers", "b")).location().orElseThrow().move())
+        .hasValueSatisfying(move -> assertThat(move.toShard()).isOne());
+    assertThat(TableScan.all(cluster.storage(0).tables(), MovedTransactionRows.TABLE))
+        .map(row -> (char) row.key().toArray()[0])
+        .containsExactly('h', 'h', 'k', 'r', 't', 't');
+
+    cleanUpAfter(Duration.ofDays(8));
+    assertThat(TableScan.all(cluster.storage(0).tables(), MovedTransactionRows.TABLE)).isEmpty();
+  }
+
+  private static Bytes hex(String fields) {
+    return Bytes.wrap(HexFormat.of().parseHex(fields.replace(" ", "")));
   }
 
   private void cleanUpAfter(Duration duration) {

@@ -690,6 +690,39 @@ final class CheckpointScenariosTest {
   }
 
   @Test
+  void aBackupWithoutAnOwnerKeepsItsCheckpointAndIsClaimed() throws SQLException {
+    Instance instance = new Instance(database).consume("ab");
+    database.execute("delete from escrow_inbox_checkpoint where tenant = 'owner'");
+    List<String> backup = database.backUp();
+    instance.consume("cd");
+    database.restore(backup);
+
+    instance.consume("e");
+
+    assertThat(database.entries()).isEqualTo("abcde");
+    assertThat(event().repaired()).containsEntry(RepairKind.MESSAGES_REREAD, 2L);
+    assertThat(ownerRows()).containsExactly("- - owner 0 2 0 - production@mq1");
+  }
+
+  @Test
+  void aStoredOwnerWithATakeoverRequestKeepsItsFormat() throws SQLException {
+    database.execute(
+        "insert into escrow_inbox_checkpoint values ('-', '-', 'owner', 0, 7, 0, X'2D', 'production@mq1')");
+
+    assertThatThrownBy(new Instance(database).connect("other", "staging")::poll)
+        .hasMessageContaining("belongs to the cluster production");
+    new Instance(database).consume("a");
+
+    assertThat(ownerRows()).containsExactly("- - owner 0 8 0 - production@mq1");
+  }
+
+  private List<String> ownerRows() {
+    return database.run(sql ->
+        sql.texts(
+            "select concat_ws(' ', consumer_group, broker_name, tenant, epoch, sequence_no, checkpoint_id, utf8tostring(positions), message_key) from escrow_inbox_checkpoint where tenant not like '/%'"));
+  }
+
+  @Test
   void theServersOfTestsShareAnInbox() throws SQLException {
     new Instance(database)
         .connect("first", "test")
