@@ -67,16 +67,7 @@ final class RoutedTransactionKeyTest {
     get(shard(0).openRouted(REQUEST));
     cluster.settle();
     String id = get(shard(0).openRouted(REQUEST)).transactionId();
-    get(
-        shard(0)
-            .end(
-                new JointServices.EndRequest(
-                    id,
-                    "producers",
-                    "client",
-                    TransactionServices.Decision.ROLLBACK,
-                    Optional.empty(),
-                    false)));
+    rollBack(id);
     cleanUpAfter(Duration.ofSeconds(1));
     assertRefused(REQUEST);
 
@@ -85,6 +76,23 @@ final class RoutedTransactionKeyTest {
     assertThat(get(shard(1).open(REQUEST)).repeated()).isFalse();
     assertRefused(request("d"));
     assertThat(TableScan.all(cluster.storage(0).tables(), MovedTransactionRows.TABLE)).hasSize(2);
+  }
+
+  @Test
+  void aLateDecisionDoesNotKeepTheKeysBehindIt() {
+    String late = get(shard(0).openRouted(request("d"))).transactionId();
+    cluster.manual.advance(Duration.ofSeconds(1));
+    rollBack(get(shard(0).openRouted(REQUEST)).transactionId());
+    cluster.manual.advance(Duration.ofDays(6));
+    rollBack(late);
+
+    cleanUpAfter(Duration.ofDays(2));
+
+    assertThat(TableScan.all(cluster.storage(0).tables(), MovedTransactionRows.TABLE)).hasSize(2);
+    assertThat(get(shard(1).open(REQUEST)).repeated()).isFalse();
+    assertRefused(request("d"));
+    cleanUpAfter(Duration.ofDays(6));
+    assertThat(TableScan.all(cluster.storage(0).tables(), MovedTransactionRows.TABLE)).isEmpty();
   }
 
   @Test
@@ -126,6 +134,19 @@ final class RoutedTransactionKeyTest {
 
   private static Bytes hex(String fields) {
     return Bytes.wrap(HexFormat.of().parseHex(fields.replace(" ", "")));
+  }
+
+  private void rollBack(String id) {
+    get(
+        shard(0)
+            .end(
+                new JointServices.EndRequest(
+                    id,
+                    "producers",
+                    "client",
+                    TransactionServices.Decision.ROLLBACK,
+                    Optional.empty(),
+                    false)));
   }
 
   private void cleanUpAfter(Duration duration) {

@@ -24,7 +24,7 @@ public final class RoutedKeyRows {
   private static final byte BY_KEY = 'k';
   private static final byte BY_TIME = 'r';
 
-  /** The longest time for which an undecided transaction delays the deletion of later rows. */
+  /** The longest time for which a late or missing decision delays the deletion of later rows. */
   private static final long REQUEUE_AFTER_MS = 3_600_000;
 
   private RoutedKeyRows() {}
@@ -47,17 +47,18 @@ public final class RoutedKeyRows {
     for (TableRow byTime :
         storage.tables().scan(TABLE, Bytes.wrap(new byte[] {BY_TIME}), Optional.empty(), maxKeys)) {
       ByteBuffer key = ByteBuffer.wrap(byTime.key().toArray()).position(1);
-      long ageMs = nowMs - key.getLong();
+      long queuedAtMs = key.getLong();
       HoldId anchor = new HoldId(key.getLong(), key.getLong());
       Optional<TableRow> byKey = storage.tables().get(TABLE, byTime.value());
-      HoldStatus.State state = storage.escrow().status(anchor).state();
-      if (state == HoldStatus.State.UNKNOWN) {
+      HoldStatus status = storage.escrow().status(anchor);
+      long openUntilMs = status.state() == HoldStatus.State.HELD ? nowMs : status.decidedAtMs();
+      if (status.state() == HoldStatus.State.UNKNOWN) {
         byKey.ifPresent(row -> {
           batch.add(new Mutation.Require(TABLE, row.key(), row.version()));
           batch.add(new Mutation.Delete(TABLE, row.key()));
         });
-      } else if (state == HoldStatus.State.HELD && ageMs > REQUEUE_AFTER_MS) {
-        batch.add(byTime(byTime.value(), anchor, nowMs));
+      } else if (openUntilMs - queuedAtMs > REQUEUE_AFTER_MS) {
+        batch.add(byTime(byTime.value(), anchor, openUntilMs));
       } else {
         break;
       }
