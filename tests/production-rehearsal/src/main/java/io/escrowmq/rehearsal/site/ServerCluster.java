@@ -46,7 +46,6 @@ public final class ServerCluster {
     // Seven JVMs share this computer.
     machine.setVariable("MQ_FAST_START", "no");
     machine.setVariable("MQ_HEAP", "384m");
-    machine.setVariable("MQ_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
   }
 
   /** Installs the scripts and the jar of a built source tree, in place of a package. */
@@ -57,6 +56,16 @@ public final class ServerCluster {
     Files.deleteIfExists(machine.path("lib/mq-server.jar"));
     Files.createSymbolicLink(
         machine.path("lib/mq-server.jar"), tree.resolve(ReleaseBuild.SERVER_JAR));
+    // An installation prepares its own class cache. The machines share the tree's cache instead.
+    Path treeCache = tree.resolve(ReleaseBuild.SERVER_JAR).resolveSibling("mq-server.aot");
+    Path cache = machine.path("lib/mq-server.aot");
+    Files.deleteIfExists(cache);
+    String options = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
+    if (Files.exists(treeCache)) {
+      Files.createSymbolicLink(cache, treeCache);
+      options += " -Xlog:aot=off -XX:AOTCache=" + cache;
+    }
+    machine.setVariable("MQ_JAVA_OPTS", options);
   }
 
   /** Installs the certificate, the settings and the secrets, in place of any earlier ones. */
