@@ -303,6 +303,22 @@ final class CheckpointsIT {
   }
 
   @Test
+  void aListenerContinuesWhenTheBrokerLacksItsLastCheckpoints() throws SQLException {
+    Database database = postgres(name);
+    send(0, 1);
+    try (var first = start(database, InOrder.class, "half")) {
+      until(() -> database.entries().size() == 1);
+    }
+    database.sql.update("update escrow_inbox_checkpoint set sequence_no = sequence_no + 10");
+    send(1, 2);
+
+    start(database, InOrder.class, "half");
+
+    until(() -> database.entries().size() >= 2);
+    assertThat(database.entries()).isEqualTo(texts(0, 2));
+  }
+
+  @Test
   void aReplayWithOtherContentBecomesADeadLetterAndBlocksNoQueue() throws SQLException {
     String id = DerivedIds.of("upstream", "", "1", name, 0);
     for (String text : List.of("first", "changed")) {

@@ -58,13 +58,10 @@ final class RemoteCheckpointBroker implements CheckpointBroker {
             .with("action", request.action().name())
             .with("epoch", checkpoint.epoch())
             .with("sequence", checkpoint.sequence())
-            .with("checkpointId", checkpoint.id());
-    if (request.action() == Action.RETURN) {
-      frame
-          .with("positions", checkpoint.positions())
-          .with("inboxCleaned", request.inboxCleaned())
-          .with("lastProcessedMs", request.lastProcessedMs());
-    }
+            .with("checkpointId", checkpoint.id())
+            .with("positions", checkpoint.positions())
+            .with("inboxCleaned", request.inboxCleaned())
+            .with("lastProcessedMs", request.lastProcessedMs());
     InboundFrame response =
         Wire.await(
             client
