@@ -45,7 +45,7 @@ export function MessageDetails({topic, queue, offset, broker}) {
 }
 
 /** @type {Record<string, import('../parts/marks.js').MarkState>} */
-const MARKS = {HELD: 'HELD', STORED: 'COMMITTED', GIVEN_BACK: 'LOOK', DEAD: 'CONFLICT', DUE: 'ASKED', RESENT: 'ASKED'};
+const MARKS = {HELD: 'HELD', STORED: 'COMMITTED', GIVEN_BACK: 'LOOK', DEAD: 'CONFLICT', DUE: 'ASKED', RESENT: 'ASKED', SKIPPED: 'LOOK'};
 
 /**
  * A message's history, and its state in each group.

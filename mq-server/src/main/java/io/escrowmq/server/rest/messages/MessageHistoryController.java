@@ -51,7 +51,8 @@ record MessageHistoryController(BrokerResolver brokers) {
     /** A retry became due, or will become due. */
     DUE,
     DEAD,
-    RESENT
+    RESENT,
+    SKIPPED
   }
 
   /**

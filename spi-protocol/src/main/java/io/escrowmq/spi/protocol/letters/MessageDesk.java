@@ -67,12 +67,20 @@ public interface MessageDesk {
     RETRYING,
     /** The message is a dead letter of the group. */
     DEAD,
-    /** The subscriptions of the online members do not match the message. */
+    /** The group's filter does not match the message. */
     NOT_SUBSCRIBED,
     /**
      * The group has passed the message, but its archived retries or dead letters were not searched.
      */
-    UNKNOWN
+    UNKNOWN,
+    /** A consumer has received the message, and has not finished its first attempt. */
+    IN_FLIGHT,
+    /** A newer message with the same key has replaced the message before its redelivery. */
+    SUPERSEDED,
+    /** An operator has moved the group past the message, or past its retry. */
+    SKIPPED,
+    /** The group's offset is past the message, without evidence that a consumer received it. */
+    PASSED
   }
 
   /** An event in the history of a message in a group. */
@@ -81,7 +89,9 @@ public interface MessageDesk {
     /** The next attempt became due, or will become due. */
     DUE,
     DEAD,
-    RESENT
+    RESENT,
+    /** An operator skipped the message. The detail names the operator and the reason. */
+    SKIPPED
   }
 
   /**
