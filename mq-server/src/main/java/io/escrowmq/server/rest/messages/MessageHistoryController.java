@@ -90,8 +90,12 @@ record MessageHistoryController(BrokerResolver brokers) {
   @MergedBy(MergeFunction.OnlyMatch.class)
   MessageHistory history(
       @PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
+    return of(TopicBrowser.existing(brokers.current().offsets(), topic, queue, offset));
+  }
+
+  /** Returns the history of a visible message of the current request's broker. */
+  MessageHistory of(Message message) {
     BrokerServices broker = brokers.current();
-    Message message = TopicBrowser.existing(broker.offsets(), topic, queue, offset);
     List<Course> courses = broker.operations().messageAdmin().courses(message);
     List<StepView> steps = new ArrayList<>();
     addBeginning(message, steps);
