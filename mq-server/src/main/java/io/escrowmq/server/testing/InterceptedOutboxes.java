@@ -79,7 +79,8 @@ final class InterceptedOutboxes implements OutboxServices {
   }
 
   @Override
-  public CompletionStage<Void> report(OutboxLease lease, OutboxReport report) {
+  public CompletionStage<Optional<OutboxReport.Resend>> report(
+      OutboxLease lease, OutboxReport report) {
     return outboxes.report(lease, report);
   }
 

@@ -9,6 +9,7 @@ import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.OutboxReport.RejectedRow;
 import io.escrowmq.spi.storage.MessageProperties;
 import java.time.Duration;
 import java.util.regex.Pattern;
@@ -112,7 +113,19 @@ final class OutboxChecks {
         report.waitingRows(),
         report.oldestAgeMs(),
         report.rejectedRows(),
-        shortened(report.error()));
+        shortened(report.error()),
+        report.rejected().stream().map(OutboxChecks::sanitized).toList(),
+        report.executedResend());
+  }
+
+  private static RejectedRow sanitized(RejectedRow row) {
+    return new RejectedRow(
+        shortened(row.messageId()),
+        shortened(row.topic()),
+        shortened(row.keys()),
+        shortened(row.orderingKey()),
+        row.createdAtMs(),
+        shortened(row.reason()));
   }
 
   private static String shortened(String text) {

@@ -226,11 +226,12 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
   }
 
   @Override
-  public CompletionStage<Void> report(OutboxLease lease, OutboxReport report) {
+  public CompletionStage<Optional<OutboxReport.Resend>> report(
+      OutboxLease lease, OutboxReport report) {
     return writer
         .admissionControl()
         .serve(() ->
-            CompletableFuture.runAsync(
+            CompletableFuture.supplyAsync(
                 () -> {
                   if (!readOwned(lease).position().isHeldBy(lease)) {
                     throw new BrokerException(
@@ -239,7 +240,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
                             .formatted(lease.holder(), lease.source(), lease.epoch()),
                         "Claim the outbox first.");
                   }
-                  relays.onReport(lease, OutboxChecks.sanitized(report));
+                  return relays.onReport(lease, OutboxChecks.sanitized(report));
                 },
                 runtime.workers()));
   }

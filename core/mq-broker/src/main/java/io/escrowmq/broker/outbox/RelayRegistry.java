@@ -40,6 +40,7 @@ public final class RelayRegistry implements OutboxAdmin {
   private final TimeSource time;
   private final Map<String, Relay> relays = new ConcurrentHashMap<>();
   private final Map<String, Long> reportedMsByPosition = new ConcurrentHashMap<>();
+  private final RejectedRowRegistry rejectedRows = new RejectedRowRegistry();
 
   /** The times are those of {@link TimeSource#steadyMs}. */
   private record Relay(ReportRow row, WakeSignal signal, long heardMs, long nextPersistMs) {}
@@ -89,10 +90,19 @@ public final class RelayRegistry implements OutboxAdmin {
                 : new Relay(row, known.signal(), known.heardMs(), nowMs));
   }
 
-  /** Records a report. Blocks if the report is due to be stored. */
-  void onReport(OutboxLease lease, OutboxReport report) {
+  /** Records a report, and returns the pending resend. Blocks if the report is due to be stored. */
+  Optional<OutboxReport.Resend> onReport(OutboxLease lease, OutboxReport report) {
     reportedMsByPosition.put(PositionRow.keyOf(lease.source(), lease), time.steadyMs());
-    ReportRow row = new ReportRow(lease, report, time.nowMs());
+    Optional<OutboxReport.Resend> resend = rejectedRows.onReport(lease.source(), report);
+    // The list of relays has no rows, because it needs no permission on their topics.
+    OutboxReport totals =
+        new OutboxReport(
+            report.description(),
+            report.waitingRows(),
+            report.oldestAgeMs(),
+            report.rejectedRows(),
+            report.error());
+    ReportRow row = new ReportRow(lease, totals, time.nowMs());
     Relay known = relays.get(lease.source());
     if (known != null && time.steadyMs() < known.nextPersistMs()) {
       update(row, known.nextPersistMs());
@@ -100,6 +110,7 @@ public final class RelayRegistry implements OutboxAdmin {
       update(row, time.steadyMs() + PERSIST_INTERVAL_MS);
       StoreWrites.atomic(storage, WriteBatch.builder().add(row.put()).patient(true).build());
     }
+    return resend;
   }
 
   private void update(ReportRow row, long nextPersistMs) {
@@ -167,6 +178,37 @@ public final class RelayRegistry implements OutboxAdmin {
   }
 
   @Override
+  public List<RejectedRows> rejected() {
+    return list().stream()
+        .filter(it -> it.report().rejectedRows() > 0)
+        .map(it -> new RejectedRows(it, rejectedRows.rowsOf(it.lease().source())))
+        .toList();
+  }
+
+  @Override
+  public Optional<Long> resend(String source, List<String> messageIds) {
+    return list().stream()
+        .filter(it -> it.lease().source().equals(source))
+        .findFirst()
+        .map(outbox -> resend(outbox, messageIds.stream().distinct().toList()));
+  }
+
+  private long resend(OutboxStatus outbox, List<String> messageIds) {
+    rejectedRows.checkResend(outbox, messageIds);
+    String source = outbox.lease().source();
+    long rows = messageIds.isEmpty() ? outbox.report().rejectedRows() : messageIds.size();
+    if (rows > 0) {
+      Map<String, ?> details =
+          Map.of("rows", rows, "ids", messageIds.isEmpty() ? "all" : String.join(",", messageIds));
+      StoreWrites.atomic(
+          storage,
+          WriteBatch.of(audit.record("outbox.resend", source, Map.of(), details)),
+          () -> rejectedRows.addResend(source, messageIds, time.nowMs()));
+    }
+    return rows;
+  }
+
+  @Override
   public boolean assign(String source, String user) {
     OutboxChecks.checkSource(source);
     return BrokerExceptions.translate(() ->
@@ -227,7 +269,10 @@ public final class RelayRegistry implements OutboxAdmin {
         WriteBatch.of(
             new Mutation.Delete(ReportRow.TABLE, Bytes.utf8(source)),
             audit.record("outbox.dismiss", source, before, Map.of())),
-        () -> relays.remove(source));
+        () -> {
+          relays.remove(source);
+          rejectedRows.remove(source);
+        });
     reportedMsByPosition.keySet().removeIf(key -> PositionRow.sourceOf(key).equals(source));
     return true;
   }

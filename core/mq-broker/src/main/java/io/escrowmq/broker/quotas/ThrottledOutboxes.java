@@ -89,7 +89,8 @@ record ThrottledOutboxes(OutboxServices outboxes, QuotaScope scope) implements O
   }
 
   @Override
-  public CompletionStage<Void> report(OutboxLease lease, OutboxReport report) {
+  public CompletionStage<Optional<OutboxReport.Resend>> report(
+      OutboxLease lease, OutboxReport report) {
     return outboxes.report(lease, report);
   }
 

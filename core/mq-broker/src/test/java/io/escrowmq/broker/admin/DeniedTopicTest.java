@@ -142,6 +142,7 @@ final class DeniedTopicTest {
           "MetricHistory.findings",
           "OrderingWaits.blockerOf",
           "OrderingWaits.blockers",
+          "OutboxAdmin.rejected",
           "PullChecks.open",
           "RecoveryEvents.messages",
           "JobAdmin.list",

@@ -47,7 +47,8 @@ record NamedOutboxes(OutboxServices outboxes, NamedSendServices sending, int nam
   }
 
   @Override
-  public CompletionStage<Void> report(OutboxLease lease, OutboxReport report) {
+  public CompletionStage<Optional<OutboxReport.Resend>> report(
+      OutboxLease lease, OutboxReport report) {
     return outboxes.report(lease.withBrokerNameIndex(nameIndex), report);
   }
 

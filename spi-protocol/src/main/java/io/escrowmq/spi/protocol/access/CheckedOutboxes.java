@@ -13,8 +13,10 @@ import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxPosition;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.OutboxReport.RejectedRow;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
 import io.escrowmq.spi.protocol.outbox.SourceUse;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Role;
@@ -23,9 +25,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Checks each message of a relay like a plain send, and names the caller to the broker, which
@@ -82,7 +86,8 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
   }
 
   @Override
-  public CompletionStage<Void> report(OutboxLease lease, OutboxReport report) {
+  public CompletionStage<Optional<OutboxReport.Resend>> report(
+      OutboxLease lease, OutboxReport report) {
     return asCaller(user -> broker.outboxes().report(lease.withUser(user), report));
   }
 
@@ -146,6 +151,60 @@ record CheckedOutboxes(BrokerServices broker, PermissionChecker permissionChecke
     public List<OutboxStatus> list() {
       permissionChecker.requireCluster(PermissionChecker.LIST);
       return admin.list();
+    }
+
+    @Override
+    public List<RejectedRows> rejected() {
+      permissionChecker.requireCluster(PermissionChecker.LIST);
+      return admin.rejected().stream()
+          .map(it -> new RejectedRows(it.outbox(), visible(it.rows())))
+          .toList();
+    }
+
+    private List<RejectedRow> visible(List<RejectedRow> rows) {
+      MessagePermissions permissions = permissionChecker.messages(PermissionChecker.READ);
+      return permissionChecker
+          .filterAllowed(rows, row -> permissions.refusal(row.topic(), List.of()))
+          .stream()
+          .map(this::masked)
+          .toList();
+    }
+
+    /** The broker parses only the bodies of sagas, so no other reason can quote a body. */
+    private RejectedRow masked(RejectedRow row) {
+      if (!row.topic().equals(SagaDesk.TOPIC)) {
+        return row;
+      }
+      String reason = permissionChecker.bodies().showError(List.of(row.topic()), row.reason());
+      return new RejectedRow(
+          row.messageId(), row.topic(), row.keys(), row.orderingKey(), row.createdAtMs(), reason);
+    }
+
+    @Override
+    public Optional<Long> resend(String source, List<String> messageIds) {
+      permissionChecker.requireRole(Role.OPERATE, "resend rows of an outbox");
+      if (permissionChecker.hasDeniedTopics()) {
+        requireNoDeniedRow(source, messageIds);
+      }
+      return permissionChecker.asAuthor(() -> admin.resend(source, messageIds));
+    }
+
+    private void requireNoDeniedRow(String source, List<String> messageIds) {
+      Set<String> allowed =
+          admin.rejected().stream()
+              .filter(it -> it.outbox().lease().source().equals(source))
+              .flatMap(it -> it.rows().stream())
+              .filter(row ->
+                  permissionChecker
+                      .messageDenial(row.topic(), List.of(), PermissionChecker.PUB)
+                      .isEmpty())
+              .map(RejectedRow::messageId)
+              .collect(Collectors.toSet());
+      if (messageIds.isEmpty() || !allowed.containsAll(messageIds)) {
+        throw permissionChecker.rejection(
+            "user %s is denied some topics, and may resend only listed rows of other topics, by their ids"
+                .formatted(permissionChecker.user().name()));
+      }
     }
 
     @Override
