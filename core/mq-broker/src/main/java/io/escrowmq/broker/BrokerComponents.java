@@ -124,6 +124,7 @@ final class BrokerComponents {
         .changes()
         .setReports(
             topic -> readers.withOthers(topic, operations.groups().progress().ofTopic(topic)),
+            core.unread()::readByDevices,
             core.unread(),
             core.storage()::countFrom);
     periodicTaskRunner = new PeriodicTaskRunner(core.runtime(), core.counters());

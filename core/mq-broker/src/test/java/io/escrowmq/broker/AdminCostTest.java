@@ -141,12 +141,11 @@ final class AdminCostTest {
             0,
             false,
             Map.of("reserve.time", "60"));
-    assertThat(changes.previewUpdate(shorter, TopicChanges.RemovedQueues.DRAIN).retention())
-        .isPresent();
+    assertThat(changes.previewUpdate(shorter).retention()).isPresent();
     fixture.broker.offsets().commit("g", ORDERS, 1);
     Runnable queries =
         () -> {
-          changes.previewUpdate(shorter, TopicChanges.RemovedQueues.DRAIN);
+          changes.previewUpdate(shorter);
           assertThat(changes.previewDeletion("orders").loss().unread()).isOne();
           assertThat(groups().consuming("orders")).containsExactly("g");
           assertThat(BrokerAdmin.of(fixture.broker).groups().statusesIn("orders")).hasSize(1);

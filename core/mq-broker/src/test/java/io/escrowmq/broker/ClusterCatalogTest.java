@@ -27,7 +27,6 @@ import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
-import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.quotas.QuotaKind;
 import io.escrowmq.spi.protocol.quotas.QuotaLimits;
@@ -498,7 +497,7 @@ final class ClusterCatalogTest {
     change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0)));
 
     cluster.broker(1).topics().createOrUpdate(PAYMENTS);
-    cluster.broker(2).topics().changes().update(PAYMENTS, TopicChanges.RemovedQueues.DRAIN, 0);
+    cluster.broker(2).topics().changes().update(PAYMENTS, 0);
     cluster.settle();
     assertThat(queues("payments")).containsExactly(2, 2);
 

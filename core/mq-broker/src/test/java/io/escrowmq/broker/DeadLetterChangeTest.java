@@ -14,7 +14,6 @@ import io.escrowmq.broker.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.Delivery;
-import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
@@ -129,11 +128,7 @@ final class DeadLetterChangeTest {
   void aGroupThatHasPoppedOnlyARemovedQueueReceivesTheLetter() {
     fixture.send(Requests.to("orders").queue(3).body("a"));
     giveUp(new PopFixture(fixture, "g", "orders").every(4, 3).pop(1, 1_000).getFirst());
-    fixture
-        .broker
-        .topics()
-        .changes()
-        .update(TopicConfig.of("orders", 1), TopicChanges.RemovedQueues.HIDE, 9);
+    fixture.broker.topics().changes().update(TopicConfig.of("orders", 1), 9);
     fixture.restart();
 
     change(RESEND, 0);

@@ -8,7 +8,6 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.TopicChanges;
-import io.escrowmq.spi.protocol.TopicChanges.RemovedQueues;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.storage.Bytes;
@@ -19,6 +18,7 @@ import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
 import java.util.List;
@@ -95,13 +95,40 @@ final class HeldMessagesOfTopicsTest {
   }
 
   @Test
-  void aMessageThatIsBothHiddenAndExpiredCountsOnce() {
+  void aConsumedQueueStaysReadableUntilItsMessagesAreDeleted() {
+    QueueId queue = new QueueId("orders", 2);
+    fixture.send(Requests.to("orders").queue(2));
+    fixture.broker.offsets().commit("g", queue, 1);
+
+    assertThat(changes().update(TopicConfig.of("orders", 1), 0).note().orElseThrow())
+        .contains("up to 2 stay readable");
+    assertThat(readQueues()).isEqualTo(3);
+
+    get(fixture.storage.write(WriteBatch.of(new Mutation.Trim(queue, 1))));
+    assertThat(changes().update(TopicConfig.of("orders", 1), 0).note()).isEmpty();
+    assertThat(readQueues()).isOne();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"orders, 4, 8", "orders, 1, 4", "orders, 1, 2", "created, 2, 3"})
+  void everyWriteQueueIsReadable(String topic, int read, int write) {
+    fixture
+        .broker
+        .topics()
+        .createOrUpdate(new TopicConfig(topic, read, write, 6, 0, false, Map.of()));
+    fixture.send(Requests.to(topic).queue(write - 1).body("last"));
+
+    assertThat(PopFixture.bodies(new PopFixture(fixture, "g", topic).pop(9, 1_000)))
+        .containsExactly("last");
+  }
+
+  @Test
+  void aShorterRetentionAlsoCountsTheMessagesOfRemovedQueues() {
     fixture.send(Requests.to("orders").queue(0).body("expired"));
-    fixture.send(Requests.to("orders").queue(3).body("hidden and expired"));
+    fixture.send(Requests.to("orders").queue(3).body("expired too"));
     fixture.time.advance(Duration.ofMinutes(61));
 
-    TopicChanges.Effect effect =
-        changes().previewUpdate(orders(1, "reserve.time", "1"), TopicChanges.RemovedQueues.HIDE);
+    TopicChanges.Effect effect = changes().previewUpdate(orders(1, "reserve.time", "1"));
 
     assertThat(effect.loss()).isEqualTo(new TopicChanges.Loss(2, 2, 0, 0));
   }
@@ -119,8 +146,6 @@ final class HeldMessagesOfTopicsTest {
     TopicConfig smaller = TopicConfig.of("orders", 1);
 
     assertThat(changes().previewDeletion("orders").loss().unread()).isOne();
-    assertThatThrownBy(() -> changes().update(smaller, RemovedQueues.HIDE, 9))
-        .hasMessageContaining("needs 3 read queues");
     fixture.broker.topics().createOrUpdate(smaller);
 
     assertThat(readQueues()).isEqualTo(3);
@@ -180,7 +205,7 @@ final class HeldMessagesOfTopicsTest {
   void compactionIsRefusedIfItWouldSplitAKey() {
     TopicConfig compacted = orders(4, "cleanup.policy", "COMPACTION");
     fixture.send(delayed(1).property("KEYS", "a"));
-    assertThat(changes().previewUpdate(compacted, RemovedQueues.DRAIN).note()).isPresent();
+    assertThat(changes().previewUpdate(compacted).note()).isPresent();
     assertThatThrownBy(
             () -> fixture.broker.topics().createOrUpdate(orders(8, "cleanup.policy", "COMPACTION")))
         .hasMessageContaining("must keep its 4 queues");

@@ -398,7 +398,6 @@ final class ResizeTest {
                 TOPIC,
                 _ -> TopicConfig.of(TOPIC, queues),
                 Optional.of(Set.copyOf(List.of(shards))),
-                TopicChanges.RemovedQueues.DRAIN,
                 TopicChanges.NO_LIMIT));
     cluster.settle();
   }

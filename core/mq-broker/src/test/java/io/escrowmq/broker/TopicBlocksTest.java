@@ -64,15 +64,13 @@ final class TopicBlocksTest {
     TopicChanges changes = fixture.broker.topics().changes();
     fixture.topic("t", 1);
     send("a", "old");
-    assertThat(changes.previewUpdate(compacted, TopicChanges.RemovedQueues.DRAIN).note()).isEmpty();
+    assertThat(changes.previewUpdate(compacted).note()).isEmpty();
 
     fixture.topic("t", 2);
     fixture.send(Requests.to("t").queue(1).property("KEYS", "a").body("new"));
-    changes.update(TopicConfig.of("t", 1), TopicChanges.RemovedQueues.HIDE, 1);
+    changes.update(TopicConfig.of("t", 1), 1);
 
-    assertThat(
-            changes.previewUpdate(compacted, TopicChanges.RemovedQueues.DRAIN).note().orElseThrow())
-        .contains("several queues");
+    assertThat(changes.previewUpdate(compacted).note().orElseThrow()).contains("several queues");
   }
 
   @Test

@@ -13,26 +13,17 @@ public interface TopicChanges {
   /** The value of {@code maxUnread} that allows any loss. */
   long NO_LIMIT = Long.MAX_VALUE;
 
-  /** The treatment of unread messages in the queues that a change removes. */
-  enum RemovedQueues {
-    /** The queues stay readable if they have unread or held messages. */
-    DRAIN,
-    /**
-     * Unread messages become unreadable. The change is rejected if the queues have held messages.
-     */
-    HIDE
-  }
-
   /** Returns the effect that {@link #update} would have now, or throws its exception. */
-  Effect previewUpdate(TopicConfig topic, RemovedQueues removed);
+  Effect previewUpdate(TopicConfig topic);
 
   /**
    * Creates or changes a topic, unless more than {@code maxUnread} unread messages would be lost.
-   * With {@link #NO_LIMIT}, the result omits the effect of a changed retention.
+   * Queues stay readable while they are writable, or store or hold a message. With {@link
+   * #NO_LIMIT}, the result omits the effect of a changed retention.
    *
    * @throws BrokerException if the configuration is invalid, or conflicts with stored messages
    */
-  Effect update(TopicConfig topic, RemovedQueues removed, long maxUnread);
+  Effect update(TopicConfig topic, long maxUnread);
 
   /** Returns the effect that {@link #delete} would have now. */
   Effect previewDeletion(String topic);
@@ -68,10 +59,11 @@ public interface TopicChanges {
   }
 
   /**
-   * The messages that a change deletes or hides.
+   * The messages that a change deletes.
    *
    * @param messages the number of visible and held messages
-   * @param unread those that some group has not received yet; all if no group reads the topic
+   * @param unread those that some group or device has not received yet; all if no group reads the
+   *     topic
    * @param delayed those that wait for their delivery time or their next retry
    * @param inTransactions those that wait for a transaction's decision, and so prevent a deletion
    */

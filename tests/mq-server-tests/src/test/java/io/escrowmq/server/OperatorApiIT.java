@@ -467,14 +467,13 @@ final class OperatorApiIT {
   }
 
   @Test
-  void fewerQueuesSayBeforeWhatTheyHide() throws Exception {
+  void fewerQueuesHideNoMessage() throws Exception {
     broker.topics().createOrUpdate(TopicConfig.of("narrow", 4));
     SampleSend.send(broker, "narrow", 3, "k", "b").get(60, TimeUnit.SECONDS);
     String path = "/api/v1/topics/narrow?%s=%s";
     assertThat(
             server.request("PUT", path.formatted("preview", "true"), "{\"readQueues\":2}").body())
-        .startsWith(
-            "{\"messages\":1,\"unread\":1,\"delayed\":0,\"inTransactions\":0,\"groups\":[],\"note\":\"queues 2 to 3");
+        .contains("\"messages\":0,", "every write queue is readable");
     assertThat(server.request("PUT", path.formatted("preview", "true"), "{\"queues\":2}").body())
         .as("queues with unread messages stay readable")
         .startsWith("{\"messages\":0,\"unread\":0,");
@@ -482,7 +481,7 @@ final class OperatorApiIT {
             server
                 .request("PUT", path.formatted("expected", "0"), "{\"readQueues\":2}")
                 .statusCode())
-        .isEqualTo(409);
+        .isEqualTo(200);
     assertThat(server.json("/api/v1/topics/narrow").at("/topic/readQueues").asInt()).isEqualTo(4);
   }
 

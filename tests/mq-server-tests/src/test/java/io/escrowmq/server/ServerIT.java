@@ -155,22 +155,19 @@ final class ServerIT {
   }
 
   @Test
-  void fewerQueuesHideNoUnreadMessage() throws Exception {
+  void fewerQueuesHideNoMessage() throws Exception {
     server.request("POST", "/api/v1/topics", "{\"name\":\"shrinks\",\"queues\":8}");
     BrokerServices broker = server.node().broker();
     SampleSend.send(broker, "shrinks", 5, "k", "b").get(60, TimeUnit.SECONDS);
     String fewer = "{\"queues\":1}";
     assertThat(server.request("PUT", "/api/v1/topics/shrinks", fewer).body())
-        .contains("\"readQueues\":6", "\"writeQueues\":1", "queues 1 to 5 have unread messages");
+        .contains("\"readQueues\":6", "\"writeQueues\":1", "up to 5 stay readable");
     assertThat(server.json("/api/v1/topics/shrinks").path("messages").asLong()).isEqualTo(1);
     assertThat(server.request("PUT", "/api/v1/topics/shrinks", "{\"readQueues\":2}").body())
-        .as("who insists gets it, and hears what it means")
-        .contains("\"readQueues\":2", "read queues to 6 makes those messages readable again");
-    server.request("PUT", "/api/v1/topics/shrinks", "{\"readQueues\":6}");
+        .contains("\"readQueues\":6", "stay readable");
     broker.offsets().commit("reader", new QueueId("shrinks", 5), 1);
     assertThat(server.request("PUT", "/api/v1/topics/shrinks", fewer).body())
-        .contains("\"readQueues\":1")
-        .doesNotContain("note");
+        .contains("\"readQueues\":6");
   }
 
   @Test

@@ -122,9 +122,7 @@ public final class BrokerConfiguration implements ConfigurationAdmin {
                     .topics()
                     .changes()
                     .update(
-                        it.change().apply(broker.topics().configured(it.name())),
-                        it.removed(),
-                        it.maxUnread()));
+                        it.change().apply(broker.topics().configured(it.name())), it.maxUnread()));
         case ConfigurationEdit.Removal it when it.kind().equals(CatalogKind.TOPIC) ->
             effects.put(it.name(), broker.topics().changes().delete(it.name(), it.maxUnread()));
         case ConfigurationEdit.Removal it -> remove(it.kind(), it.name());

@@ -122,7 +122,7 @@ public final class ClusterConfiguration implements CatalogAdmin {
           draft.put(CatalogKind.GROUP, it.name(), it.group(), it.shards());
       case ConfigurationEdit.TopicExtension it -> draft.extendTopic(it.topic());
       case ConfigurationEdit.TopicUpdate it ->
-          draft.updateTopic(it.name(), it.change(), it.placement(), it.removed(), it.maxUnread());
+          draft.updateTopic(it.name(), it.change(), it.placement(), it.maxUnread());
       case ConfigurationEdit.Removal it when it.kind().equals(CatalogKind.TOPIC) ->
           draft.removeTopic(it.name(), it.maxUnread());
       case ConfigurationEdit.Removal it -> draft.remove(it.kind(), it.name());

@@ -44,7 +44,6 @@ public sealed interface ConfigurationEdit {
       String name,
       Function<Optional<TopicConfig>, TopicConfig> change,
       Optional<Set<Integer>> placement,
-      TopicChanges.RemovedQueues removed,
       long maxUnread)
       implements ConfigurationEdit {
     @Override
@@ -81,13 +80,12 @@ public sealed interface ConfigurationEdit {
     return new Removal(kind, name, TopicChanges.NO_LIMIT);
   }
 
-  /** Returns a change of a topic in which removed queues stay readable until they are read. */
+  /** Returns a change of a topic without a limit on the lost messages. */
   static ConfigurationEdit updateTopic(
       String name,
       Function<Optional<TopicConfig>, TopicConfig> change,
       Optional<Set<Integer>> placement) {
-    return new TopicUpdate(
-        name, change, placement, TopicChanges.RemovedQueues.DRAIN, TopicChanges.NO_LIMIT);
+    return new TopicUpdate(name, change, placement, TopicChanges.NO_LIMIT);
   }
 
   static ConfigurationEdit createIfAbsent(TopicConfig topic) {

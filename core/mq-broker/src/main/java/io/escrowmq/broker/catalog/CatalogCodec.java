@@ -23,9 +23,8 @@ final class CatalogCodec {
     out.list32(
         head.checks(),
         (it, _) ->
-            write(it.wanted(), out.text(it.topic()).int32(it.shard()))
-                .bool(it.hides())
-                .bool(it.countsRetention()));
+            write(it.wanted(), out.text(it.topic()).int32(it.shard())).bool(it.countsRetention()));
+
     return Bytes.wrap(out.toArray());
   }
 
@@ -57,7 +56,7 @@ final class CatalogCodec {
         in.int64(),
         in.int64(),
         in.int32(),
-        in.list32(_ -> new TopicCheck(in.text(), in.int32(), row(in), in.bool(), in.bool())));
+        in.list32(_ -> new TopicCheck(in.text(), in.int32(), row(in), in.bool())));
   }
 
   static ShardStatus status(Bytes row) {

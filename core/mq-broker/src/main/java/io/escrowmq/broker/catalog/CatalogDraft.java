@@ -73,12 +73,7 @@ public final class CatalogDraft {
   /** Gives the value to some shards. The others keep theirs, but leave a topic's placement. */
   public <V> void put(CatalogKind<V> kind, String name, V value, Set<Integer> chosen) {
     if (value instanceof TopicConfig topic) {
-      updateTopic(
-          name,
-          _ -> topic,
-          Optional.of(chosen),
-          TopicChanges.RemovedQueues.DRAIN,
-          TopicChanges.NO_LIMIT);
+      updateTopic(name, _ -> topic, Optional.of(chosen), TopicChanges.NO_LIMIT);
       return;
     }
     requireShards(chosen);
@@ -94,7 +89,6 @@ public final class CatalogDraft {
           name,
           it -> (TopicConfig) change.apply(it.map(kind.type()::cast)).orElseThrow(),
           Optional.empty(),
-          TopicChanges.RemovedQueues.DRAIN,
           TopicChanges.NO_LIMIT);
     } else {
       edit(kind, name).replaceAll(row -> changed(kind, name, row, change));
@@ -178,7 +172,6 @@ public final class CatalogDraft {
               own.map(it -> TopicCatalogTable.withQueues(model, it.readQueues(), it.writeQueues()))
                   .orElse(model),
           Optional.empty(),
-          TopicChanges.RemovedQueues.DRAIN,
           0);
     } else {
       if (kind.equals(CatalogKind.USER)) {
@@ -208,7 +201,7 @@ public final class CatalogDraft {
   public void extendTopic(TopicConfig topic) {
     String name = topic.name();
     EntryEditor editor = edit(CatalogKind.TOPIC, name);
-    guard.add(editor, TopicChanges.RemovedQueues.DRAIN, TopicChanges.NO_LIMIT);
+    guard.add(editor, TopicChanges.NO_LIMIT);
     Optional<Bytes> added =
         changed(CatalogKind.TOPIC, name, Optional.empty(), _ -> Optional.of(topic));
     for (int shard = 0; shard < shards; shard++) {
@@ -230,11 +223,10 @@ public final class CatalogDraft {
       String name,
       Function<Optional<TopicConfig>, TopicConfig> change,
       Optional<Set<Integer>> placement,
-      TopicChanges.RemovedQueues removed,
       long maxUnread) {
     placement.ifPresent(this::requireShards);
     EntryEditor editor = edit(CatalogKind.TOPIC, name);
-    guard.add(editor, removed, maxUnread);
+    guard.add(editor, maxUnread);
     Optional<Bytes> model = editor.firstRow();
     Optional<List<Integer>> placedBefore = editor.build(0).layout().map(TopicLayout::shards);
     IntStream.range(0, shards)
@@ -275,7 +267,7 @@ public final class CatalogDraft {
   /** Deletes a topic, unless all shards together have more unread messages than the limit. */
   public void removeTopic(String name, long maxUnread) {
     EntryEditor editor = edit(CatalogKind.TOPIC, name);
-    guard.add(editor, TopicChanges.RemovedQueues.DRAIN, maxUnread);
+    guard.add(editor, maxUnread);
     boolean exists = editor.firstRow().isPresent();
     editor.replaceAll(row -> changed(CatalogKind.TOPIC, name, row, _ -> Optional.empty()));
     if (exists) {

@@ -2,6 +2,7 @@ package io.escrowmq.broker.catalog;
 
 import io.escrowmq.broker.audit.AuditDescriptions;
 import io.escrowmq.broker.topics.ClusterTopicChanges;
+import io.escrowmq.broker.topics.ReadableQueues;
 import io.escrowmq.broker.topics.TopicCodec;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -50,12 +51,17 @@ final class TopicCatalogTable implements CatalogTable<TopicConfig> {
 
   @Override
   public Bytes encode(TopicConfig topic) {
-    return TopicCodec.value(topic);
+    return TopicCodec.value(ReadableQueues.includingWritable(topic));
   }
 
   @Override
   public TopicConfig decode(String name, Bytes row) {
     return TopicCodec.decode(name, row);
+  }
+
+  @Override
+  public boolean isEquivalent(String name, Bytes one, Bytes other) {
+    return decode(name, one).equals(decode(name, other));
   }
 
   @Override
@@ -127,10 +133,8 @@ final class TopicCatalogTable implements CatalogTable<TopicConfig> {
     try {
       TopicChanges.Effect effect =
           changes.inspect(
-              name,
-              check.wanted().map(it -> decode(name, it)),
-              check.hides() ? TopicChanges.RemovedQueues.HIDE : TopicChanges.RemovedQueues.DRAIN,
-              check.countsRetention());
+              name, check.wanted().map(it -> decode(name, it)), check.countsRetention());
+
       return new TopicCheck.Answer(
           name,
           check.wanted().map(_ -> encode(effect.topic())),

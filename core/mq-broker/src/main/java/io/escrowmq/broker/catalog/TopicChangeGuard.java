@@ -25,19 +25,16 @@ final class TopicChangeGuard {
     private final EntryEditor editor;
     private final List<Optional<Bytes>> before;
     private final Optional<TopicLayout> layout;
-    private final boolean hides;
     private final long maxUnread;
 
     GuardedChange(
         EntryEditor editor,
         List<Optional<Bytes>> before,
         Optional<TopicLayout> layout,
-        boolean hides,
         long maxUnread) {
       this.editor = editor;
       this.before = before;
       this.layout = layout;
-      this.hides = hides;
       this.maxUnread = maxUnread;
     }
 
@@ -53,10 +50,6 @@ final class TopicChangeGuard {
       return layout;
     }
 
-    boolean hides() {
-      return hides;
-    }
-
     long maxUnread() {
       return maxUnread;
     }
@@ -67,14 +60,9 @@ final class TopicChangeGuard {
   private final Map<String, String> notes = new HashMap<>();
 
   /** Call before the topic is edited. */
-  void add(EntryEditor topic, TopicChanges.RemovedQueues removed, long maxUnread) {
-    var change =
-        new GuardedChange(
-            topic,
-            topic.rows(),
-            topic.build(0).layout(),
-            removed == TopicChanges.RemovedQueues.HIDE,
-            maxUnread);
+  void add(EntryEditor topic, long maxUnread) {
+    var change = new GuardedChange(topic, topic.rows(), topic.build(0).layout(), maxUnread);
+
     if (changes.putIfAbsent(topic.key().name(), change) != null) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
@@ -94,7 +82,7 @@ final class TopicChangeGuard {
         Optional<Bytes> before = change.before().get(shard);
         Optional<Bytes> after = change.editor().row(shard);
         if ((resized && after.isPresent()) || dependsOnMessages(name, before, after, limited)) {
-          checks.add(new TopicCheck(name, shard, after, change.hides(), limited));
+          checks.add(new TopicCheck(name, shard, after, limited));
         }
       }
     });

@@ -10,11 +10,9 @@ import java.util.Optional;
  * queues stay closed until the shard applies the next version.
  *
  * @param wanted the topic's new row; empty for a deletion
- * @param hides whether unread messages of removed queues may become unreadable
  * @param countsRetention whether the loss includes that of a changed retention
  */
-record TopicCheck(
-    String topic, int shard, Optional<Bytes> wanted, boolean hides, boolean countsRetention) {
+record TopicCheck(String topic, int shard, Optional<Bytes> wanted, boolean countsRetention) {
   /**
    * A shard's answer.
    *

@@ -3,6 +3,7 @@ package io.escrowmq.broker.retention;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.topics.CleanupPolicy;
 import io.escrowmq.broker.topics.CompactionPolicy;
+import io.escrowmq.broker.topics.UnreadOffsets;
 import io.escrowmq.spi.protocol.RetentionReport.CompactionSample;
 import io.escrowmq.spi.protocol.RetentionReport.Preview;
 import io.escrowmq.spi.storage.Message;
@@ -55,11 +56,6 @@ final class RetentionPreviewer {
       bounds.put(queue, ofQueue);
       newMinOffsets.put(queue, ofQueue.min());
     }
-  }
-
-  /** Leaves a queue out of the counts. */
-  void omit(QueueId queue) {
-    bounds.remove(queue);
   }
 
   void deleteBefore(long timeMs) {
@@ -125,14 +121,12 @@ final class RetentionPreviewer {
    *
    * @param groups the offsets of each group that reads the topic
    */
-  Preview result(Map<String, Map<QueueId, Long>> groups) {
+  Preview result(Map<String, Map<QueueId, Long>> groups, Map<QueueId, Long> devices) {
     Map<String, Long> unreadByGroup = new TreeMap<>();
     groups.forEach((group, offsets) ->
         unreadByGroup.put(group, deletedFrom(queue -> offsets.getOrDefault(queue, 0L))));
     unreadByGroup.values().removeIf(messages -> messages == 0);
-    long unread =
-        deletedFrom(queue ->
-            groups.values().stream().mapToLong(it -> it.getOrDefault(queue, 0L)).min().orElse(0));
+    long unread = deletedFrom(queue -> UnreadOffsets.first(queue, groups.values(), devices));
     return new Preview(
         deletedFrom(_ -> 0), unread, unreadByGroup, oldestRemainingMs(), estimated, compaction);
   }

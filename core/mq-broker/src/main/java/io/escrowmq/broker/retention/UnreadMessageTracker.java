@@ -147,7 +147,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
    * Returns how far device sessions have read the queues. Scans the rows of all sessions, unless
    * the set of queues is empty.
    */
-  private Map<QueueId, Long> readByDevices(Set<QueueId> queues) {
+  public Map<QueueId, Long> readByDevices(Set<QueueId> queues) {
     return queues.isEmpty() ? Map.of() : readByDevices.apply(queues);
   }
 
@@ -461,12 +461,11 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
       if (!policy.keySource().equals(earlier.keySource())) {
         policy.compaction().ifPresent(previewer::compact);
       }
-      // The loss of a change already includes all messages of the queues that it removes.
-      topics.readQueues(topic).stream().skip(changed.readQueues()).forEach(previewer::omit);
       return Optional.of(
           previewer.result(
               TopicReaders.of(Set.of(topic), registry, offsets.inTopics(Set.of(topic)), cluster)
-                  .of(topic)));
+                  .of(topic),
+              readByDevices(Set.copyOf(topics.readQueues(topic)))));
     });
   }
 

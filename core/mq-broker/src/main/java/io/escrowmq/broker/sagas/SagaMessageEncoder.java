@@ -59,7 +59,7 @@ public final class SagaMessageEncoder {
             .contents(text, ByteBuffer.wrap(message.body().getBytes(UTF_8)))
             .build();
     TopicConfig topic = admission.awaitTopic(request, SendOrigin.SAGA);
-    int queues = Math.clamp(topic.writeQueues(), 1, topic.readQueues());
+    int queues = topic.writeQueues();
     QueueId queue = new QueueId(topic.name(), Math.floorMod(message.keys().hashCode(), queues));
     return new Mutation.Append(
         queue, admission.admit(request, topic, queue, SendOrigin.SAGA).encode());

@@ -203,7 +203,7 @@ public final class MessageAdmission {
   public OptionalInt selectQueue(SendRequest request, TopicConfig topic) {
     TopicManager.requireWritable(topic);
     int queue = request.queue();
-    int queueCount = Math.max(topic.readQueues(), topic.writeQueues());
+    int queueCount = topic.readQueues();
     if (queue >= queueCount) {
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,

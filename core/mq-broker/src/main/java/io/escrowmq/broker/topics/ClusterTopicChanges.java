@@ -32,7 +32,7 @@ public final class ClusterTopicChanges {
   /** Whether a shard must {@link #inspect} its messages before the change. */
   public static boolean dependsOnMessages(
       TopicConfig before, TopicConfig after, boolean countsRetention) {
-    return TopicChangePlanner.removesQueues(before, after)
+    return ReadableQueues.mayShrink(before, after)
         || TopicChangePlanner.changesCompactionKey(before, after)
         || (countsRetention && !CleanupPolicy.of(before).equals(CleanupPolicy.of(after)));
   }
@@ -45,10 +45,7 @@ public final class ClusterTopicChanges {
 
   /** Reserves a topic, and returns the effect of a change, or of a deletion if none is given. */
   public TopicChanges.Effect inspect(
-      String name,
-      Optional<TopicConfig> wanted,
-      TopicChanges.RemovedQueues removed,
-      boolean countsRetention) {
+      String name, Optional<TopicConfig> wanted, boolean countsRetention) {
     synchronized (service) {
       reserved.add(name);
       return service.reopening(
@@ -56,7 +53,7 @@ public final class ClusterTopicChanges {
           () -> {
             wanted.ifPresent(validator::check);
             return wanted
-                .map(it -> service.closeAndPlan(it, removed, countsRetention))
+                .map(it -> service.closeAndPlan(it, countsRetention))
                 .orElseGet(() ->
                     service.closeAndPlanDeletion(
                         topics.configured(name).orElse(TopicConfig.of(name, 1))));
@@ -89,12 +86,7 @@ public final class ClusterTopicChanges {
             topic.name(),
             () -> {
               service.store(
-                  inspected
-                      ? topic
-                      : service
-                          .closeAndPlan(topic, TopicChanges.RemovedQueues.DRAIN, false)
-                          .topic(),
-                  List.of());
+                  inspected ? topic : service.closeAndPlan(topic, false).topic(), List.of());
               return topic;
             });
       }

@@ -32,7 +32,7 @@ public final class CompactionKeys {
 
   /**
    * Rejects a change to a compacted topic's number of write queues, which would move keys to other
-   * queues, and a reduction of its read queues, which would hide keys.
+   * queues.
    */
   static void requireSameQueues(TopicConfig before, TopicConfig after) {
     if (TopicAttributes.isCompacted(before)
@@ -43,7 +43,7 @@ public final class CompactionKeys {
   }
 
   static boolean changesQueues(TopicConfig before, TopicConfig after) {
-    return after.writeQueues() != before.writeQueues() || after.readQueues() < before.readQueues();
+    return after.writeQueues() != before.writeQueues();
   }
 
   static BrokerException queuesAreFixed(TopicConfig before) {

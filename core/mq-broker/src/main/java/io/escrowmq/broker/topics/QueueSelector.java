@@ -50,7 +50,7 @@ public final class QueueSelector {
     if (priority.isPresent()) {
       return OptionalInt.of(queueOfPriority(topic, priority.getAsInt(), requestedQueue));
     }
-    if (requestedQueue >= 0 && requestedQueue < Math.max(topic.readQueues(), topic.writeQueues())) {
+    if (requestedQueue >= 0 && requestedQueue < topic.readQueues()) {
       return OptionalInt.of(requestedQueue);
     }
     Optional<String> key = partitionKey(topic, properties);

@@ -32,7 +32,7 @@ public final class StoredQueues {
 
   /** Records that the queues of a topic may receive messages. Does not block. */
   void onConfigured(TopicConfig topic) {
-    maxQueues.merge(topic.name(), Math.max(topic.readQueues(), topic.writeQueues()), Math::max);
+    maxQueues.merge(topic.name(), topic.readQueues(), Math::max);
   }
 
   /** Returns the queues of a topic. Only the first call scans all queues of the store. */

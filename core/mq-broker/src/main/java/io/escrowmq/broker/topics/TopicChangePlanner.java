@@ -5,7 +5,6 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges.Effect;
 import io.escrowmq.spi.protocol.TopicChanges.Loss;
-import io.escrowmq.spi.protocol.TopicChanges.RemovedQueues;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -15,14 +14,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * Computes the effect of a topic change on the stored messages, and rejects a change that would
- * strand a held message. Holds are inspected before queues, so that a message is counted even if it
- * is released meanwhile. Thread-safe; blocks.
+ * split a compaction key. Holds are inspected before queues, so that a message is counted even if
+ * it is released meanwhile. Thread-safe; blocks.
  */
 final class TopicChangePlanner {
 
@@ -35,6 +35,7 @@ final class TopicChangePlanner {
   private final StoredQueues storedQueues;
   private final QueueSelector selector;
   private final Function<String, Collection<Map<QueueId, Long>>> readers;
+  private final Function<Set<QueueId>, Map<QueueId, Long>> readByDevices;
   private final RetentionReport retention;
   private final TopicChangeService.MessageCounter counter;
 
@@ -43,6 +44,7 @@ final class TopicChangePlanner {
       StoredQueues storedQueues,
       QueueSelector selector,
       Function<String, Collection<Map<QueueId, Long>>> readers,
+      Function<Set<QueueId>, Map<QueueId, Long>> readByDevices,
       RetentionReport retention,
       TopicChangeService.MessageCounter counter) {
     this.counter = counter;
@@ -50,6 +52,7 @@ final class TopicChangePlanner {
     this.storedQueues = storedQueues;
     this.selector = selector;
     this.readers = readers;
+    this.readByDevices = readByDevices;
     this.retention = retention;
   }
 
@@ -59,60 +62,24 @@ final class TopicChangePlanner {
         && !TopicAttributes.compactionKey(after).equals(TopicAttributes.compactionKey(before));
   }
 
-  static boolean removesQueues(TopicConfig before, TopicConfig after) {
-    return after.readQueues() < before.readQueues() || queues(after) < queues(before);
-  }
-
   /** Returns the effect of a change, without that of a changed retention. */
-  Effect update(TopicConfig before, TopicConfig after, RemovedQueues removed) {
+  Effect update(TopicConfig before, TopicConfig requested) {
+    TopicConfig after = ReadableQueues.afterChange(storage, before, requested);
     Optional<String> note = Optional.empty();
     if (changesCompactionKey(before, after)) {
       requireKeysInPlace(before, after);
       note = Optional.of(CONVERSION_NOTE).filter(_ -> hasUsedSeveralQueues(before));
     }
-    return removesQueues(before, after)
-        ? removeQueues(before, after, removed)
-        : new Effect(false, after, Loss.NONE, note, Optional.empty());
+    Optional<String> notes =
+        Stream.concat(ReadableQueues.note(requested.readQueues(), after).stream(), note.stream())
+            .reduce((a, b) -> a + " " + b);
+    return new Effect(false, after, Loss.NONE, notes, Optional.empty());
   }
 
   /** A removed queue counts too, because it may have the newest value of a key. */
   private boolean hasUsedSeveralQueues(TopicConfig topic) {
     return topic.readQueues() > 1
         || storedQueues.of(topic.name()).stream().anyMatch(it -> it.queue() > 0);
-  }
-
-  private Effect removeQueues(TopicConfig before, TopicConfig after, RemovedQueues removed) {
-    int requested = after.readQueues();
-    int needed =
-        TopicHolds.scan(storage.escrow(), before.name())
-            .mapToInt(hold -> hold.queue().queue() + 1)
-            .reduce(requested, Math::max);
-    if (needed > requested && removed == RemovedQueues.HIDE) {
-      throw new BrokerException(
-          ErrorCode.ILLEGAL_OPERATION,
-          "topic %s needs %s read queues: queue %s has delayed messages or messages of open transactions"
-              .formatted(before.name(), needed, needed - 1),
-          "Reduce only the write queues, and the read queues after those messages have been consumed.");
-    }
-    List<Loss> visible = visibleByQueue(before);
-    for (int queue = needed; queue < visible.size(); queue++) {
-      needed = visible.get(queue).unread() > 0 ? queue + 1 : needed;
-    }
-    boolean drain = removed == RemovedQueues.DRAIN;
-    String note =
-        "queues %s to %s have unread messages".formatted(requested, needed - 1)
-            + (drain
-                ? " or held messages: they accept no new messages and stay readable. Repeat the request when they have been read."
-                : "; raising the read queues to "
-                    + needed
-                    + " makes those messages readable again.");
-    TopicConfig result = drain ? withReadQueues(after, needed) : after;
-    return new Effect(
-        false,
-        result,
-        sum(Loss.NONE, visible.stream().skip(result.readQueues())),
-        needed > requested ? Optional.of(note) : Optional.empty(),
-        Optional.empty());
   }
 
   /** Adds the messages that a changed retention or compaction deletes. */
@@ -149,7 +116,7 @@ final class TopicChangePlanner {
     if (CompactionKeys.changesQueues(before, after) && deletion(before).loss().messages() > 0) {
       throw CompactionKeys.queuesAreFixed(before);
     }
-    if (queues(after) > 1
+    if (after.readQueues() > 1
         && TopicHolds.scan(storage.escrow(), after.name())
             .anyMatch(hold -> isMisplaced(hold, after))) {
       throw new BrokerException(
@@ -176,14 +143,18 @@ final class TopicChangePlanner {
 
   private List<Loss> visibleByQueue(TopicConfig topic) {
     Collection<Map<QueueId, Long>> groups = readers.apply(topic.name());
-    return IntStream.range(0, queues(topic))
-        .mapToObj(number -> visible(new QueueId(topic.name(), number), groups))
+    List<QueueId> queues =
+        IntStream.range(0, topic.readQueues())
+            .mapToObj(it -> new QueueId(topic.name(), it))
+            .toList();
+    Map<QueueId, Long> devices = readByDevices.apply(Set.copyOf(queues));
+    return queues.stream()
+        .map(it -> visible(it, UnreadOffsets.first(it, groups, devices)))
         .toList();
   }
 
-  private Loss visible(QueueId queue, Collection<Map<QueueId, Long>> groups) {
+  private Loss visible(QueueId queue, long read) {
     QueueBounds bounds = storage.log().bounds(queue);
-    long read = groups.stream().mapToLong(it -> it.getOrDefault(queue, 0L)).min().orElse(0);
     return Loss.NONE.plus(
         counter.countFrom(queue, bounds, 0),
         counter.countFrom(queue, bounds, Math.min(read, bounds.max())));
@@ -191,20 +162,5 @@ final class TopicChangePlanner {
 
   private static Loss sum(Loss held, Stream<Loss> visible) {
     return visible.reduce(held, (sum, it) -> sum.plus(it.messages(), it.unread()));
-  }
-
-  private static int queues(TopicConfig topic) {
-    return Math.max(topic.readQueues(), topic.writeQueues());
-  }
-
-  private static TopicConfig withReadQueues(TopicConfig topic, int readQueues) {
-    return new TopicConfig(
-        topic.name(),
-        readQueues,
-        topic.writeQueues(),
-        topic.permission(),
-        topic.systemFlag(),
-        topic.ordered(),
-        topic.attributes());
   }
 }

@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -75,11 +76,18 @@ public final class TopicChangeService implements TopicChanges {
    */
   public void setReports(
       Function<String, Collection<Map<QueueId, Long>>> readers,
+      Function<Set<QueueId>, Map<QueueId, Long>> readByDevices,
       RetentionReport retention,
       MessageCounter counter) {
     planner =
         new TopicChangePlanner(
-            storage, topics.storedQueues(), topics.queueSelector(), readers, retention, counter);
+            storage,
+            topics.storedQueues(),
+            topics.queueSelector(),
+            readers,
+            readByDevices,
+            retention,
+            counter);
   }
 
   private TopicChangePlanner planner() {
@@ -92,33 +100,31 @@ public final class TopicChangeService implements TopicChanges {
   }
 
   @Override
-  public Effect previewUpdate(TopicConfig topic, RemovedQueues removed) {
+  public Effect previewUpdate(TopicConfig topic) {
     return BrokerExceptions.translate(() -> {
       validate(topic);
       TopicConfig before = topics.configured(topic.name()).orElse(topic);
-      return planner().withRetention(before, planner().update(before, topic, removed));
+      return planner().withRetention(before, planner().update(before, topic));
     });
   }
 
   @Override
-  public Effect update(TopicConfig topic, RemovedQueues removed, long maxUnread) {
+  public Effect update(TopicConfig topic, long maxUnread) {
     TopicConfig before = topics.find(topic.name());
     if (before == null || before.writeQueues() == topic.writeQueues()) {
-      return updateOwn(topic, removed, maxUnread);
+      return updateOwn(topic, maxUnread);
     }
     // The catalog needs the former queues to recognize the resize.
     topics.placement().refreshCatalog().run();
-    return topics
-        .layouts()
-        .suspendingKeyedSends(topic.name(), () -> updateOwn(topic, removed, maxUnread));
+    return topics.layouts().suspendingKeyedSends(topic.name(), () -> updateOwn(topic, maxUnread));
   }
 
-  private Effect updateOwn(TopicConfig topic, RemovedQueues removed, long maxUnread) {
+  private Effect updateOwn(TopicConfig topic, long maxUnread) {
     return changeOwn(
         topic.name(),
         () -> {
           validate(topic);
-          Effect effect = closeAndPlan(topic, removed, maxUnread != NO_LIMIT);
+          Effect effect = closeAndPlan(topic, maxUnread != NO_LIMIT);
           if (effect.loss().unread() > maxUnread) {
             return effect;
           }
@@ -159,14 +165,14 @@ public final class TopicChangeService implements TopicChanges {
     return result;
   }
 
-  Effect closeAndPlan(TopicConfig topic, RemovedQueues removed, boolean countsRetention) {
+  Effect closeAndPlan(TopicConfig topic, boolean countsRetention) {
     TopicConfig before = topics.configured(topic.name()).orElse(topic);
     if (TopicChangePlanner.changesCompactionKey(before, topic)) {
       fence.close(topic.name(), 0);
-    } else if (TopicChangePlanner.removesQueues(before, topic)) {
-      fence.close(topic.name(), topic.readQueues());
+    } else if (ReadableQueues.mayShrink(before, topic)) {
+      fence.close(topic.name(), ReadableQueues.includingWritable(topic).readQueues());
     }
-    Effect effect = planner().update(before, topic, removed);
+    Effect effect = planner().update(before, topic);
     return countsRetention ? planner().withRetention(before, effect) : effect;
   }
 

@@ -11,7 +11,8 @@ import io.escrowmq.spi.storage.Tables;
  * Encodes topics as rows of the table {@code topics}. The key is the name in UTF-8. The value is
  * big-endian: int8 version (1), int32 read queues, int32 write queues, int32 permission, int32
  * system flag, int8 ordered, int32 number of attributes, then the name and value of each attribute
- * (int16 length and UTF-8).
+ * (int16 length and UTF-8). A row with fewer read than write queues is decoded with all write
+ * queues readable.
  */
 public final class TopicCodec {
 
@@ -44,7 +45,8 @@ public final class TopicCodec {
   public static TopicConfig decode(String name, Bytes value) {
     ByteReader in = ByteReader.ofRow("topic " + name, value.toArray());
     in.rowVersion(VERSION);
-    return new TopicConfig(
-        name, in.int32(), in.int32(), in.int32(), in.int32(), in.bool(), GroupCodec.read(in));
+    return ReadableQueues.includingWritable(
+        new TopicConfig(
+            name, in.int32(), in.int32(), in.int32(), in.int32(), in.bool(), GroupCodec.read(in)));
   }
 }

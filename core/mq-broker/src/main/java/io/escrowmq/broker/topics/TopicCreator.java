@@ -45,7 +45,7 @@ final class TopicCreator {
       return CompletableFuture.completedFuture(found);
     }
     CompletableFuture<TopicConfig> first = mine.join();
-    int queues = Math.max(topic.readQueues(), topic.writeQueues());
+    int queues = topic.readQueues();
     storage
         .write(batchOf(topic).addAll(rows).build())
         .whenComplete((_, failure) -> {

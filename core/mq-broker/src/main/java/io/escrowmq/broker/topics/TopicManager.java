@@ -167,10 +167,10 @@ public final class TopicManager implements TopicServices {
     }
   }
 
-  /** Returns the larger of the numbers of read and write queues; 0 for a missing topic. */
+  /** Returns the number of read queues, which include the write queues; 0 for a missing topic. */
   public int queueCount(String topic) {
     TopicConfig config = topics.find(topic);
-    return config == null ? 0 : Math.max(config.readQueues(), config.writeQueues());
+    return config == null ? 0 : config.readQueues();
   }
 
   public StoredQueues storedQueues() {
@@ -208,7 +208,7 @@ public final class TopicManager implements TopicServices {
 
   @Override
   public void createOrUpdate(TopicConfig topic) {
-    changes.update(topic, TopicChanges.RemovedQueues.DRAIN, TopicChanges.NO_LIMIT);
+    changes.update(topic, TopicChanges.NO_LIMIT);
     changes.joinPlacement(topic.name());
   }
 
@@ -331,7 +331,7 @@ public final class TopicManager implements TopicServices {
   /** Adds to the cache a topic whose row was written. */
   public void written(TopicConfig topic) {
 
-    fence.open(topic.name(), Math.max(topic.readQueues(), topic.writeQueues()));
+    fence.open(topic.name(), topic.readQueues());
     topics.put(topic);
   }
 

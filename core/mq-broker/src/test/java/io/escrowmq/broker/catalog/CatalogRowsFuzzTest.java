@@ -46,7 +46,7 @@ final class CatalogRowsFuzzTest {
   @Test
   void rowsAreReadBackAndDamageIsReported() {
     heads.checkMutationsOf(
-        new CatalogHead(1, 2, 3, 4, 5, List.of(new TopicCheck("orders", 1, ROW, true, false))));
+        new CatalogHead(1, 2, 3, 4, 5, List.of(new TopicCheck("orders", 1, ROW, true))));
     statuses.checkMutationsOf(new ShardStatus(1, 2, 3, true, List.of(KEY), List.of(ANSWER)));
     entries.checkMutationsOf(
         new CatalogEntry(

@@ -34,7 +34,9 @@ final class ConfigRowFormatTest {
     TableRow row =
         row("01 00000002 00000003 00000006 00000001 01 00000002 000161 0000 000162 0002c080");
     assertThat(TopicCodec.value(topic)).isEqualTo(row.value());
-    assertThat(TopicCodec.decode(row)).isEqualTo(topic);
+    assertThat(TopicCodec.decode(row))
+        .as("every write queue is readable")
+        .isEqualTo(new TopicConfig("n", 3, 3, 6, 1, true, topic.attributes()));
   }
 
   @Test

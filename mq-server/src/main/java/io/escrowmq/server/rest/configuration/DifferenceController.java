@@ -16,7 +16,6 @@ import io.escrowmq.server.rest.topics.TopicPreviewer;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
 import io.escrowmq.server.sessions.LoginSessionStore;
 import io.escrowmq.server.settings.EscrowSettings;
-import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.OwnCommand;
@@ -164,8 +163,7 @@ record DifferenceController(
     // The permission on a retry or dead-letter topic depends on each shard's messages.
     new TopicPreviewer(scope, retention)
         .effectOf(
-            new ConfigurationEdit.TopicUpdate(
-                name, Optional::orElseThrow, Optional.empty(), TopicChanges.RemovedQueues.DRAIN, 0),
+            new ConfigurationEdit.TopicUpdate(name, Optional::orElseThrow, Optional.empty(), 0),
             stored);
     TopicConfig kept = stored.get(shard);
     if (!confirmed

@@ -237,11 +237,7 @@ final class TopicSection implements ConfigurationSection<TopicConfig> {
       ListedObject<TopicConfig> object, Map<Integer, TopicConfig> wanted) {
     var edit =
         new ConfigurationEdit.TopicUpdate(
-            object.name(),
-            object.wanted(),
-            object.brokers(),
-            TopicChanges.RemovedQueues.DRAIN,
-            TopicChanges.NO_LIMIT);
+            object.name(), object.wanted(), object.brokers(), TopicChanges.NO_LIMIT);
     TopicPreviewer.ClusterEffect effect =
         new TopicPreviewer(scope, retention).effectOf(edit, object.stored());
     boolean destructive =

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.server.retention.RetentionChange;
-import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.HashMap;
 import java.util.List;
@@ -58,11 +57,11 @@ record TopicChangeRequest(
   }
 
   /** Returns the request that asks a broker for this configuration. */
-  static TopicChangeRequest of(TopicConfig topic, TopicChanges.RemovedQueues removed) {
+  static TopicChangeRequest of(TopicConfig topic) {
     return new TopicChangeRequest(
         null,
         topic.readQueues(),
-        removed == TopicChanges.RemovedQueues.HIDE ? (Integer) topic.readQueues() : null,
+        null,
         topic.writeQueues(),
         topic.readable(),
         topic.writable(),
@@ -71,12 +70,5 @@ record TopicChangeRequest(
         null,
         null,
         null);
-  }
-
-  /**
-   * Removed queues stay readable while they have unread messages, unless {@code readQueues} is set.
-   */
-  TopicChanges.RemovedQueues removedQueues() {
-    return readQueues == null ? TopicChanges.RemovedQueues.DRAIN : TopicChanges.RemovedQueues.HIDE;
   }
 }

@@ -75,8 +75,7 @@ public final class TopicPreviewer {
     IntFunction<TopicConfig> wanted = shard -> edit.change().apply(baseOn(shard, before));
     int own = scope.ownShard();
     // Even without the topic, the own broker checks the permission and the configuration.
-    TopicChanges.Effect effect =
-        scope.broker().topics().changes().previewUpdate(wanted.apply(own), edit.removed());
+    TopicChanges.Effect effect = scope.broker().topics().changes().previewUpdate(wanted.apply(own));
     Map<Integer, TopicLoss> parts =
         new TreeMap<>(
             Map.of(own, loss(before.getOrDefault(own, effect.topic()), wanted.apply(own), effect)));
@@ -89,8 +88,7 @@ public final class TopicPreviewer {
             (request, broker) ->
                 request
                     .withBody(
-                        TopicChangeRequest.of(
-                            wanted.apply(scope.brokerNames().indexOf(broker)), edit.removed()))
+                        TopicChangeRequest.of(wanted.apply(scope.brokerNames().indexOf(broker))))
                     .send(broker, PREVIEW))
         .forEach((shard, response) -> {
           if (response.ok() || needed.contains(shard)) {

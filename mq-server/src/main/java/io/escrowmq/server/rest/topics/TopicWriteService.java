@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.topics;
 
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.topics.ReadableQueues;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.MessageLossGuard;
@@ -67,7 +68,12 @@ final class TopicWriteService {
               return created;
             },
             placement(request)));
-    return new Update(false, created, Optional.empty());
+    TopicConfig topic = ReadableQueues.includingWritable(created);
+    return new Update(false, topic, readQueuesNote(request, topic));
+  }
+
+  private static Optional<String> readQueuesNote(TopicChangeRequest request, TopicConfig result) {
+    return Optional.ofNullable(request.readQueues()).flatMap(it -> ReadableQueues.note(it, result));
   }
 
   private Update extend(TopicConfig topic, List<Integer> shards) {
@@ -75,7 +81,10 @@ final class TopicWriteService {
     String note =
         "The topic is added to %s, and stays unchanged on the other brokers."
             .formatted(String.join(", ", scope.namesOf(shards)));
-    return new Update(true, topic, Optional.of(note + TopicPreviewer.ORDER_NOTE));
+    return new Update(
+        true,
+        ReadableQueues.includingWritable(topic),
+        Optional.of(note + TopicPreviewer.ORDER_NOTE));
   }
 
   private static void requireAbsent(Optional<TopicConfig> topic, String name) {
@@ -105,7 +114,6 @@ final class TopicWriteService {
         name,
         it -> request.applyTo(it.orElse(TopicConfig.of(name, defaultQueues))),
         placement(request),
-        request.removedQueues(),
         maxUnread);
   }
 
@@ -134,10 +142,11 @@ final class TopicWriteService {
     }
     Optional<String> placement = previewer.placementNote(edit, before);
     TopicChanges.Effect effect = apply(edit, options);
+    Optional<String> note = effect.note().or(() -> readQueuesNote(request, effect.topic()));
     return new Update(
         !before.isEmpty(),
         effect.topic(),
-        Stream.concat(placement.stream(), effect.note().stream()).reduce((a, b) -> a + " " + b));
+        Stream.concat(placement.stream(), note.stream()).reduce((a, b) -> a + " " + b));
   }
 
   void delete(String name, TopicChangeOptions options) {
@@ -171,7 +180,7 @@ final class TopicWriteService {
         && retention.needsConfirmation(before, after)
         && (request.retention() != null || retention.dropsLongRetention(before, after))) {
       // A change that the broker would reject is reported as such, not as unconfirmed.
-      scope.broker().topics().changes().previewUpdate(after, TopicChanges.RemovedQueues.DRAIN);
+      scope.broker().topics().changes().previewUpdate(after);
       throw unconfirmedRetention(before.name());
     }
   }

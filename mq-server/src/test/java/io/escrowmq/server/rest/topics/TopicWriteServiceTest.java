@@ -91,14 +91,24 @@ final class TopicWriteServiceTest {
   }
 
   @Test
-  void fewerReadQueuesHideAtMostTheExpectedMessages() {
-    String change = "{'readQueues':2,'writeQueues':2}";
-    assertThat(service.previewUpdate("orders", request(change)).unread()).isEqualTo(1);
-    assertRejected("MORE_THAN_EXPECTED", () -> update(change, expecting(0)));
+  void fewerReadQueuesHideNoMessage() {
+    TopicChangeRequest change = request("{'readQueues':2,'writeQueues':2}");
+    assertThat(service.previewUpdate("orders", change).unread()).isZero();
 
-    update(change, expecting(1));
+    assertThat(service.update("orders", change, expecting(0)).note().orElseThrow())
+        .contains("stay readable");
+    assertThat(orders().readQueues()).isEqualTo(4);
+  }
 
-    assertThat(orders().readQueues()).isEqualTo(2);
+  @Test
+  void everyWriteQueueIsReadable() {
+    update("{'writeQueues':8}", expecting(0));
+    assertThat(orders().readQueues()).isEqualTo(8);
+
+    assertThat(service.update("orders", request("{'readQueues':1}"), PLAIN).note())
+        .contains("The topic has 8 read queues, because every write queue is readable.");
+    assertThat(service.create(request("{'name':'rates','readQueues':1}")).topic())
+        .isEqualTo(TopicConfig.of("rates", 4));
   }
 
   @Test

@@ -63,15 +63,15 @@ record CheckedTopics(
   public TopicChanges changes() {
     return new TopicChanges() {
       @Override
-      public Effect previewUpdate(TopicConfig topic, RemovedQueues removed) {
+      public Effect previewUpdate(TopicConfig topic) {
         permissionChecker.requireToChangeTopic(broker, topic.name());
-        return topics.changes().previewUpdate(topic, removed);
+        return topics.changes().previewUpdate(topic);
       }
 
       @Override
-      public Effect update(TopicConfig topic, RemovedQueues removed, long maxUnread) {
+      public Effect update(TopicConfig topic, long maxUnread) {
         permissionChecker.requireToChangeTopic(broker, topic.name());
-        return topics.changes().update(topic, removed, maxUnread);
+        return topics.changes().update(topic, maxUnread);
       }
 
       @Override

@@ -10,7 +10,6 @@ import io.escrowmq.simulation.nodes.NodeSpec;
 import io.escrowmq.simulation.threads.SimulatedProcess;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
-import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.security.User;
@@ -112,7 +111,6 @@ final class ClusterOperator {
                             MessageLedger.TOPIC,
                             _ -> TopicConfig.of(MessageLedger.TOPIC, queues),
                             Optional.of(shards),
-                            TopicChanges.RemovedQueues.DRAIN,
                             0))
                 .value()
                 .filter(CatalogResult::applied)

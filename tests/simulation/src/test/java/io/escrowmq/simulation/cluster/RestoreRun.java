@@ -19,7 +19,6 @@ import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.simulation.model.Violation;
 import io.escrowmq.simulation.threads.SimulatedProcess;
 import io.escrowmq.spi.protocol.GroupConfig;
-import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
@@ -249,12 +248,7 @@ public final class RestoreRun implements AutoCloseable {
         "resize",
         () ->
             change(draft ->
-                draft.updateTopic(
-                    topic,
-                    _ -> TopicConfig.of(topic, queues),
-                    Optional.empty(),
-                    TopicChanges.RemovedQueues.DRAIN,
-                    0)));
+                draft.updateTopic(topic, _ -> TopicConfig.of(topic, queues), Optional.empty(), 0)));
   }
 
   private void recover() {

@@ -25,7 +25,10 @@ final class TopicSteps {
               ChangeTopic.class,
               1,
               c -> new ChangeTopic(c.topic(), TopicSettings.of(c.queues(), c.cleanup()))),
-          StepKind.of(HideQueues.class, 1, c -> new HideQueues(c.topic())),
+          StepKind.of(
+              ChangeReadAndWriteQueues.class,
+              1,
+              c -> new ChangeReadAndWriteQueues(c.topic(), c.queues(), c.queues())),
           StepKind.of(
               RecreateTopic.class,
               1,
@@ -53,20 +56,16 @@ final class TopicSteps {
     @Override
     public boolean apply(SimulatedBroker broker) {
       TopicModel model = broker.model().topic(topic);
-      return change(broker, model, settings, TopicChanges.RemovedQueues.DRAIN);
+      return change(broker, model, settings);
     }
   }
 
-  /** Removes queues at once, even if they have unread messages. */
-  record HideQueues(String topic) implements Step {
+  record ChangeReadAndWriteQueues(String topic, int readQueues, int writeQueues) implements Step {
     @Override
     public boolean apply(SimulatedBroker broker) {
       TopicModel model = broker.model().topic(topic);
       return change(
-          broker,
-          model,
-          TopicSettings.of(1, model.settings().cleanup()),
-          TopicChanges.RemovedQueues.HIDE);
+          broker, model, new TopicSettings(readQueues, writeQueues, model.settings().cleanup()));
     }
   }
 
@@ -106,27 +105,19 @@ final class TopicSteps {
     }
   }
 
-  private static boolean change(
-      SimulatedBroker broker,
-      TopicModel topic,
-      TopicSettings settings,
-      TopicChanges.RemovedQueues removed) {
+  private static boolean change(SimulatedBroker broker, TopicModel topic, TopicSettings settings) {
     OperatorClient operator = broker.operator();
     TopicChanges changes = operator.services().topics().changes();
     TopicConfig config = operator.configOf(topic.name(), settings);
-    boolean hide = removed == TopicChanges.RemovedQueues.HIDE;
-    boolean mayBeRefused =
-        settings.cleanup().compacted()
-            || (hide && !broker.model().held().of(topic.name()).isEmpty());
+    boolean mayBeRefused = settings.cleanup().compacted();
     Optional<TopicChanges.Effect> preview =
         broker
-            .unlessOutage(
-                () -> operator.attempt(mayBeRefused, () -> changes.previewUpdate(config, removed)))
+            .unlessOutage(() -> operator.attempt(mayBeRefused, () -> changes.previewUpdate(config)))
             .flatMap(it -> it);
     if (preview.isEmpty()) {
       return false;
     }
-    TopicChanges.Effect effect = changes.update(config, removed, preview.get().loss().unread());
+    TopicChanges.Effect effect = changes.update(config, preview.get().loss().unread());
     Invariant.PREVIEW.require(
         effect.equals(preview.get().asApplied()),
         "%s differs from its preview %s",
@@ -134,11 +125,13 @@ final class TopicSteps {
         preview.get());
     TopicSettings after = operator.settingsOf(topic.name());
     Invariant.NO_LOSS.require(
-        hide || unread(broker, topic.name(), it -> it.queue() >= after.readQueues()) == 0,
-        "%s hides unread messages",
+        after.writeQueues() == settings.writeQueues()
+            && after.readQueues() >= Math.max(settings.readQueues(), settings.writeQueues())
+            && topic.stored().stream().allMatch(it -> it.queue() < after.readQueues()),
+        "%s hides a queue that is requested, is writable or stores a message",
         effect);
     checkLoss(broker, topic, after, effect.loss());
-    if (effect.note().isPresent()
+    if (effect.note().filter(it -> it.contains("compacted by itself")).isPresent()
         && after.cleanup().compacted()
         && !topic.settings().cleanup().compacted()) {
       topic.acceptSplitKeys();
@@ -148,7 +141,7 @@ final class TopicSteps {
     return true;
   }
 
-  /** Compares the reported loss with the messages in removed queues and beyond a new age limit. */
+  /** Compares the reported loss with the messages beyond a new age limit. */
   private static void checkLoss(
       SimulatedBroker broker, TopicModel topic, TopicSettings after, TopicChanges.Loss loss) {
     CleanupRules cleanup = after.cleanup();
@@ -161,13 +154,11 @@ final class TopicSteps {
             || broker.node().starts() > 1)) {
       return;
     }
-    Predicate<StoredMessage> hidden =
-        it -> it.queue() >= after.readQueues() && it.queue() < topic.settings().readQueues();
     Predicate<StoredMessage> lost =
-        sameCleanup
-            ? hidden
-            : hidden.or(it ->
-                it.hasAge(cleanup.maxAge(topic.defaultRetention()).orElseThrow(), broker.nowMs()));
+        it ->
+            !sameCleanup
+                && it.hasAge(
+                    cleanup.maxAge(topic.defaultRetention()).orElseThrow(), broker.nowMs());
     long messages = topic.stored().stream().filter(lost).count();
     Invariant.PREVIEW.require(
         loss.messages() == messages && loss.unread() >= unread(broker, topic.name(), lost),
