@@ -3,13 +3,12 @@ package io.escrowmq.codec;
 import java.util.Optional;
 
 /**
- * When and where a message was stored before it became a dead letter of an SQL job. A delivery
- * needs this place to decide whether a resent dead letter is outdated.
+ * When and where the original of a retry or dead letter was stored.
  *
  * @param storeMs milliseconds since the epoch
  */
 public record OriginalPlace(long storeMs, int queue, long offset, long position) {
-  /** The property in which a dead letter has the {@link #text}. */
+  /** The property in which a retry or dead letter has the {@link #text}. */
   public static final String PROPERTY = "EMQ_ORIGINAL_PLACE";
 
   /** Parses a {@link #text}; returns empty for any other text. */

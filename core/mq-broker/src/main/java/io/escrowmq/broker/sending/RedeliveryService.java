@@ -164,15 +164,14 @@ public final class RedeliveryService {
     String topic = TopicNames.deadLetterOf(group);
     TopicConfig _ = BrokerExceptions.await(topics.ensureGroupTopic(topic));
     DeathReason reason = reason(last, groups.maxRetries(group));
-    Message deadLetter =
-        copyTo(last, topic, failure.in(asDeadLetter(withOrigin(group, last), reason)));
+    Message deadLetter = copyTo(last, topic, failure.in(asDeadLetter(withOrigin(last), reason)));
     return new Mutation.Append(deadLetter.queueId(), deadLetter);
   }
 
   private CompletionStage<Void> sendBack(SendBackRequest request, Message original) {
     int max =
         request.maxReconsumeTimes().orElseGet(() -> groups.maxRetries(request.consumerGroup()));
-    String text = withOrigin(request.consumerGroup(), original);
+    String text = withOrigin(original);
     if (original.reconsumeTimes() >= max || request.delayLevel() < 0) {
       String topic = TopicNames.deadLetterOf(request.consumerGroup());
       Message last =
@@ -272,26 +271,26 @@ public final class RedeliveryService {
   }
 
   /**
-   * Returns the message's properties with its original topic and id added, unless an earlier retry
-   * has added them. Permission checks depend on the origin, so values set by the sender of an
+   * Returns the message's properties with its original topic, place and id added, unless an earlier
+   * retry has added them. Permission checks depend on the origin, so values set by the sender of an
    * ordinary message are discarded.
    */
-  private String withOrigin(String group, Message original) {
+  private static String withOrigin(Message original) {
     String text = original.propertiesText();
     boolean again = MessageOrigin.isRetry(original.topic());
     if (!MessageOrigin.isRetryOrDeadLetter(original.topic())) {
       text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC);
       text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID);
       text = MessageProperties.remove(text, MessageOrigin.MADE_OF);
-      if (groups.isOfJob(group)) {
-        OriginalPlace place =
-            new OriginalPlace(
-                original.storeTimeMs(),
-                original.queue(),
-                original.queueOffset(),
-                original.originalPosition());
-        text = MessageProperties.set(text, OriginalPlace.PROPERTY, place.text());
-      }
+    }
+    if (!again) {
+      OriginalPlace place =
+          new OriginalPlace(
+              original.storeTimeMs(),
+              original.queue(),
+              original.queueOffset(),
+              original.originalPosition());
+      text = MessageProperties.set(text, OriginalPlace.PROPERTY, place.text());
     }
     if (!again || MessageProperties.find(text, MessageProperties.RETRY_TOPIC).isEmpty()) {
       text = MessageProperties.set(text, MessageProperties.RETRY_TOPIC, original.topic());
