@@ -1,6 +1,5 @@
 package io.escrowmq.server.rest.transactions;
 
-import io.escrowmq.http.api.TransactionView;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.CsvFormat;
 import io.escrowmq.server.rest.RequiresRole;
@@ -52,9 +51,9 @@ record TransactionExportController(BrokerResolver brokers, RestCaller caller, Ti
           new Column("handle", AuditEvent::handle),
           new Column("key", AuditEvent::key),
           new Column("producerGroup", AuditEvent::producerGroup),
-          new Column("topic", it -> TransactionView.topicOf(it.queue())),
-          new Column("queue", it -> TransactionView.numberOf(it.queue())),
-          new Column("offset", it -> it.queueOffset() < 0 ? null : it.queueOffset()),
+          new Column("topic", it -> DecisionDestination.of(it).topics()),
+          new Column("queue", it -> DecisionDestination.of(it).queue()),
+          new Column("offset", it -> DecisionDestination.of(it).offset()),
           new Column("by", AuditEvent::by),
           new Column("identity", AuditEvent::identity),
           new Column("reason", AuditEvent::reason),
