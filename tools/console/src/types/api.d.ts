@@ -367,6 +367,12 @@ interface Life {
   groups: Array<{group: string; state: string; attempts: number}>;
 }
 
+interface ExceptionCount {
+  exceptionClass?: string;
+  exceptionMessage?: string;
+  messages: number;
+}
+
 interface DeadLetter {
   broker?: string;
   queue: number;

@@ -17,3 +17,10 @@ declare class uPlot {
   setSize(size: {width: number; height: number}): void;
   destroy(): void;
 }
+
+type PrismTokens = string | {type: string; content: PrismTokens} | PrismTokens[];
+
+interface PrismLibrary {
+  languages: Record<string, object>;
+  tokenize(text: string, grammar: object): PrismTokens;
+}

@@ -15,3 +15,15 @@ export function withGaps({stepMinutes, points}) {
     return next && Date.parse(next.at) / 1000 > end ? [{seconds, point}, {seconds: end}] : [{seconds, point}];
   });
 }
+
+/**
+ * Reduces a series to the figure in its legend, ignoring gaps.
+ *
+ * @param {Array<number | null>} values
+ * @param {'mean' | 'max' | 'total'} summary
+ */
+export function summarize(values, summary) {
+  const present = values.filter((value) => value !== null);
+  const total = present.reduce((sum, value) => sum + value, 0);
+  return present.length === 0 ? null : {total, mean: total / present.length, max: Math.max(...present)}[summary];
+}

@@ -21,7 +21,7 @@ export function Audit() {
   return html`<h1>${t('page.audit')}</h1>
     <${Filters} names=${['user', 'action', 'subject']}>
       <${RangePicker} initial="all" />
-      <a class="button" href=${address('GET', 'audit/export', query)} download="audit.csv">${t('export')}</a>
+      <a class="button" href=${address('GET', 'audit/export', {...query, bom: true})} download="audit.csv">${t('export')}</a>
     <//>
     <${Listed} list=${list} empty=${html`
         <${Nothing} names=${['user', 'action', 'subject']} title=${t('audit.none')}><p>${t('audit.none.more')}</p><//>`}>

@@ -121,7 +121,7 @@ function Letters({group, query, open, done}) {
 /**
  * Returns the consumer's error, without the exception's package.
  *
- * @param {DeadLetter} it
+ * @param {{exceptionClass?: string, exceptionMessage?: string}} it
  */
 function errorOf({exceptionClass, exceptionMessage}) {
   return [exceptionClass?.split('.').at(-1), exceptionMessage].filter(Boolean).join(': ');
@@ -133,12 +133,12 @@ function placeOf(it) {
 }
 
 /**
- * Counts by reason and topic; a click filters the list.
+ * Counts by reason and topic, and by exception; a click filters the list.
  *
  * @param {{group: string, query: Record<string, string>}} props
  */
 function Reasons({group, query}) {
-  const {data} = /** @type {Answer<{reasons: any[], scanned?: number, complete?: boolean}>} */ (
+  const {data} = /** @type {Answer<{reasons: any[], exceptions?: ExceptionCount[], scanned?: number, complete?: boolean}>} */ (
     useApi(`${path('dead-letters', group)}/reasons`, {query}));
   if (!data || data.reasons.length === 0) {
     return null;
@@ -150,6 +150,15 @@ function Reasons({group, query}) {
       <button type="button" class="link" onClick=${() => filter({topic: it.topic})}>${it.topic}</button>
       <span class="muted">${t('letter.newest')} <${Timestamp} at=${it.newestAt} /></span>
     </li>`)}
+    ${data.exceptions?.some((it) => it.exceptionClass) && html`<li class="muted">${t('letter.exceptions')}</li>
+      ${data.exceptions.map(({exceptionClass, exceptionMessage, messages}) => html`<li>
+        <b>${figure(messages)}</b>
+        ${exceptionClass
+          ? html`<button type="button" class="link" title=${exceptionClass}
+              onClick=${() => filter({error: `${exceptionClass}:`})}>${errorOf({exceptionClass})}</button>`
+          : html`<span>${t('letter.exceptions.none')}</span>`}
+        <span class="muted example" title=${exceptionMessage}>${exceptionMessage}</span>
+      </li>`)}`}
     ${data.complete === false && html`<li class="muted">${t('list.scanned', {count: data.scanned})}</li>`}
   </ul>`;
 }

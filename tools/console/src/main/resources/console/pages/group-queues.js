@@ -45,7 +45,7 @@ export function GroupQueues({group, onSkip}) {
       keyOf: label,
       columns: [
         {title: t('topic.queue'), wrap: true, sort: label, cell: (it) => html`${messageLink(it, it.committed, label(it))}
-          ${it.owner && html`<br /><small class="muted">${t('group.owner', {owner: it.owner})}</small>`}`},
+          ${it.owner && html`<br /><small class="muted" title=${it.owner}>${t('group.owner', {owner: ownerName(group, it.owner)})}</small>`}`},
         count(t('group.at'), (it) => it.committed),
         {...count(t('group.end'), (it) => it.maxOffset), spare: true},
         count(t('group.behind'), (it) => it.lag),
@@ -53,6 +53,18 @@ export function GroupQueues({group, onSkip}) {
         {title: t('group.age'), numeric: true, sort: (it) => it.lagMs, cell: (it) => behindFor(it.lagMs)},
       ],
     })}`;
+}
+
+/**
+ * Returns a client id without its generated suffix, and with the client's address if the client is a member.
+ *
+ * @param {GroupAnswer} group
+ * @param {string} clientId
+ */
+function ownerName(group, clientId) {
+  const name = clientId.replace(/[-#@][0-9a-f]{12,}$/i, '');
+  const address = group.consumers?.find((it) => it.clientId === clientId)?.address;
+  return address ? `${name} (${address})` : name;
 }
 
 /**

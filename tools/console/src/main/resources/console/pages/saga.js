@@ -5,6 +5,7 @@ import {html, useState} from '../app/preact.js';
 import {href} from '../app/router.js';
 import {may} from '../app/session.js';
 import {useApi} from '../app/use-api.js';
+import {Code} from '../parts/code.js';
 import {Id} from '../parts/copy.js';
 import {Mark} from '../parts/marks.js';
 import {Problem} from '../parts/problem.js';
@@ -92,8 +93,8 @@ function Step({step: {name, pivot, state, failures, command, answer, hidden, pen
       <span class="muted">${pivot && ` · ${t('saga.pivot')}`}${pending && ` · ${t('saga.pending')}`}${failures > 0 && ` · ${t('saga.failures', {count: failures})}`}</span>
     </summary>
     ${!command && html`<p class="muted">${t(hidden ? 'saga.hidden' : 'saga.command.none')}</p>`}
-    ${command && html`<figure class="body"><pre>${command}</pre><figcaption class="muted">${t('saga.command')}</figcaption></figure>`}
-    ${answer && html`<figure class="body"><pre>${answer}</pre><figcaption class="muted">${t('saga.answer')}</figcaption></figure>`}
+    ${command && html`<figure class="body"><${Code} text=${command} /><figcaption class="muted">${t('saga.command')}</figcaption></figure>`}
+    ${answer && html`<figure class="body"><${Code} text=${answer} /><figcaption class="muted">${t('saga.answer')}</figcaption></figure>`}
   </details></li>`;
 }
 

@@ -1,6 +1,7 @@
 // @ts-check
 import {t} from '../app/i18n.js';
 import {html} from '../app/preact.js';
+import {Code} from './code.js';
 
 /**
  * The start of a message's body, always as text.
@@ -12,7 +13,7 @@ export function Body({preview}) {
     return html`<p class="muted">${t(`body.masked.${preview.masked}`)}</p>`;
   }
   return html`<figure class="body">
-    <pre>${preview.text}</pre>
+    <${Code} text=${preview.text} syntax=${['JSON', 'XML'].find((it) => it === preview.kind)} />
     <figcaption class="muted">
       ${t(`body.${preview.kind}`)}
       ${preview.packed && ` · ${t('body.packed', {by: preview.packed})}`}

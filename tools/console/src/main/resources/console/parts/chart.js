@@ -1,7 +1,8 @@
 // @ts-check
 import {absolute} from '../app/format.js';
-import {language} from '../app/i18n.js';
+import {language, t} from '../app/i18n.js';
 import {html, useEffect, useRef, useState} from '../app/preact.js';
+import {summarize} from '../app/series.js';
 import {useStore} from '../app/store.js';
 
 const HEIGHT = 150;
@@ -20,11 +21,12 @@ function colour(name) {
 }
 
 /**
- * Plots series over time. The legend shows the values under the pointer, or else the latest values. An `isOnlyTold`
- * series shows only its value.
+ * Plots series over time. The legend shows the values under the pointer, or else each series' `summary` of the whole
+ * range, or else the latest values. An `isOnlyTold` series shows only its value.
  *
  * @typedef {{
- *   label: string, colour: string, values: Array<number | null>, fill?: boolean, isDashed?: boolean, isOnlyTold?: boolean
+ *   label: string, colour: string, values: Array<number | null>, fill?: boolean, isDashed?: boolean, isOnlyTold?: boolean,
+ *   summary?: 'mean' | 'max' | 'total'
  * }} Series
  *
  * @param {{
@@ -70,8 +72,11 @@ export function Chart({title, times, series, format, span, onZoom}) {
   return html`<figure class="chart">
     <figcaption>
       <span class="title">${title}</span>
-      ${series.map(({label, colour: name, values, isDashed, isOnlyTold}) => html`<span class="series">
-        ${!isOnlyTold && html`<i class=${`swatch swatch-${name}${isDashed ? ' dashed' : ''}`}></i>`}${label} <b>${valueOf(values.at(pointed ?? -1), format)}</b>
+      ${series.map(({label, colour: name, values, isDashed, isOnlyTold, summary}) => html`<span class="series">
+        ${!isOnlyTold && html`<i class=${`swatch swatch-${name}${isDashed ? ' dashed' : ''}`}></i>`}
+        ${summary && pointed === null
+          ? html`${label === t('chart.peak') ? label : t(`chart.summary.${summary}`, {label})} <b>${valueOf(summarize(values, summary), format)}</b>`
+          : html`${label} <b>${valueOf(values.at(pointed ?? -1), format)}</b>`}
       </span>`)}
     </figcaption>
     <div ref=${box} class="plot" role="img" aria-label=${title}></div>

@@ -47,20 +47,20 @@ export function SeriesCharts({source, range}) {
   const partial = data.points.filter((point) => point.partial).length;
   return html`<div class="charts">
       <${Chart} ...${shared} title=${t('chart.messages')} format=${(/** @type {number} */ value) => t('per.second', {value})} series=${[
-        {label: t('chart.in'), colour: 'accent', values: valuesOf('inPerSecond'), fill: true},
-        {label: t('chart.peak'), colour: 'accent', values: valuesOf('peakInPerSecond'), isDashed: true},
-        {label: t('chart.out'), colour: 'green', values: valuesOf('outPerSecond')},
-        {label: t('chart.peak'), colour: 'green', values: valuesOf('peakOutPerSecond'), isDashed: true},
+        {label: t('chart.in'), colour: 'accent', values: valuesOf('inPerSecond'), summary: 'mean', fill: true},
+        {label: t('chart.peak'), colour: 'accent', values: valuesOf('peakInPerSecond'), summary: 'max', isDashed: true},
+        {label: t('chart.out'), colour: 'green', values: valuesOf('outPerSecond'), summary: 'mean'},
+        {label: t('chart.peak'), colour: 'green', values: valuesOf('peakOutPerSecond'), summary: 'max', isDashed: true},
       ]} />
       <${Chart} ...${shared} title=${t('chart.lag')} format=${number} series=${[
-        {label: t('chart.peak'), colour: 'violet', values: valuesOf('lag'), fill: true},
+        {label: t('chart.peak'), colour: 'violet', values: valuesOf('lag'), summary: 'max', fill: true},
       ]} />
       <${Chart} ...${shared} title=${t('chart.dead')} format=${number} series=${[
-        {label: t('chart.new'), colour: 'amber', values: valuesOf('deadLetters'), fill: true},
+        {label: t('chart.new'), colour: 'amber', values: valuesOf('deadLetters'), summary: 'total', fill: true},
       ]} />
       ${source === 'history' && html`<${Chart} ...${shared} title=${t('chart.acknowledge')} format=${duration} series=${[
-        {label: 'p50', colour: 'accent', values: valuesOf('acknowledgeP50Ms')},
-        {label: 'p99', colour: 'amber', values: valuesOf('acknowledgeP99Ms')},
+        {label: 'p50', colour: 'accent', values: valuesOf('acknowledgeP50Ms'), summary: 'max'},
+        {label: 'p99', colour: 'amber', values: valuesOf('acknowledgeP99Ms'), summary: 'max'},
       ]} />`}
     </div>
     <p class="facts">

@@ -281,6 +281,7 @@ final class MessagesIT {
     assertThat(letter.has("resentAt")).isFalse();
     assertThat(server.json(LETTERS + "/buriers/reasons").path("reasons").toString())
         .startsWith("[{\"topic\":\"buried\",\"reason\":\"GIVEN_UP\",\"messages\":3,");
+    assertThat(mq("dead-letter exceptions buriers").out()).containsPattern("TEXT\\s+3 ");
 
     String resends = LETTERS + "/buriers/resends";
     String second = "{\"messages\":[{\"queue\":0,\"offset\":1}]";

@@ -2,6 +2,7 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ConfirmationOption;
+import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.messages.MaskingWarning;
 import io.escrowmq.commandline.rest.AdminApiClient;
@@ -108,6 +109,35 @@ final class DeadLetterCommand extends ParentCommand {
         });
   }
 
+  @Command(
+      name = "exceptions",
+      description = "Counts the dead letters of a group by exception, most frequent first.")
+  int exceptions(
+      @Mixin AdminApiClient api,
+      @Mixin FilterOptions filterOptions,
+      @Parameters(paramLabel = "GROUP") String group) {
+    JsonNode answer = api.get(path(group) + "/reasons", filterOptions.query());
+    if (!answer.has("exceptions")) {
+      throw new CliException(
+          ExitCode.FAILED,
+          "a server runs a release that does not count exceptions",
+          "Upgrade all servers, or use 'dead-letter show' with --error.");
+    }
+    return api.print(
+        answer,
+        out -> {
+          new ConsoleTable("MESSAGES", "EXCEPTION", "NEWEST", "TEXT")
+              .rows(
+                  answer.path("exceptions"),
+                  "messages",
+                  "exceptionClass",
+                  "newestAt",
+                  "exceptionMessage")
+              .print(out);
+          printScanLimit(answer, out);
+        });
+  }
+
   private static ConsoleTable table(JsonNode letters) {
     Stream<String> header =
         Stream.of(
@@ -154,6 +184,10 @@ final class DeadLetterCommand extends ParentCommand {
       String reason = it.has("reason") ? ": " + ConsoleTable.enumLabel(it.path("reason")) : "";
       out.println(it.path("messages") + " of topic " + it.path("topic").asString() + reason);
     }
+    printScanLimit(answer, out);
+  }
+
+  private static void printScanLimit(JsonNode answer, PrintWriter out) {
     if (!answer.path("complete").asBoolean() && answer.path("scanned").asLong() > 0) {
       out.println("(the newest " + answer.path("scanned").asLong() + ")");
     }

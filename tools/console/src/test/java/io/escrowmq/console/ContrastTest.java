@@ -25,8 +25,8 @@ final class ContrastTest {
           "accent", List.of("ground", "panel", "raised", "accent-soft", "amber-soft"),
           "on-accent", List.of("accent"),
           "amber", List.of("ground", "amber-soft", "accent-soft"),
-          "green", List.of("ground", "accent-soft"),
-          "violet", List.of("ground", "accent-soft"),
+          "green", List.of("ground", "panel", "accent-soft"),
+          "violet", List.of("ground", "panel", "accent-soft"),
           "red", List.of("ground", "red-soft", "accent-soft"),
           "ground", List.of("text", "red"));
 

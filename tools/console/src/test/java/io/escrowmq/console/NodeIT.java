@@ -36,6 +36,7 @@ final class NodeIT {
         NODE.resolve("commands.test.mjs").toString(),
         NODE.resolve("series.test.mjs").toString(),
         NODE.resolve("sorting.test.mjs").toString(),
+        NODE.resolve("syntax.test.mjs").toString(),
         NODE.resolve("live.test.mjs").toString());
   }
 

@@ -10,6 +10,7 @@ import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Resend;
 import io.escrowmq.spi.protocol.letters.DeathReason;
@@ -134,9 +135,17 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
   /**
    * The causes of dead letters, most frequent first. An incomplete result covers only the newest
    * dead letters.
+   *
+   * @param exceptions the same dead letters by exception; absent if a broker runs a release that
+   *     does not count them
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Causes(List<Cause> reasons, long scanned, boolean complete, @Nullable String nextCursor) {}
+  record Causes(
+      List<Cause> reasons,
+      @Nullable List<DeadLetterExceptionCount> exceptions,
+      long scanned,
+      boolean complete,
+      @Nullable String nextCursor) {}
 
   /** Lists the groups that have dead letters, sorted by name. */
   @GetMapping
@@ -274,19 +283,20 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
   private record CauseKey(String topic, @Nullable DeathReason reason) {}
 
   /** The cause and the time of one dead letter. */
-  private record DeadLetterSample(CauseKey cause, long atMs) {
+  private record DeadLetterSample(CauseKey cause, ConsumerFailure failure, long atMs) {
 
     static DeadLetterSample of(Message deadLetter) {
       return new DeadLetterSample(
           new CauseKey(
               DeadLetterFilter.origin(deadLetter),
               DeathReason.of(deadLetter.propertiesText()).orElse(null)),
+          DeadLetterFilter.failure(deadLetter),
           deadLetter.storeTimeMs());
     }
   }
 
   /**
-   * Counts a group's dead letters by original topic and reason.
+   * Counts a group's dead letters by original topic and reason, and by exception.
    *
    * @param group the consumer group
    */
@@ -316,6 +326,8 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
             .toList();
     return new Causes(
         causes,
+        DeadLetterExceptionCount.sum(
+            page.found().stream().map(it -> DeadLetterExceptionCount.of(it.failure(), it.atMs()))),
         page.scanned(),
         page.next().isEmpty(),
         page.next().map(BrowseCursor::text).orElse(null));

@@ -77,7 +77,7 @@ final class DeadLetterListMerges {
     }
   }
 
-  /** Adds up the dead letters of each topic and reason. */
+  /** Adds up the dead letters of each topic and reason, and of each exception. */
   static final class Reasons implements MergeFunction {
     @Override
     public BrokerResponse merge(ScatterGather request) {
@@ -93,9 +93,21 @@ final class DeadLetterListMerges {
               causes.values().stream()
                   .sorted(Comparator.comparingLong(Cause::messages).reversed())
                   .toList(),
+              exceptions(parts),
               parts.stream().mapToLong(Causes::scanned).sum(),
               next == null,
               next));
+    }
+
+    private static @Nullable List<DeadLetterExceptionCount> exceptions(Collection<Causes> parts) {
+      List<DeadLetterExceptionCount> counts = new ArrayList<>();
+      for (Causes part : parts) {
+        if (part.exceptions() == null) {
+          return null;
+        }
+        counts.addAll(part.exceptions());
+      }
+      return DeadLetterExceptionCount.sum(counts.stream());
     }
 
     private static Cause sum(Cause a, Cause b) {
