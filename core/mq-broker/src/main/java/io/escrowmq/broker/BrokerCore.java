@@ -19,6 +19,7 @@ import io.escrowmq.broker.operating.StoredAuthority;
 import io.escrowmq.broker.quotas.StoredQuotas;
 import io.escrowmq.broker.recovery.RecoveryEventService;
 import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.retention.GroupRetention;
 import io.escrowmq.broker.retention.TopicCleaner;
 import io.escrowmq.broker.retention.TopicRetention;
 import io.escrowmq.broker.retention.TopicSizes;
@@ -267,7 +268,8 @@ public record BrokerCore(
             retentionClock,
             readers,
             settings.retention().store(),
-            unread.sizes()),
+            unread.sizes(),
+            new GroupRetention(storage, topicManager, registry, offsets, retentionClock, runtime)),
         unread.compaction(),
         runtime.time());
   }

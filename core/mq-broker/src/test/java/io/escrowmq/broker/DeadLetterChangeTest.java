@@ -251,10 +251,12 @@ final class DeadLetterChangeTest {
     fail("expires", "resent");
     change(RESEND, 1);
     member.ackAll(member.pop(9, 1_000));
-    for (int day = 0; day < 30; day++) {
-      fixture.time.advance(Duration.ofDays(1));
-      fixture.storage.maintenance().retain();
-    }
+    fixture
+        .broker
+        .topics()
+        .createOrUpdate(
+            new TopicConfig(LETTERS.topic(), 1, 1, 6, 0, false, Map.of("reserve.time", "1")));
+    fixture.pass(Duration.ofMinutes(62));
 
     assertThat(fixture.broker.offsets().bounds(LETTERS).size()).isZero();
     assertThat(fixture.broker.offsets().look(new QueueId("orders", 0), 0, 9))

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -35,6 +36,23 @@ public record GroupConfig(
   public GroupConfig {
     attributes = Map.copyOf(attributes);
     others = Map.copyOf(others);
+  }
+
+  /** Returns a copy in which these attributes are set. The other attributes keep their values. */
+  public GroupConfig withAttributes(Map<String, String> changed) {
+    Map<String, String> all = new HashMap<>(attributes);
+    all.putAll(changed);
+    return new GroupConfig(
+        name,
+        consumes,
+        broadcasts,
+        ordered,
+        notifies,
+        retryQueues,
+        maxRetries,
+        all,
+        others,
+        retryPolicy);
   }
 
   /** Returns the configuration of a group without restrictions. */

@@ -35,16 +35,32 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
     TIMESTAMP
   }
 
-  /** Membership in one consumer group. */
+  /**
+   * Membership in one consumer group.
+   *
+   * @param keepsUnfinished whether a group that this member creates keeps its unfinished messages
+   *     beyond the store's retention; an existing group does not change
+   */
   public record Consumer(
       String group,
       ConsumeType type,
       MessageModel model,
       ConsumeFrom from,
-      Set<Subscription> subscriptions) {
+      Set<Subscription> subscriptions,
+      boolean keepsUnfinished) {
 
     public Consumer {
       subscriptions = Set.copyOf(subscriptions);
+    }
+
+    /** Creates a membership that accepts the store's retention. */
+    public Consumer(
+        String group,
+        ConsumeType type,
+        MessageModel model,
+        ConsumeFrom from,
+        Set<Subscription> subscriptions) {
+      this(group, type, model, from, subscriptions, false);
     }
   }
 }

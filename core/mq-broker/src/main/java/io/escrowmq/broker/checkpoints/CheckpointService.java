@@ -197,7 +197,8 @@ public final class CheckpointService implements ResetRecorder {
             + MAX_MEMBER_LENGTH
             + " for the member.");
     request.topics().forEach(topic -> checks.requireNotStreamInput(request.group(), topic));
-    checks.ensure(request.group());
+    // Listeners with an inbox and saga steps send their first checkpoint before any heartbeat.
+    checks.groups().ensure(request.group(), true, checks.topics());
   }
 
   private static void require(boolean condition, String cause, String remedy) {

@@ -48,6 +48,13 @@ public final class ResendRetention {
     return ResendRows.handled(tables, deadLetterQueue, range).count();
   }
 
+  /** Returns the offsets that {@link #countResent} counts. Blocks. */
+  public static Set<Long> handledIn(Tables tables, QueueId queue, QueueBounds range) {
+    return TopicNames.isDeadLetter(queue.topic())
+        ? ResendRows.handled(tables, queue, range).boxed().collect(Collectors.toSet())
+        : Set.of();
+  }
+
   /**
    * Runs one pass: a lookup for each dead-letter queue, and a write for each queue with obsolete
    * records.
@@ -98,8 +105,7 @@ public final class ResendRetention {
       while (!page.isEmpty()) {
         QueueBounds range =
             new QueueBounds(page.getFirst().queueOffset(), page.getLast().queueOffset() + 1);
-        Set<Long> handled =
-            ResendRows.handled(storage.tables(), queue, range).boxed().collect(Collectors.toSet());
+        Set<Long> handled = handledIn(storage.tables(), queue, range);
         StoreWrites.inChunks(
             storage,
             page.stream()

@@ -136,7 +136,7 @@ public final class MembershipService implements GroupServices {
 
   private boolean join(ClientEndpoint member, Heartbeat.Consumer consumer) {
     try {
-      registry.table().ensure(consumer.group(), topics);
+      registry.table().ensure(consumer.group(), consumer.keepsUnfinished(), topics);
     } catch (BrokerException e) {
       // The failure is only logged, so that the client's other groups are not affected. Pulls for
       // this group will fail and report the cause.

@@ -63,6 +63,11 @@ public final class ClusterReaders {
     return all;
   }
 
+  /** Whether {@link #groupsOf} has read the offsets of every other shard at least once. */
+  public synchronized boolean knowsAllShards() {
+    return scanned.size() >= peers.count() - 1;
+  }
+
   private void scan() {
     complete = true;
     for (int shard = 0; shard < peers.count(); shard++) {

@@ -13,12 +13,13 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves the messages of topics that outlive the store's retention into blocks, just before the
- * engine deletes them. Thread-safe; waits for the store.
+ * Moves the messages of topics that outlive the store's retention, and the messages that groups
+ * still need, into blocks, just before the engine deletes them. Thread-safe; waits for the store.
  */
 final class ExpiringMessageMover implements QueueReaders {
 
@@ -27,6 +28,7 @@ final class ExpiringMessageMover implements QueueReaders {
   private final BlockStorage storage;
   private final QueueReaders consumers;
   private final Predicate<String> outlivesStore;
+  private final UnaryOperator<Map<QueueId, Long>> neededByGroups;
   private final BooleanSupplier closed;
 
   /**
@@ -35,27 +37,44 @@ final class ExpiringMessageMover implements QueueReaders {
    * @param consumers the readers that are notified of messages that are deleted rather than moved
    *     into blocks
    * @param outlivesStore whether a topic needs blocks
+   * @param neededByGroups see {@link GroupRetention#neededFrom}
    */
   ExpiringMessageMover(
       BlockStorage storage,
       QueueReaders consumers,
       Predicate<String> outlivesStore,
+      UnaryOperator<Map<QueueId, Long>> neededByGroups,
       BooleanSupplier closed) {
     this.storage = storage;
     this.consumers = consumers;
     this.outlivesStore = outlivesStore;
+    this.neededByGroups = neededByGroups;
     this.closed = closed;
   }
 
   @Override
   public Map<QueueId, Long> keptFrom(Map<QueueId, Long> expiringBelow) {
     Map<QueueId, Long> kept = new HashMap<>(consumers.keptFrom(expiringBelow));
+    Map<QueueId, Long> deletable = new HashMap<>();
     expiringBelow.forEach((queue, end) -> {
       if (outlivesStore.test(queue.topic())) {
         kept.put(queue, move(queue, end));
-      } else if (storage.archive().defaultMaxAge(queue.topic()).isEmpty()) {
-        // The blocks of an archived topic expire only by the topic's limits, in TopicRetention.
-        expireBlocks(queue, Math.min(end, kept.getOrDefault(queue, end)));
+      } else {
+        deletable.put(queue, Math.min(end, kept.getOrDefault(queue, end)));
+      }
+    });
+    Map<QueueId, Long> needed = neededByGroups.apply(deletable);
+    deletable.forEach((queue, end) -> {
+      Long first = needed.get(queue);
+      if (isArchived(queue)) {
+        // The archive keeps messages in place. The topic's own limits apply in TopicRetention.
+        kept.put(queue, first == null ? end : first);
+      } else if (first != null) {
+        deleteBelow(queue, first);
+        kept.put(queue, move(queue, end));
+      } else {
+        // The blocks hold the oldest messages, so they must be deleted before the engine's.
+        storage.blocksOf(queue).ifPresent(it -> deleteBelow(queue, Math.min(end, it.endOffset())));
       }
     });
     return kept;
@@ -82,20 +101,17 @@ final class ExpiringMessageMover implements QueueReaders {
     return moved[0];
   }
 
-  /**
-   * Deletes the blocks below {@code end} for a topic that no longer outlives the store's retention.
-   * The blocks hold the oldest messages, so they must be deleted before the engine's messages.
-   */
-  private void expireBlocks(QueueId queue, long end) {
-    storage
-        .blocksOf(queue)
-        .map(blocks -> new QueueBounds(blocks.startOffset(), Math.min(end, blocks.endOffset())))
-        .filter(expired -> expired.size() > 0)
-        .ifPresent(expired -> {
-          consumers.beforeDeletion(Map.of(queue, expired.max()));
-          StoreWrites.atomic(storage, new Mutation.Trim(queue, expired.max()));
-          consumers.forgotten(Map.of(queue, expired));
-        });
+  private void deleteBelow(QueueId queue, long end) {
+    long min = storage.log().bounds(queue).min();
+    if (min < end) {
+      consumers.beforeDeletion(Map.of(queue, end));
+      StoreWrites.atomic(storage, new Mutation.Trim(queue, end));
+      consumers.forgotten(Map.of(queue, new QueueBounds(min, end)));
+    }
+  }
+
+  private boolean isArchived(QueueId queue) {
+    return storage.archive().defaultMaxAge(queue.topic()).isPresent();
   }
 
   @Override
@@ -126,6 +142,8 @@ final class ExpiringMessageMover implements QueueReaders {
   public void beforeDeletion(Map<QueueId, Long> deletedBelow) {
     Map<QueueId, Long> lost = new HashMap<>(deletedBelow);
     lost.keySet().removeIf(queue -> outlivesStore.test(queue.topic()));
+    // After keptFrom, the remaining blocks cover all offsets that the engine may delete.
+    lost.keySet().removeIf(queue -> !isArchived(queue) && storage.blocksOf(queue).isPresent());
     consumers.beforeDeletion(lost);
   }
 }

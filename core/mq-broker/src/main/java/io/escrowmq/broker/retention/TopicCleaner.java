@@ -78,7 +78,13 @@ public final class TopicCleaner {
     Registration registration =
         storage
             .maintenance()
-            .readBy(new ExpiringMessageMover(storage, consumers, this::needsBlocks, () -> closed));
+            .readBy(
+                new ExpiringMessageMover(
+                    storage,
+                    consumers,
+                    this::needsBlocks,
+                    retention.groups()::neededFrom,
+                    () -> closed));
     return () -> {
       closed = true;
       registration.close();

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A snapshot of the groups that read each topic, and of their offsets. A group reads a topic if it
@@ -74,6 +75,12 @@ final class TopicReaders {
    */
   Map<String, Map<QueueId, Long>> of(String topic) {
     return byTopic.getOrDefault(topic, Map.of());
+  }
+
+  /** Returns the topics that a group reads, except retry topics. */
+  Stream<String> topicsOf(String group) {
+    return byTopic.keySet().stream()
+        .filter(it -> !TopicNames.isRetry(it) && of(it).containsKey(group));
   }
 
   /** Whether the topic has a broadcasting consumer, whose offsets the broker does not know. */

@@ -37,6 +37,7 @@ public final class TopicRetention {
   private final QueueReaders readers;
   private final RetentionPolicy store;
   private final TopicSizes sizes;
+  private final GroupRetention groups;
 
   public TopicRetention(
       BlockStorage storage,
@@ -44,13 +45,15 @@ public final class TopicRetention {
       RetentionClock clock,
       QueueReaders readers,
       RetentionPolicy store,
-      TopicSizes sizes) {
+      TopicSizes sizes,
+      GroupRetention groups) {
     this.storage = storage;
     this.topics = topics;
     this.clock = clock;
     this.readers = readers;
     this.store = store;
     this.sizes = sizes;
+    this.groups = groups;
   }
 
   TopicManager topics() {
@@ -67,6 +70,10 @@ public final class TopicRetention {
 
   RetentionPolicy store() {
     return store;
+  }
+
+  GroupRetention groups() {
+    return groups;
   }
 
   TopicSizes sizes() {
@@ -131,6 +138,9 @@ public final class TopicRetention {
     long beforeMs = clock.storedBefore(age);
     Map<QueueId, Long> offsets = new HashMap<>();
     queues.forEach(queue -> offsets.put(queue, firstOffsetSince(storage.log(), queue, beforeMs)));
+    if (policy.maxAge().isEmpty()) {
+      offsets.putAll(groups.neededFrom(offsets));
+    }
     trim(topic, policy, offsets);
   }
 

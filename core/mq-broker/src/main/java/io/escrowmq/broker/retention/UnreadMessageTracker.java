@@ -38,6 +38,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -338,8 +339,15 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
         readers
             .of(topic.name())
             .forEach((group, offsets) -> {
-              long messages =
-                  endangered(topic, offsets, riskThreshold(topic, storeTooLarge, cutoffs));
+              boolean keeps = registry.table().retentionPolicy(group).keepsUnfinished();
+              ToLongFunction<TopicConfig> byLimitsOf =
+                  it ->
+                      endangered(topic, offsets, riskThreshold(it, keeps, storeTooLarge, cutoffs));
+              long messages = byLimitsOf.applyAsLong(topic);
+              if (messages > 0 && followsOriginals(topic)) {
+                var origins = readers.topicsOf(group).map(byName::get);
+                messages = Math.min(messages, origins.mapToLong(byLimitsOf).max().orElse(messages));
+              }
               if (messages > 0) {
                 found.add(new Unread(group, topic.name(), messages, 0));
               }
@@ -347,6 +355,10 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
       }
       return found;
     });
+  }
+
+  private static boolean followsOriginals(TopicConfig topic) {
+    return TopicNames.isRetry(topic.name()) && !CleanupPolicy.of(topic).isCustom();
   }
 
   /**
@@ -358,7 +370,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
   private record RiskThreshold(boolean tooLarge, long beforeMs) {}
 
   private RiskThreshold riskThreshold(
-      TopicConfig topic, boolean storeTooLarge, Map<Duration, Long> cutoffs) {
+      TopicConfig topic, boolean kept, boolean storeTooLarge, Map<Duration, Long> cutoffs) {
     CleanupPolicy policy = CleanupPolicy.of(topic);
     RetentionPolicy store = defaultPolicy(topic.name());
     boolean topicTooLarge =
@@ -367,10 +379,10 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     return new RiskThreshold(
         topicTooLarge
             || (storeTooLarge
+                && !kept
                 && store.maxBytes() != Long.MAX_VALUE
                 && !policy.outlivesStore(store)),
-        policy
-            .effectiveMaxAge(store)
+        (kept ? policy.maxAge() : policy.effectiveMaxAge(store))
             .map(age -> cutoffs.computeIfAbsent(age, this::storedBefore))
             .orElse(0L));
   }

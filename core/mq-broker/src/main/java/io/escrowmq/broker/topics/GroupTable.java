@@ -12,7 +12,9 @@ import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.RetentionGuard;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -20,7 +22,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,6 +135,27 @@ public final class GroupTable {
     return found == null ? RetryPolicy.LEVELS : found.retryPolicy();
   }
 
+  /** Returns the group's own retention rules; a group that does not exist has none. */
+  public GroupRetentionPolicy retentionPolicy(String group) {
+    return GroupRetentionPolicy.of(groups.get(group));
+  }
+
+  /** Returns the names of the groups that keep their unfinished messages. */
+  public Set<String> keepingUnfinished() {
+    return groups.keySet().stream()
+        .filter(it -> retentionPolicy(it).keepsUnfinished())
+        .collect(Collectors.toSet());
+  }
+
+  /** Rejects retention attributes that are invalid, or that the storage engine cannot honour. */
+  public void checkRetention(GroupConfig group) {
+    GroupRetentionPolicy.check(group, canKeepMessages());
+  }
+
+  private boolean canKeepMessages() {
+    return storage.capabilities().contains(Capability.RETENTION_GUARD);
+  }
+
   /** Whether the group's members are notified when other members join or leave. */
   public boolean notifies(String group) {
     GroupConfig found = groups.get(group);
@@ -142,6 +167,15 @@ public final class GroupTable {
    * May block.
    */
   public void ensure(String group, TopicManager topicManager) {
+    ensure(group, false, topicManager);
+  }
+
+  /**
+   * Like {@link #ensure(String, TopicManager)}.
+   *
+   * @param keepUnfinished whether a new group keeps its unfinished messages, if the engine can
+   */
+  public void ensure(String group, boolean keepUnfinished, TopicManager topicManager) {
     if (groups.containsKey(group)) {
       return;
     }
@@ -149,8 +183,12 @@ public final class GroupTable {
     // The lock keeps the defaults from replacing settings that arrive at the same time.
     synchronized (this) {
       if (!groups.containsKey(group)) {
+        Map<String, String> attributes =
+            keepUnfinished && canKeepMessages()
+                ? Map.of(GroupRetentionPolicy.KEEP_UNFINISHED, "true")
+                : Map.of();
         write(
-            GroupConfig.of(group, GroupCodec.USE_BROKER_RETRIES),
+            GroupConfig.of(group, GroupCodec.USE_BROKER_RETRIES).withAttributes(attributes),
             topicManager,
             topicManager.placement().marker(CreationMarker.ALL_SHARDS, TABLE, group));
         LOG.info("consumer group {} created", group);
@@ -195,8 +233,9 @@ public final class GroupTable {
   }
 
   /** Creates or updates a group for an operator. Blocks. */
-  public synchronized void put(GroupConfig group, TopicManager topicManager) {
-    GroupConfig before = find(group.name());
+  public synchronized void put(GroupConfig wanted, TopicManager topicManager) {
+    GroupConfig before = find(wanted.name());
+    GroupConfig group = GroupRetentionPolicy.inherit(wanted, before);
     List<Mutation> record =
         group.equals(before)
             ? List.of()
@@ -215,6 +254,9 @@ public final class GroupTable {
     batch.add(
         new Mutation.Put(
             TABLE, GroupCodec.key(group.name()), GroupCodec.value(group, time.nowMs())));
+    if (GroupRetentionPolicy.of(group).isCustom()) {
+      batch.add(RetentionGuard.require(TopicManager.RETENTION_GUARD));
+    }
     String name = TopicNames.retryOf(group.name());
     TopicConfig known = topicManager.find(name);
     // Removed queues stay readable, because they can have stored or held retries.

@@ -52,7 +52,8 @@ final class ExpiringMessageMoverTest {
         storage.modify(queue, () -> false, writer -> writer.append(1, _ -> true));
       }
 
-      new ExpiringMessageMover(storage, QueueReaders.UNKNOWN, _ -> false, () -> false)
+      new ExpiringMessageMover(
+              storage, QueueReaders.UNKNOWN, _ -> false, _ -> Map.of(), () -> false)
           .keptFrom(Map.of(ARCHIVED, 1L, LOCAL, 1L));
 
       assertThat(storage.log().bounds(ARCHIVED)).isEqualTo(new QueueBounds(0, 1));

@@ -38,7 +38,8 @@ final class HeartbeatBodyParser {
         startOf(data, active),
         data.objects("subscriptionDataSet").stream()
             .map(HeartbeatBodyParser::subscription)
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet()),
+        data.flag("keepUnfinished"));
   }
 
   /**

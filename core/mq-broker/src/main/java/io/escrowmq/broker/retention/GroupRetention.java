@@ -1,0 +1,180 @@
+package io.escrowmq.broker.retention;
+
+import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.letters.ResendRetention;
+import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.offsets.ClusterReaders;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.QueueMessages;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.RetentionClock;
+import io.escrowmq.spi.storage.StorageException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the expiring messages that consumer groups still need: those that a {@link
+ * GroupRetentionPolicy} keeps, and the unfinished retries and dead letters whose originals may
+ * still be stored. Callers let a topic's own limits take precedence. Thread-safe; blocks.
+ */
+public final class GroupRetention {
+
+  private final BlockStorage storage;
+  private final TopicManager topics;
+  private final MembershipService.Registry registry;
+  private final OffsetTable offsets;
+  private final RetentionClock clock;
+  private final ClusterReaders cluster;
+
+  public GroupRetention(
+      BlockStorage storage,
+      TopicManager topics,
+      MembershipService.Registry registry,
+      OffsetTable offsets,
+      RetentionClock clock,
+      BrokerRuntime runtime) {
+    this.storage = storage;
+    this.topics = topics;
+    this.registry = registry;
+    this.offsets = offsets;
+    this.clock = clock;
+    this.cluster =
+        new ClusterReaders(runtime.peers(), runtime.time(), ClusterReaders.MAX_AGE_FOR_RETENTION);
+  }
+
+  /**
+   * Returns the first needed offset of each queue in which a deletion would include needed
+   * messages.
+   *
+   * @param expiringBelow for each queue, the exclusive end offset of the planned deletion
+   */
+  Map<QueueId, Long> neededFrom(Map<QueueId, Long> expiringBelow) {
+    Map<QueueId, Long> deletedBelow = new HashMap<>(expiringBelow);
+    deletedBelow
+        .entrySet()
+        .removeIf(it -> it.getValue() <= storage.log().bounds(it.getKey()).min());
+    if (deletedBelow.isEmpty()) {
+      return Map.of();
+    }
+    spareUnread(deletedBelow);
+    // A copy may be deleted together with its original. If the original is itself a copy, whose
+    // deletion is not decided yet, the copy waits for the next pass.
+    Map<QueueId, Long> ofOriginals = new HashMap<>(deletedBelow);
+    ofOriginals.keySet().removeIf(it -> MessageOrigin.isRetryOrDeadLetter(it.topic()));
+    Map<String, Long> cache = new HashMap<>();
+    ToLongFunction<String> oldestMs =
+        topic -> cache.computeIfAbsent(topic, _ -> oldestRemainingMs(topic, ofOriginals));
+    deletedBelow.replaceAll((queue, end) ->
+        ofOriginals.containsKey(queue) ? end : firstNeededCopy(queue, end, oldestMs));
+    deletedBelow.entrySet().removeIf(it -> it.getValue().equals(expiringBelow.get(it.getKey())));
+    return deletedBelow;
+  }
+
+  /**
+   * Lowers each offset to that of the slowest keeping group. A POP offset stays below all leases.
+   */
+  private void spareUnread(Map<QueueId, Long> deletedBelow) {
+    Set<String> keeping = registry.table().keepingUnfinished();
+    if (keeping.isEmpty()) {
+      return;
+    }
+    Set<String> names =
+        deletedBelow.keySet().stream().map(QueueId::topic).collect(Collectors.toSet());
+    TopicReaders readers = TopicReaders.of(names, registry, offsets.inTopics(names), cluster);
+    // Any keeping group may have offsets on a shard that cannot be read.
+    boolean allKnown = cluster.knowsAllShards();
+    deletedBelow.replaceAll((queue, end) -> {
+      Map<String, Map<QueueId, Long>> groups = readers.of(queue.topic());
+      return (allKnown ? groups.keySet() : keeping)
+          .stream()
+              .filter(keeping::contains)
+              .mapToLong(group -> groups.getOrDefault(group, Map.of()).getOrDefault(queue, 0L))
+              .reduce(end, Math::min);
+    });
+  }
+
+  /** Returns the first needed offset of a retry or dead-letter queue, but at most {@code end}. */
+  private long firstNeededCopy(QueueId queue, long end, ToLongFunction<String> oldestMs) {
+    String group = TopicNames.groupOf(queue.topic());
+    GroupRetentionPolicy policy = registry.table().retentionPolicy(group);
+    // Times are compared instead of offsets, because a copy that a client sends names only the
+    // topic of its original.
+    Predicate<Message> needed =
+        copy ->
+            policy.keepsUnfinished()
+                || MessageOrigin.all(copy).stream()
+                    .anyMatch(it ->
+                        !it.equals(queue.topic())
+                            && oldestMs.applyAsLong(it) <= copy.storeTimeMs());
+    try {
+      if (TopicNames.isRetry(queue.topic())) {
+        return firstUnhandled(queue, offsets.find(group, queue).orElse(0), end, needed);
+      }
+      long young =
+          policy
+              .deadLetterMinAge()
+              .map(age ->
+                  TopicRetention.firstOffsetSince(storage.log(), queue, clock.storedBefore(age)))
+              .orElse(end);
+      return firstUnhandled(queue, 0, Math.min(young, end), needed);
+    } catch (StorageException.Unavailable e) {
+      if (storage.archive().defaultMaxAge(queue.topic()).isEmpty()) {
+        throw e;
+      }
+      return 0; // An outage of the archive's bucket must not stop the retention of other queues.
+    }
+  }
+
+  private long firstUnhandled(QueueId queue, long from, long end, Predicate<Message> needed) {
+    List<Message> page = QueueMessages.page(storage.log(), queue, from, end);
+    while (!page.isEmpty()) {
+      QueueBounds range =
+          new QueueBounds(page.getFirst().queueOffset(), page.getLast().queueOffset() + 1);
+      Set<Long> handled = ResendRetention.handledIn(storage.tables(), queue, range);
+      for (Message copy : page) {
+        if (!handled.contains(copy.queueOffset()) && needed.test(copy)) {
+          return copy.queueOffset();
+        }
+      }
+      page = QueueMessages.page(storage.log(), queue, range.max(), end);
+    }
+    return end;
+  }
+
+  /** Returns a lower bound of the store times that a topic has after the deletion. */
+  private long oldestRemainingMs(String topic, Map<QueueId, Long> deletedBelow) {
+    return topics.storedQueues().of(topic).stream()
+        .mapToLong(queue -> firstStoreMs(queue, deletedBelow.getOrDefault(queue, 0L)))
+        .reduce(Long.MAX_VALUE, Math::min);
+  }
+
+  private long firstStoreMs(QueueId queue, long from) {
+    QueueBounds bounds = storage.log().bounds(queue);
+    long first = Math.max(from, bounds.min());
+    if (first >= bounds.max()) {
+      return Long.MAX_VALUE;
+    }
+    return storage
+        .archive()
+        .estimatedStoreMs(queue, first)
+        .orElseGet(() -> {
+          try (MessageBatch batch = storage.log().read(queue, first, new ReadLimits(1, 1 << 20))) {
+            return batch.messages().isEmpty() ? 0 : batch.messages().getFirst().storeTimeMs();
+          }
+        });
+  }
+}

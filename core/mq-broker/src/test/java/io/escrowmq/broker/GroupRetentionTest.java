@@ -1,0 +1,262 @@
+package io.escrowmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.letters.DeadLetterChange;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.RetentionReport;
+import io.escrowmq.spi.protocol.RetentionReport.Unread;
+import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
+import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.RetentionGuard;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The messages that the group "g" keeps in the topic "t", beyond the store's three days. */
+final class GroupRetentionTest {
+
+  private static final QueueId QUEUE = new QueueId("t", 0);
+  private static final QueueId RETRIES = new QueueId("%RETRY%g", 0);
+  private static final Map<String, String> KEEP = Map.of("keep.unfinished", "true");
+  private static final int DEAD = -1;
+
+  private final BrokerFixture fixture = BrokerFixture.withDefaults();
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  @Test
+  void onlyTheUnfinishedRangeLeavesTheEngineAndIsDeletedOnceFinished() {
+    prepare(KEEP, Map.of());
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("other", 1));
+    fixture.broker.offsets().commit("other", QUEUE, 0);
+    commit(QUEUE, 1);
+    assertThat(fixture.storage.tables().names()).contains(RetentionGuard.TABLE);
+
+    passDays(4);
+    assertThat(report().deleted())
+        .extracting(Unread::consumerGroup, Unread::messages)
+        .containsExactly(tuple("other", 1L));
+    fixture.restart();
+    passDays(6);
+
+    assertThat(stored("t")).isEqualTo(new QueueBounds(1, 3));
+    assertThat(fixture.storage.log().bounds(QUEUE).size()).isZero();
+    assertThat(fixture.broker.statistics()).containsEntry("block-messages", 2L);
+    assertThat(report().endangered()).extracting(Unread::consumerGroup).doesNotContain("g");
+    assertThat(fixture.broker.offsets().oldestDeliverableAge("g", Set.of("t")).toDays())
+        .isEqualTo(10);
+
+    PopFixture consumer = new PopFixture(fixture, "g", "t");
+    List<PopFixture.Got> received = consumer.pop(9, 60_000);
+    assertThat(PopFixture.bodies(received)).containsExactly("b", "c");
+    consumer.ack(received.getLast());
+    passDays(1);
+    received = consumer.pop(9, 60_000);
+    assertThat(PopFixture.bodies(received)).containsExactly("b");
+    consumer.ackAll(received);
+    passDays(1);
+    assertThat(stored("t").size()).isZero();
+    assertThat(fixture.broker.statistics()).containsEntry("block-messages", 0L);
+  }
+
+  @Test
+  void aQueueWithoutAnOffsetIsKeptWhole() {
+    prepare(KEEP, Map.of());
+    fixture.topic("t", 2);
+    commit(new QueueId("t", 1), 0);
+    passDays(4);
+    assertThat(stored("t")).isEqualTo(new QueueBounds(0, 3));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "reserve.time,24,0",
+    "reserve.time,72,0",
+    "reserve.time,96,0",
+    "retention.bytes,2000000,3"
+  })
+  void onlyALimitThatTheTopicStatesWins(String attribute, String value, long remaining) {
+    prepare(KEEP, Map.of(attribute, value));
+    commit(QUEUE, 0);
+    passDays(5);
+    assertThat(stored("t").size()).isEqualTo(remaining);
+    assertThat(report().deleted().stream().mapToLong(Unread::messages).sum())
+        .isEqualTo(3 - remaining);
+  }
+
+  @Test
+  void retriesAndOpenDeadLettersOfAKeepingGroupOutliveTheirOriginals() {
+    prepare(KEEP, Map.of());
+    fail(1, DEAD, DEAD);
+    resend(0);
+    passDays(10);
+    assertThat(stored("t").size()).isZero();
+    assertThat(stored("%RETRY%g")).isEqualTo(new QueueBounds(0, 2));
+    assertThat(stored("%DLQ%g")).isEqualTo(new QueueBounds(1, 2));
+    assertThat(fixture.broker.offsets().oldestDeliverableAge("g", Set.of("t")).toDays())
+        .isGreaterThanOrEqualTo(10);
+
+    resend(1);
+    commit(RETRIES, 3);
+    passDays(4);
+    assertThat(stored("%RETRY%g").size()).isZero();
+    assertThat(stored("%DLQ%g").size()).isZero();
+    assertThat(report().deleted()).isEmpty();
+  }
+
+  @Test
+  void theCopiesOfAnyGroupLiveAsLongAsTheirOriginals() {
+    prepare(Map.of(), Map.of("reserve.time", "240"));
+    fail(1, 1, DEAD);
+    commit(RETRIES, 1);
+    passDays(5);
+    assertThat(report().endangered()).isEmpty();
+    passDays(4);
+    assertThat(report().endangered()).containsExactly(new Unread("g", "%RETRY%g", 1, 0));
+    assertThat(stored("%RETRY%g")).isEqualTo(new QueueBounds(1, 2));
+    assertThat(stored("%DLQ%g").size()).isOne();
+
+    passDays(3);
+    assertThat(report().deleted())
+        .extracting(Unread::topic, Unread::messages)
+        .containsExactlyInAnyOrder(tuple("%RETRY%g", 1L), tuple("%DLQ%g", 1L));
+  }
+
+  @Test
+  void deadLettersStayForTheTimeOfTheirGroup() {
+    prepare(Map.of("dead.letter.reserve.time", "144"), Map.of());
+    fail(1, DEAD, DEAD);
+    passDays(5);
+    assertThat(stored("%RETRY%g").size()).isZero();
+    assertThat(stored("%DLQ%g").size()).isEqualTo(2);
+    passDays(2);
+    assertThat(stored("%DLQ%g").size()).isZero();
+  }
+
+  @Test
+  void onlyAnExplicitValueEndsTheKeeping() {
+    prepare(KEEP, Map.of());
+    commit(QUEUE, 0);
+    configure(fixture, Map.of());
+    passDays(4);
+    assertThat(stored("t").size()).isEqualTo(3);
+    configure(fixture, Map.of("keep.unfinished", "false"));
+    passDays(1);
+    assertThat(report().deleted()).extracting(Unread::messages).containsExactly(3L);
+  }
+
+  @Test
+  void aMemberDecidesOnlyForTheGroupThatItCreates() {
+    configure(fixture, Map.of());
+    for (String group : List.of("g", "new")) {
+      var member =
+          new Heartbeat.Consumer(
+              group,
+              Heartbeat.ConsumeType.PASSIVELY,
+              Heartbeat.MessageModel.CLUSTERING,
+              Heartbeat.ConsumeFrom.FIRST_OFFSET,
+              Set.of(),
+              true);
+      fixture
+          .broker
+          .groups()
+          .heartbeat(new FakeConnection(group), new Heartbeat(group, Set.of(), List.of(member)));
+    }
+    fixture.restart();
+    assertThat(fixture.broker.operations().groups().find("g").orElseThrow().attributes()).isEmpty();
+    assertThat(fixture.broker.operations().groups().find("new").orElseThrow().attributes())
+        .isEqualTo(KEEP);
+  }
+
+  @Test
+  void aSettingThatCannotBeHonouredIsRefused() {
+    assertThatThrownBy(() -> configure(fixture, Map.of("keep.unfinished", "yes")))
+        .hasMessageContaining("keep.unfinished=yes");
+    assertThatThrownBy(() -> configure(fixture, Map.of("dead.letter.reserve.time", "9d")))
+        .hasMessageContaining("time=9d");
+    try (var limited =
+        new BrokerFixture(BrokerSettings.DEFAULT, Set.of(Capability.PUSH_NOTIFICATIONS))) {
+      assertThatThrownBy(() -> configure(limited, KEEP)).hasMessageContaining("RETENTION_GUARD");
+    }
+  }
+
+  private void prepare(Map<String, String> ofGroup, Map<String, String> ofTopic) {
+    fixture
+        .broker
+        .topics()
+        .createOrUpdate(
+            new TopicConfig("t", 1, 1, TopicConfig.READ | TopicConfig.WRITE, 0, false, ofTopic));
+    configure(fixture, ofGroup);
+    List.of("a", "b", "c").forEach(body -> fixture.send("t", body));
+  }
+
+  private static void configure(BrokerFixture target, Map<String, String> attributes) {
+    target
+        .broker
+        .operations()
+        .groups()
+        .createOrUpdate(GroupConfig.of("g", 16).withAttributes(attributes));
+  }
+
+  private void fail(int... delayLevels) {
+    commit(RETRIES, 0);
+    for (int i = 0; i < delayLevels.length; i++) {
+      long position = fixture.messages(QUEUE).get(i).position();
+      BrokerFixture.get(
+          fixture
+              .broker
+              .sending()
+              .sendBack(
+                  new SendBackRequest("g", position, "", delayLevels[i], OptionalInt.empty())));
+    }
+    commit(QUEUE, delayLevels.length);
+    fixture.pass(Duration.ofSeconds(2));
+  }
+
+  private void resend(long offset) {
+    var order =
+        new DeadLetterDesk.Order(
+            "g", List.of(new DeadLetterDesk.Letter(0, offset)), false, "ann", "");
+    BrokerAdmin.of(fixture.broker)
+        .deadLetters()
+        .change(new DeadLetterChange(order, new DeadLetterChange.ResendToGroup(false), false));
+  }
+
+  private void commit(QueueId queue, long offset) {
+    fixture.broker.offsets().commit("g", queue, offset);
+  }
+
+  private void passDays(int days) {
+    for (int day = 0; day < days; day++) {
+      fixture.time.advance(Duration.ofDays(1));
+      fixture.pass(Duration.ofMinutes(2));
+    }
+  }
+
+  private QueueBounds stored(String topic) {
+    return fixture.broker.offsets().bounds(new QueueId(topic, 0));
+  }
+
+  private RetentionReport report() {
+    return fixture.broker.operations().retention();
+  }
+}
