@@ -1,5 +1,6 @@
 package io.escrowmq.broker.offsets;
 
+import io.escrowmq.broker.offsets.OffsetRows.Key;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerRuntime;
@@ -44,24 +45,6 @@ public final class OffsetTable implements AutoCloseable {
   public static final String TABLE = "offsets";
   private static final long RETRY_MS = 1_000;
   static final int PAGE_SIZE = 1_000;
-
-  record Key(String group, QueueId queue) {
-    Bytes bytes() {
-      return Bytes.utf8(group + "@" + queue.topic() + "@" + queue.queue());
-    }
-
-    /** Parses a row key. Group and topic names cannot contain the separator. */
-    static Key of(TableRow row) {
-      String text = row.key().asUtf8();
-      int first = text.indexOf('@');
-      int last = text.lastIndexOf('@');
-      return new Key(
-          text.substring(0, first),
-          new QueueId(
-              text.substring(first + 1, last),
-              Integer.parseInt(text, last + 1, text.length(), 10)));
-    }
-  }
 
   private final Storage storage;
   private final BrokerRuntime runtime;
@@ -148,10 +131,9 @@ public final class OffsetTable implements AutoCloseable {
       Map<String, Long> after = new TreeMap<>();
       offsets.forEach((queue, offset) -> {
         index.add(new Key(group, queue));
-        byte[] value = new ByteWriter().int64(offset).int8(1).toArray();
-        changes.add(new Mutation.Put(TABLE, new Key(group, queue).bytes(), Bytes.wrap(value)));
-        find(group, queue).ifPresent(old -> before.put(nameOf(queue), old));
-        after.put(nameOf(queue), offset);
+        changes.add(OffsetRows.putReset(group, queue, offset));
+        find(group, queue).ifPresent(old -> before.put(OffsetRows.nameOf(queue), old));
+        after.put(OffsetRows.nameOf(queue), offset);
       });
       changes.addFirst(audit.record("offsets.move", group, before, after));
       StoreWrites.inChunks(
@@ -169,14 +151,7 @@ public final class OffsetTable implements AutoCloseable {
 
   /** Returns, by group, the offsets that a reset wrote and that no commit has replaced. Blocks. */
   public Map<String, Map<QueueId, Long>> unchangedSinceReset() {
-    Map<String, Map<QueueId, Long>> found = new HashMap<>();
-    for (TableRow row : TableScan.all(storage.tables(), TABLE)) {
-      if (row.value().toArray().length > Long.BYTES) {
-        Key key = Key.of(row);
-        found.computeIfAbsent(key.group(), _ -> new HashMap<>()).put(key.queue(), decode(row));
-      }
-    }
-    return found;
+    return OffsetRows.resetsIn(storage.tables());
   }
 
   /**
@@ -216,10 +191,6 @@ public final class OffsetTable implements AutoCloseable {
       }
     }
     flushOrRetryLater();
-  }
-
-  private static String nameOf(QueueId queue) {
-    return queue.topic() + "-" + queue.queue();
   }
 
   /** Accepts the offsets of several queues and returns when they have been written together. */
@@ -272,7 +243,7 @@ public final class OffsetTable implements AutoCloseable {
     return storage
         .tables()
         .get(TABLE, key.bytes())
-        .map(row -> OptionalLong.of(decode(row)))
+        .map(row -> OptionalLong.of(OffsetRows.decode(row)))
         .orElse(OptionalLong.empty());
   }
 
@@ -315,7 +286,7 @@ public final class OffsetTable implements AutoCloseable {
   /** Returns a group's offsets in a topic from the tables of any shard. */
   public static Map<QueueId, Long> storedIn(Tables tables, String group, String topic) {
     List<TableRow> rows = TableScan.all(tables, TABLE, Bytes.utf8(group + "@" + topic + "@"));
-    return byGroup(rows.stream(), Map.of()).getOrDefault(group, Map.of());
+    return OffsetRows.byGroup(rows.stream(), Map.of()).getOrDefault(group, Map.of());
   }
 
   /** Returns the groups with a stored offset by topic, from one scan of any shard's table. */
@@ -337,31 +308,20 @@ public final class OffsetTable implements AutoCloseable {
   }
 
   private Map<String, Map<QueueId, Long>> read(Bytes prefix, Map<Key, Long> unwritten) {
-    return byGroup(
+    return OffsetRows.byGroup(
         TableScan.rows(storage.tables(), TABLE, prefix, Optional.empty(), PAGE_SIZE), unwritten);
-  }
-
-  private static Map<String, Map<QueueId, Long>> byGroup(
-      Stream<TableRow> rows, Map<Key, Long> unwritten) {
-    Map<String, Map<QueueId, Long>> offsets = new HashMap<>();
-    BiConsumer<Key, Long> add =
-        (key, offset) ->
-            offsets.computeIfAbsent(key.group(), _ -> new HashMap<>()).put(key.queue(), offset);
-    rows.forEach(row -> add.accept(Key.of(row), decode(row)));
-    unwritten.forEach(add);
-    return new TreeMap<>(offsets);
   }
 
   /** Returns the offsets in the topics by group, and reads no other offsets. */
   public Map<String, Map<QueueId, Long>> inTopics(Set<String> topics) {
     Map<Key, Long> unwritten = unwritten();
     unwritten.keySet().removeIf(key -> !topics.contains(key.queue().topic()));
-    return byGroup(index.rowsIn(topics).stream(), unwritten);
+    return OffsetRows.byGroup(index.rowsIn(topics).stream(), unwritten);
   }
 
   /** Like {@link #inTopics}, without the offsets that are not written yet. */
   public Map<String, Map<QueueId, Long>> storedInTopics(Set<String> topics) {
-    return byGroup(index.rowsIn(topics).stream(), Map.of());
+    return OffsetRows.byGroup(index.rowsIn(topics).stream(), Map.of());
   }
 
   /** Deletes all offsets of the group for an operator. Blocks. */
@@ -393,7 +353,7 @@ public final class OffsetTable implements AutoCloseable {
         if (topics.test(queue.topic())) {
           deletions.add(new Mutation.Delete(TABLE, row.key()));
           keys.add(Key.of(row));
-          before.put(nameOf(queue), decode(row));
+          before.put(OffsetRows.nameOf(queue), OffsetRows.decode(row));
         }
       }
       if (!deletions.isEmpty()) {
@@ -486,12 +446,7 @@ public final class OffsetTable implements AutoCloseable {
 
   /** Like {@link #preparePut}, for a store without a running broker. */
   public static Mutation.Put putOf(String group, QueueId queue, long offset) {
-    Key key = new Key(group, queue);
-    byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(offset).array();
-    return new Mutation.Put(TABLE, key.bytes(), Bytes.wrap(value));
+    return OffsetRows.put(group, queue, offset);
   }
 
-  private static long decode(TableRow row) {
-    return ByteBuffer.wrap(row.value().toArray()).getLong();
-  }
 }
