@@ -288,6 +288,7 @@ public record BrokerCore(
     audit.deleteBefore(retentionClock.storedBefore(settings.security().auditRetention()));
     unread.deleteOldRecords();
     history.deleteExpired();
+    offsets.history().deleteExpired(topic -> topicManager.find(topic) != null);
     rewinds.deleteBefore(retentionClock.storedBefore(StoreRewinds.RETENTION));
     sagas.deleteEndedBefore(retentionClock.storedBefore(SagaEngine.RETENTION));
     new ResendRetention(storage, topicManager).run();

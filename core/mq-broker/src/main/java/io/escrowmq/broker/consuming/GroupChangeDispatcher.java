@@ -1,5 +1,9 @@
 package io.escrowmq.broker.consuming;
 
+import java.util.List;
+import io.escrowmq.broker.offsets.OffsetRange;
+import java.util.Optional;
+import java.util.stream.Stream;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.members.DeliveryTracker;
@@ -65,6 +69,20 @@ public final class GroupChangeDispatcher implements OffsetListener {
     resizeGate.forget(group);
     staleCommits.remove(group);
     pops.onOffsetsDeleted(group);
+  }
+
+  /** Omits the messages that POP consumers have acknowledged out of order. */
+  @Override
+  public List<OffsetRange> unfinished(String group, QueueId queue, long committed, long to) {
+    if (committed >= to) {
+      return List.of();
+    }
+    return pops.snapshot(Optional.of(List.of(group))).of(group, queue)
+        .filter(it -> it.unacknowledged().firstKey() >= committed)
+        .map(it -> Stream.concat(
+                it.unacknowledged().headMap(to).keySet().stream().map(OffsetRange::of),
+                Stream.of(new OffsetRange(Math.min(it.cursor(), to), to))).toList())
+        .orElse(List.of(new OffsetRange(committed, to)));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.consuming;
 
+import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.runtime.WaitingRequest;
 import io.escrowmq.spi.protocol.PullAnswer;
@@ -23,14 +24,18 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
    */
   volatile MessageFilter filter;
 
+  /** The source of {@link #filter}. */
+  volatile Subscription subscription;
+
   /** The offset at which the next read starts. */
   volatile long nextOffset;
 
   PendingPull(
-      PullRequest request, MessageFilter filter, long deadlineNanos, boolean recordBatches) {
+      PullRequest request, Subscription subscription, MessageFilter filter, long deadlineNanos, boolean recordBatches) {
     super(deadlineNanos);
     this.request = request;
     this.recordBatches = recordBatches;
+    this.subscription = subscription;
     this.filter = filter;
     this.nextOffset = request.offset();
   }

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.consuming;
 
+import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.layouts.ResizeGate;
@@ -198,14 +199,15 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       checks.ensure(request.consumerGroup());
       checkQueue(request);
       checkGroup(request);
-      MessageFilter filter = filterFor(request);
+      Subscription subscription = subscriptionOf(request);
+      MessageFilter filter = filters.of(subscription);
       recordMode(request);
       commitPiggybackedOffset(request);
       long suspendMs =
           Math.clamp(request.suspendMs(), 0, settings.timings().maxSuspend().toMillis());
       long deadline = runtime.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
       PendingPull pull =
-          new PendingPull(request, filter, deadline, recordBatches && !isThrottled(request));
+          new PendingPull(request, subscription, filter, deadline, recordBatches && !isThrottled(request));
       if (!respondIfOffsetReset(pull)) {
         deliveries.pulled(request, request.offset());
         serve(pull);
@@ -289,9 +291,9 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     checks.throttle().admit(config);
   }
 
-  private MessageFilter filterFor(PullRequest request) {
+  private Subscription subscriptionOf(PullRequest request) {
     if (request.subscription().isPresent()) {
-      return filters.of(request.subscription().get());
+      return request.subscription().get();
     }
     String topic = request.queue().topic();
     Optional<Subscription> known = registeredSubscription(request);
@@ -311,7 +313,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
               .formatted(request.consumerGroup(), topic),
           "Send a heartbeat with the newer subscription, then pull again.");
     }
-    return filters.of(known.get());
+    return known.get();
   }
 
   private void commitPiggybackedOffset(PullRequest request) {
@@ -350,7 +352,10 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   private void refreshFilter(PendingPull pull) {
     PullRequest request = pull.request;
     if (request.subscription().isEmpty()) {
-      registeredSubscription(request).ifPresent(newest -> pull.filter = filters.of(newest));
+      registeredSubscription(request).ifPresent(newest -> {
+pull.filter = filters.of(newest);
+pull.subscription = newest;
+});
     }
   }
 
@@ -415,10 +420,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         return bounds;
       }
       FilterResult filterResult = applyFilter(pull, filter, readable, stopNanos);
-      changes.served(pull.request, filterResult.nextOffset());
-      fences.served(pull.request, filterResult.nextOffset());
-      rewindGuard.served(
-          pull.request.consumerGroup(), pull.request.queue(), filterResult.nextOffset());
+      recordServed(pull, filterResult.nextOffset());
       if (filterResult.matching().isEmpty()) {
         pull.nextOffset = filterResult.nextOffset();
         return bounds;
@@ -439,6 +441,16 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         batch.close();
       }
     }
+  }
+
+  private void recordServed(PendingPull pull, long until) {
+    String group = pull.request.consumerGroup();
+    QueueId queue = pull.request.queue();
+    changes.served(pull.request, until);
+    fences.served(pull.request, until);
+    rewindGuard.served(group, queue, until);
+    RangeEvidence.Read read = RangeEvidence.Read.of(pull.subscription);
+    offsets.history().onRead(group, queue, pull.nextOffset, until, read);
   }
 
   private record FilterResult(List<Message> matching, long nextOffset) {}

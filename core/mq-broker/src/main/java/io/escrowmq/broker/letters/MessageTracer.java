@@ -1,5 +1,6 @@
 package io.escrowmq.broker.letters;
 
+import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.filter.FilterCompiler;
@@ -55,6 +56,9 @@ final class MessageTracer {
               copy -> !TopicNames.isDeadLetter(copy.topic()) && copy.reconsumeTimes() == 0)
           .thenComparing(copy -> TopicNames.isDeadLetter(copy.topic()))
           .thenComparingLong(Message::queueOffset);
+
+  /** The states that a removed or archived dead letter overrides. */
+  private static final Set<State> PAST = Set.of(State.CONSUMED, State.PASSED, State.SKIPPED);
 
   private final BlockStorage storage;
   private final TimeSource time;
@@ -120,7 +124,7 @@ final class MessageTracer {
   private Course trace(String group, Message message) {
     FailedCopySearch search = new FailedCopySearch(storage, topics, message);
     Course course = trace(group, message, search);
-    if (course.state() != State.CONSUMED) {
+    if (!PAST.contains(course.state())) {
       return course;
     }
     return RemovalHistory.find(storage.tables(), group, message)
@@ -151,7 +155,7 @@ final class MessageTracer {
                 // After an offset reset, the original can fail again.
                 .or(() ->
                     retries.isEmpty() ? Optional.empty() : pendingRetry(group, message, search)));
-    List<Step> steps = steps(copies);
+    List<Step> steps = steps(group, message, copies);
     if (copies.pendingRetry().isPresent()) {
       int failures = copies.pendingRetry().get().message().reconsumeTimes();
       return new Course(group, State.RETRYING, failures, steps);
@@ -166,19 +170,20 @@ final class MessageTracer {
     if (TopicNames.isDeadLetter(last.topic())) {
       return State.DEAD;
     }
-    boolean pending =
-        isUnconsumed(group, last)
-            && PopDeliveryStatus.of(storage, time, group, last.queueId(), last.queueOffset())
-                .map(PopDeliveryStatus::inFlight)
-                .orElse(true);
-    if (pending) {
+    State ofRetry = progress(group, last).state();
+    if (!PAST.contains(ofRetry) && ofRetry != State.NOT_SUBSCRIBED) {
       return State.RETRYING;
     }
-    // After an offset reset, the group receives the original again.
-    State ofOriginal = traceWithoutRetries(group, original).state();
-    return ofOriginal == State.NOT_SUBSCRIBED || MessageOrigin.isRetryOrDeadLetter(original.topic())
-        ? State.CONSUMED
-        : ofOriginal;
+    if (MessageOrigin.isRetryOrDeadLetter(original.topic())) {
+      return ofRetry;
+    }
+    // After an offset reset, the group receives or skips the original again.
+    Course ofOriginal = traceWithoutRetries(group, original);
+    return switch (ofOriginal.state()) {
+      case CONSUMED, PASSED, NOT_SUBSCRIBED -> ofRetry;
+      case SKIPPED -> ofOriginal.steps().getLast().atMs() > last.storeTimeMs() ? State.SKIPPED : ofRetry;
+      case WAITING, IN_FLIGHT, RETRYING, DEAD, SUPERSEDED, UNKNOWN -> ofOriginal.state();
+    };
   }
 
   private boolean isUnconsumed(String group, Message message) {
@@ -186,22 +191,52 @@ final class MessageTracer {
   }
 
   private Course traceWithoutRetries(String group, Message message) {
-    if (!isSubscribed(group, message)) {
-      return new Course(group, State.NOT_SUBSCRIBED, 0, List.of());
-    }
-    if (!isUnconsumed(group, message)) {
-      return new Course(group, State.CONSUMED, 0, List.of());
-    }
-    return PopDeliveryStatus.of(storage, time, group, message.queueId(), message.queueOffset())
-        .map(popped -> new Course(group, state(popped), popped.failures(), List.of()))
-        .orElse(new Course(group, State.WAITING, 0, List.of()));
+    Course course = progress(group, message);
+    return course.state() == State.WAITING && !isSubscribed(group, message)
+        ? course(group, State.NOT_SUBSCRIBED)
+        : course;
   }
 
-  private static State state(PopDeliveryStatus popped) {
-    if (!popped.inFlight()) {
-      return State.CONSUMED;
+  /** Returns the state of a message in its own queue, regardless of its copies. */
+  private Course progress(String group, Message message) {
+    if (!isUnconsumed(group, message)) {
+      return byEvidence(group, message, State.CONSUMED);
     }
-    return popped.failures() > 0 ? State.RETRYING : State.WAITING;
+    Optional<PopDeliveryStatus> popped =
+        PopDeliveryStatus.of(storage, time, group, message.queueId(), message.queueOffset());
+    if (popped.isPresent()) {
+      int failures = popped.get().failures();
+      return popped.get().inFlight()
+          ? new Course(group, failures > 0 ? State.RETRYING : State.IN_FLIGHT, failures, List.of())
+          : byEvidence(group, message, State.CONSUMED);
+    }
+    boolean pulled = members.isActive(group)
+        && offsets.history().hasRead(group, message.queueId(), message.queueOffset())
+        && evidence(group, message) instanceof RangeEvidence.Read;
+    return pulled ? byEvidence(group, message, State.IN_FLIGHT) : course(group, State.WAITING);
+  }
+
+  private Course byEvidence(String group, Message message, State ifReceived) {
+    return switch (evidence(group, message)) {
+      case RangeEvidence.Unread _ -> course(group, State.PASSED);
+      case RangeEvidence.Skipped skip -> new Course(group, State.SKIPPED, 0, List.of(step(skip)));
+      case RangeEvidence.Read(String type, String expression) ->
+          course(group, matches(new Subscription(message.topic(), type, expression, 0), message) ? ifReceived : State.NOT_SUBSCRIBED);
+    };
+  }
+
+  private RangeEvidence evidence(String group, Message message) {
+    return offsets.history().at(group, message.queueId(), message.queueOffset());
+  }
+
+  private static Course course(String group, State state) {
+    return new Course(group, state, 0, List.of());
+  }
+
+  private static Step step(RangeEvidence.Skipped skip) {
+    String operator = skip.operator().isEmpty() ? "an operator" : skip.operator();
+    String why = skip.reason().isEmpty() ? "" : ": " + skip.reason();
+    return new Step(Event.SKIPPED, skip.atMs(), 0, "by " + operator + why);
   }
 
   private boolean isSubscribed(String group, Message message) {
@@ -255,8 +290,13 @@ final class MessageTracer {
     return Optional.empty();
   }
 
-  private List<Step> steps(Copies copies) {
+  private List<Step> steps(String group, Message original, Copies copies) {
     Set<Step> steps = new LinkedHashSet<>();
+    Stream.concat(Stream.of(original), copies.retries().stream()).forEach(it -> {
+      if (evidence(group, it) instanceof RangeEvidence.Skipped skip) {
+        steps.add(step(skip));
+      }
+    });
     copies
         .all()
         .flatMap(copy -> AttemptHistory.of(copy.propertiesText()).stream())

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.offsets;
 
+import java.util.List;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Map;
 
@@ -9,6 +10,11 @@ public interface OffsetListener {
   /** Whether a commit takes effect. Called under the table's lock, and must not block. */
   default boolean acceptsCommit(String group, QueueId queue, long offset, CommitSource source) {
     return true;
+  }
+
+  /** Returns the offsets below {@code to} that the group has not finished. May block. */
+  default List<OffsetRange> unfinished(String group, QueueId queue, long committed, long to) {
+    return committed < to ? List.of(new OffsetRange(committed, to)) : List.of();
   }
 
   /** Called under the table's lock when an operator's reset is written. Must not block. */

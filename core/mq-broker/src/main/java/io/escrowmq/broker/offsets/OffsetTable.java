@@ -1,5 +1,6 @@
 package io.escrowmq.broker.offsets;
 
+import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.broker.offsets.OffsetRows.Key;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerCounters;
@@ -52,6 +53,7 @@ public final class OffsetTable implements AutoCloseable {
   private final long flushAfterMs;
   private final StoredAuditLog audit;
   private final OffsetKeyIndex index;
+  private final OffsetHistory history;
 
   private final Object lock = new Object();
   private Map<Key, Long> accepted = new HashMap<>();
@@ -74,9 +76,14 @@ public final class OffsetTable implements AutoCloseable {
     this.storage = storage;
     this.audit = audit;
     this.index = new OffsetKeyIndex(storage);
+    this.history = new OffsetHistory(storage);
     this.runtime = runtime;
     this.counters = counters;
     this.flushAfterMs = flushAfterMs;
+  }
+
+  public OffsetHistory history() {
+    return history;
   }
 
   public void setResetRecorder(ResetRecorder recorder) {
@@ -98,7 +105,7 @@ public final class OffsetTable implements AutoCloseable {
       if (!offsetListener.acceptsCommit(group, queue, offset, source)) {
         return;
       }
-      accepted.put(new Key(group, queue), offset);
+      accept(new Key(group, queue), offset);
       scheduleFlush(flushAfterMs);
     }
     offsetListener.onOffsetChanged(group, queue, offset);
@@ -129,10 +136,18 @@ public final class OffsetTable implements AutoCloseable {
       List<Mutation> changes = new ArrayList<>(otherRows.get());
       Map<String, Long> before = new TreeMap<>();
       Map<String, Long> after = new TreeMap<>();
+      RangeEvidence.Skipped skip = RangeEvidence.Skipped.by(Author.current(), runtime.time().nowMs());
+      List<Runnable> effects = new ArrayList<>();
       offsets.forEach((queue, offset) -> {
         index.add(new Key(group, queue));
+        OptionalLong previous = find(group, queue);
+        List<OffsetRange> skipped = offsetListener.unfinished(group, queue, previous.orElse(0), offset);
+        OffsetHistory.Change change = history.skip(group, queue, skipped, skip);
+        changes.addAll(change.rows());
+        effects.add(change.onApplied());
+        effects.add(() -> history.onReset(new Key(group, queue), offset));
         changes.add(OffsetRows.putReset(group, queue, offset));
-        find(group, queue).ifPresent(old -> before.put(OffsetRows.nameOf(queue), old));
+        previous.ifPresent(old -> before.put(OffsetRows.nameOf(queue), old));
         after.put(OffsetRows.nameOf(queue), offset);
       });
       changes.addFirst(audit.record("offsets.move", group, before, after));
@@ -143,6 +158,7 @@ public final class OffsetTable implements AutoCloseable {
             synchronized (lock) {
               // Discard the offsets that members committed before the reset.
               offsets.keySet().forEach(queue -> accepted.remove(new Key(group, queue)));
+              effects.forEach(Runnable::run);
               offsetListener.onReset(group, offsets);
             }
           });
@@ -199,15 +215,25 @@ public final class OffsetTable implements AutoCloseable {
   }
 
   void commit(String group, Map<QueueId, Long> offsets, CommitSource source) {
+    if (source.kind() == CommitSource.Kind.OTHER) {
+      for (QueueId queue : offsets.keySet()) {
+        history.beforeExplicitCommit(new Key(group, queue), () -> find(group, queue).orElse(0));
+      }
+    }
     Map<QueueId, Long> valid = new HashMap<>(offsets);
     synchronized (lock) {
       valid
           .entrySet()
           .removeIf(it -> !offsetListener.acceptsCommit(group, it.getKey(), it.getValue(), source));
-      valid.forEach((queue, offset) -> accepted.put(new Key(group, queue), offset));
+      valid.forEach((queue, offset) -> accept(new Key(group, queue), offset));
     }
     valid.forEach((queue, offset) -> offsetListener.onOffsetChanged(group, queue, offset));
     flushOrRetryLater();
+  }
+
+  private void accept(Key key, long offset) {
+    history.onCommit(key, offset);
+    accepted.put(key, offset);
   }
 
   private void flushOrRetryLater() {
@@ -361,6 +387,7 @@ public final class OffsetTable implements AutoCloseable {
       }
       StoreWrites.inChunks(storage, deletions);
       keys.forEach(index::remove);
+      history.delete(key -> key.group().equals(group) && topics.test(key.queue().topic()));
     }
   }
 
@@ -434,8 +461,14 @@ public final class OffsetTable implements AutoCloseable {
 
   private void write(Map<Key, Long> offsets) {
     List<Mutation> rows = new ArrayList<>(offsets.size());
-    offsets.forEach((key, offset) -> rows.add(preparePut(key.group(), key.queue(), offset)));
-    StoreWrites.inChunks(storage, rows);
+    List<Runnable> effects = new ArrayList<>();
+    offsets.forEach((key, offset) -> {
+      OffsetHistory.Change change = history.pending(key.group(), key.queue());
+      rows.addAll(change.rows());
+      effects.add(change.onApplied());
+      rows.add(preparePut(key.group(), key.queue(), offset));
+    });
+    StoreWrites.inChunks(storage, rows, () -> effects.forEach(Runnable::run));
   }
 
   /** Returns the row of an offset that the caller writes in a batch of its own. */

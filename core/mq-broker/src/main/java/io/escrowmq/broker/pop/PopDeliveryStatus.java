@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  *
  * @param inFlight whether the message has been delivered and is not yet acknowledged or
  *     dead-lettered
- * @param failures the number of earlier deliveries that were not acknowledged
+ * @param failures the number of deliveries that have failed or timed out
  */
 public record PopDeliveryStatus(boolean inFlight, int failures) {
 
@@ -31,7 +31,9 @@ public record PopDeliveryStatus(boolean inFlight, int failures) {
     }
     return Optional.of(
         rows.leases(storage.tables(), time).stream()
-            .flatMap(lease -> Optional.ofNullable(lease.attempts().get(offset)).stream())
+            .filter(lease -> lease.attempts().containsKey(offset))
+            .map(lease -> lease.state() == MessageLease.State.DELIVERED && !lease.isExpired(time.steadyMs())
+                ? lease.attempts().getOrDefault(offset, 0) : lease.attemptsAfterExpiry(offset))
             .findFirst()
             .map(failures -> new PopDeliveryStatus(true, failures))
             .orElse(new PopDeliveryStatus(false, 0)));

@@ -157,6 +157,7 @@ final class PopQueue {
       if (request.ordered() && state.blocks(request.attemptId(), now)) {
         return QueuePopResult.EMPTY;
       }
+      long from = state.cursor();
       PopPlan plan = reader.plan(state, request, now);
       if (request.ordered() && checks.resizeGate().passesEnd(queue, state.cursor(), plan.cursor)) {
         writer.setWriteNow(true);
@@ -169,6 +170,7 @@ final class PopQueue {
         plan = reader.plan(state, request, now);
         apply(state, plan);
       }
+      offsets.history().onRead(group, queue, from, state.cursor(), request.evidence());
       if (!plan.attempts.isEmpty()) {
         String attempt = request.ordered() ? request.attemptId() : "";
         long endsAtMs = now + request.visibleAtMs() - request.lease().popTimeMs();

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.offsets.OffsetHistory;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Durability;
@@ -97,8 +98,11 @@ final class PopStateWriter {
   /** Writes all pending changes. Blocks. */
   void write(PopQueueState state, boolean requiresDurability) {
     long offset = state.committed();
-    WriteBatch batch = batch(state, offset, requiresDurability);
-    leaseRows.write(batch.mutations(), () -> StoreWrites.atomic(storage, batch));
+    OffsetHistory.Change history = offsets.history().pending(group, queue);
+    WriteBatch.Builder builder = batch(state, offset, requiresDurability);
+    history.rows().forEach(builder::add);
+    WriteBatch batch = builder.build();
+    leaseRows.write(batch.mutations(), () -> StoreWrites.atomic(storage, batch, history.onApplied()));
     setWrittenPosition(state.cursor(), offset);
     clearPending();
   }
@@ -110,7 +114,7 @@ final class PopStateWriter {
     writeNow = false;
   }
 
-  private WriteBatch batch(PopQueueState state, long offset, boolean requiresDurability) {
+  private WriteBatch.Builder batch(PopQueueState state, long offset, boolean requiresDurability) {
     WriteBatch.Builder batch = WriteBatch.builder();
     if (!requiresDurability && deadLetters.isEmpty() && !writeNow) {
       batch.durability(Durability.WRITTEN);
@@ -126,6 +130,6 @@ final class PopStateWriter {
     if (offset != writtenOffset) {
       batch.add(offsets.preparePut(group, queue, offset));
     }
-    return batch.build();
+    return batch;
   }
 }

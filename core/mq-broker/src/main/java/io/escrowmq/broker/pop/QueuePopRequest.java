@@ -1,5 +1,6 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.filter.MessageFilter;
 
 /**
@@ -9,6 +10,7 @@ import io.escrowmq.broker.filter.MessageFilter;
  * @param usedBytes the size of the messages that the response already has from other queues
  * @param lease the id of the new lease
  * @param visibleAtMs the time at which the messages may be redelivered
+ * @param evidence the filter's expression, for the group's history
  * @param fromEnd whether a group without an offset starts at the end of the queue
  */
 record QueuePopRequest(
@@ -17,6 +19,7 @@ record QueuePopRequest(
     LeaseId lease,
     long visibleAtMs,
     MessageFilter filter,
+    RangeEvidence.Read evidence,
     boolean fromEnd,
     boolean ordered,
     String attemptId) {}

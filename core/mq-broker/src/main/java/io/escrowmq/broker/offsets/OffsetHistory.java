@@ -1,0 +1,162 @@
+package io.escrowmq.broker.offsets;
+
+import io.escrowmq.spi.storage.Bytes;
+import java.util.Collection;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.Map;
+import io.escrowmq.spi.storage.Mutation;
+import java.util.function.Predicate;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.broker.runtime.TableScan;
+import java.util.function.UnaryOperator;
+import io.escrowmq.broker.offsets.OffsetRows.Key;
+
+/**
+ * Records how each group has moved through each queue, because an offset alone does not show that a message was consumed. All rows are in memory. A changed row joins the next batch that writes the group's offset, so reading causes no write of its own. Thread-safe; blocks only where stated.
+ */
+public final class OffsetHistory {
+
+  private static final String TABLE = "offset-history";
+  private static final long UNKNOWN = -1;
+
+  /**
+   * The history of one group in one queue.
+   *
+   * @param readUntil the end of the reads since the broker's start or the last reset
+   * @param stored whether the store has these ranges
+   */
+  private record QueueHistory(EvidenceRanges ranges, long readUntil, boolean stored) {
+
+    static final QueueHistory EMPTY = new QueueHistory(EvidenceRanges.EMPTY, UNKNOWN, true);
+
+    QueueHistory with(EvidenceRanges changed) {
+      return changed.equals(ranges) ? this : new QueueHistory(changed, readUntil, false);
+    }
+
+    QueueHistory until(long offset) {
+      return new QueueHistory(ranges, offset, stored);
+    }
+
+    QueueHistory jumpTo(long offset) {
+      return readUntil == UNKNOWN || offset <= readUntil
+          ? this
+          : with(ranges.with(List.of(new OffsetRange(readUntil, offset)), new RangeEvidence.Unread())).until(offset);
+    }
+
+    QueueHistory read(OffsetRange range, RangeEvidence.Read read) {
+      QueueHistory next = ranges.has(range, read) ? this : with(ranges.withRead(range, read));
+      return next.until(Math.max(readUntil, range.to()));
+    }
+  }
+
+  /** Rows for the caller's batch, and the action to run once the batch is applied. */
+  public record Change(List<Mutation> rows, Runnable onApplied) {
+
+    private static final Change NONE = new Change(List.of(), () -> {});
+  }
+
+  private final Storage storage;
+  private final Map<Key, QueueHistory> queues = new ConcurrentHashMap<>();
+
+  /** Loads the rows. Blocks. */
+  OffsetHistory(Storage storage) {
+    this.storage = storage;
+    for (TableRow row : TableScan.all(storage.tables(), TABLE)) {
+      queues.put(Key.of(row), new QueueHistory(EvidenceRanges.decode(row.value().toArray()), UNKNOWN, true));
+    }
+  }
+
+  /** Returns the evidence for an offset that the group has passed. */
+  public RangeEvidence at(String group, QueueId queue, long offset) {
+    return get(new Key(group, queue)).ranges().at(offset);
+  }
+
+  /** Whether the group has read past the offset since the broker's start and the last reset. */
+  public boolean hasRead(String group, QueueId queue, long offset) {
+    return offset < get(new Key(group, queue)).readUntil();
+  }
+
+  /** Records that a consumer receives the matching messages of a range. */
+  public void onRead(String group, QueueId queue, long from, long to, RangeEvidence.Read read) {
+    if (from < to) {
+      update(new Key(group, queue), it -> it.jumpTo(from).read(new OffsetRange(from, to), read));
+    }
+  }
+
+  /** Records a commit, which may pass messages that no consumer has read. */
+  void onCommit(Key key, long offset) {
+    queues.computeIfPresent(key, (_, it) -> it.jumpTo(offset));
+  }
+
+  /** Prepares for a commit that may come from a tool: without a read since the broker's start, only the messages below the previous offset count as read. May block. */
+  void beforeExplicitCommit(Key key, LongSupplier previousOffset) {
+    if (queues.containsKey(key) && get(key).readUntil() == UNKNOWN) {
+      long previous = previousOffset.getAsLong();
+      update(key, it -> it.until(Math.max(it.readUntil(), previous)));
+    }
+  }
+
+  /** Returns the queue's row, unless the row is stored. */
+  public Change pending(String group, QueueId queue) {
+    Key key = new Key(group, queue);
+    QueueHistory history = get(key);
+    return history.stored()
+        ? Change.NONE
+        : new Change(List.of(put(key, history.ranges())), () ->
+            queues.computeIfPresent(key, (_, it) ->
+                new QueueHistory(it.ranges(), it.readUntil(), it.ranges().equals(history.ranges()))));
+  }
+
+  /** Returns the change that marks ranges as skipped. The row is written again with the next offset, because a concurrent batch may overwrite the row. */
+  public Change skip(String group, QueueId queue, Collection<OffsetRange> ranges, RangeEvidence.Skipped skip) {
+    if (ranges.isEmpty()) {
+      return pending(group, queue);
+    }
+    Key key = new Key(group, queue);
+    return new Change(
+        List.of(put(key, get(key).ranges().with(ranges, skip))),
+        () -> update(key, it -> it.with(it.ranges().with(ranges, skip))));
+  }
+
+  /** Records that the group continues at the offset. */
+  void onReset(Key key, long offset) {
+    update(key, it -> it.until(offset));
+  }
+
+  /** Deletes the matching histories. Blocks. */
+  void delete(Predicate<Key> filter) {
+    List<Key> keys = queues.keySet().stream().filter(filter).toList();
+    StoreWrites.inChunks(
+        storage,
+        keys.stream().<Mutation>map(key -> new Mutation.Delete(TABLE, key.bytes())).toList(),
+        () -> keys.forEach(queues::remove));
+  }
+
+  /** Drops the ranges of deleted messages, and the rows of deleted topics. A shortened row is written with the group's next offset. Blocks. */
+  public void deleteExpired(Predicate<String> topicExists) {
+    delete(key -> !topicExists.test(key.queue().topic()));
+    queues.forEach((key, history) -> {
+      if (history.ranges().starts().size() > 1) {
+        long min = storage.log().bounds(key.queue()).min();
+        queues.computeIfPresent(key, (_, it) -> it.with(it.ranges().from(min)));
+      }
+    });
+  }
+
+  private QueueHistory get(Key key) {
+    return queues.getOrDefault(key, QueueHistory.EMPTY);
+  }
+
+  private void update(Key key, UnaryOperator<QueueHistory> change) {
+    queues.compute(key, (_, old) -> change.apply(old == null ? QueueHistory.EMPTY : old));
+  }
+
+  private static Mutation put(Key key, EvidenceRanges ranges) {
+    return new Mutation.Put(TABLE, key.bytes(), Bytes.wrap(ranges.encode()));
+  }
+}
