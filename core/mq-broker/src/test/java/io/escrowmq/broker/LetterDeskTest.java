@@ -263,7 +263,7 @@ final class LetterDeskTest {
     Message second = fixture.messages(ORDERS).getLast();
     assertThat(course("popping", first).state()).isEqualTo(State.WAITING);
     List<PopFixture.Got> got = pops.pop(2, 1_000);
-    assertThat(course("popping", first).state()).as("out").isEqualTo(State.WAITING);
+    assertThat(course("popping", first).state()).as("out").isEqualTo(State.IN_FLIGHT);
     pops.ack(got.getLast());
     assertThat(course("popping", second).state())
         .as("done, though the one before it is not")
@@ -385,6 +385,9 @@ final class LetterDeskTest {
   }
 
   private void commit(QueueId queue, long offset) {
+    BrokerFixture.get(
+            fixture.pull(BrokerFixture.pull(new FakeConnection("c"), queue, 0, 0, "*", "g")))
+        .close();
     fixture.broker.offsets().commit("g", queue, offset);
   }
 

@@ -32,7 +32,7 @@ final class PendingRetryHistoryTest {
     site.broker.topics().delete("deleted");
     site.send("orders", "m");
     site.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 2));
-    site.broker.offsets().commit("g", message().queueId(), 1);
+    consumeFirst(message().queueId());
   }
 
   @Test
@@ -74,7 +74,7 @@ final class PendingRetryHistoryTest {
             .sending()
             .sendBack(new SendBackRequest("g", message().position(), "", 1, OptionalInt.empty())));
     site.scheduler.advance(Duration.ofSeconds(5));
-    site.broker.offsets().commit("g", new QueueId("%RETRY%g", 0), 1);
+    consumeFirst(new QueueId("%RETRY%g", 0));
     assertThat(state()).isEqualTo(MessageDesk.State.CONSUMED);
 
     site.broker.operations().groups().progress().move("g", Map.of(message().queueId(), 0L));
@@ -86,6 +86,15 @@ final class PendingRetryHistoryTest {
             .sending()
             .sendBack(new SendBackRequest("g", message().position(), "", 3, OptionalInt.empty())));
     assertThat(state()).isEqualTo(MessageDesk.State.RETRYING);
+  }
+
+  private void consumeFirst(QueueId queue) {
+    BrokerFixture.get(
+            site.broker
+                .consuming()
+                .pull(BrokerFixture.pull(new FakeConnection("c"), queue, 0, 0, "*", "g")))
+        .close();
+    site.broker.offsets().commit("g", queue, 1);
   }
 
   private Message message() {

@@ -260,7 +260,7 @@ final class MessagesIT {
     assertThat(life.at("/steps/1/what").asString()).isEqualTo("STORED");
     assertThat(life.at("/steps/1/detail").asString()).startsWith("committed by producer");
     assertThat(life.path("groups").toString())
-        .isEqualTo("[{\"group\":\"ahead\",\"state\":\"CONSUMED\",\"attempts\":0}]");
+        .isEqualTo("[{\"group\":\"ahead\",\"state\":\"PASSED\",\"attempts\":0}]");
     assertThat(server.get(MESSAGES + "/lived/0/9/life").statusCode()).isEqualTo(404);
   }
 

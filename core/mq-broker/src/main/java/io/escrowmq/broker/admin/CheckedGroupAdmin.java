@@ -4,6 +4,7 @@ import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.access.PermissionChecker;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
@@ -54,6 +55,19 @@ final class CheckedGroupAdmin implements GroupAdmin {
         .forEach(
             queue -> permissionChecker.requireTopic(queue.topic(), PermissionChecker.DESCRIBE));
     return admin.previewReset(group, offsets);
+  }
+
+  @Override
+  public boolean skip(String group, QueueId queue, long offset, boolean preview) {
+    permissionChecker.requireGroup(group, PermissionChecker.UPDATE);
+    permissionChecker.requireTopic(queue.topic(), PermissionChecker.UPDATE);
+    if (MessageOrigin.isRetryOrDeadLetter(queue.topic())) {
+      broker
+          .offsets()
+          .look(queue, offset, 1)
+          .forEach(it -> permissionChecker.requireMessage(it, PermissionChecker.UPDATE));
+    }
+    return permissionChecker.asAuthor(() -> admin.skip(group, queue, offset, preview));
   }
 
   @Override

@@ -1,23 +1,23 @@
 package io.escrowmq.broker.consuming;
 
-import java.util.List;
-import io.escrowmq.broker.offsets.OffsetRange;
-import java.util.Optional;
-import java.util.stream.Stream;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.offsets.CommitSource;
 import io.escrowmq.broker.offsets.OffsetListener;
+import io.escrowmq.broker.offsets.OffsetRange;
 import io.escrowmq.broker.pop.PopService;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.storage.QueueId;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Passes commits, offset resets and the end of a pause to pull and POP consumption. Thread-safe.
@@ -77,11 +77,14 @@ public final class GroupChangeDispatcher implements OffsetListener {
     if (committed >= to) {
       return List.of();
     }
-    return pops.snapshot(Optional.of(List.of(group))).of(group, queue)
+    return pops.snapshot(Optional.of(List.of(group)))
+        .of(group, queue)
         .filter(it -> it.unacknowledged().firstKey() >= committed)
-        .map(it -> Stream.concat(
-                it.unacknowledged().headMap(to).keySet().stream().map(OffsetRange::of),
-                Stream.of(new OffsetRange(Math.min(it.cursor(), to), to))).toList())
+        .map(it ->
+            Stream.concat(
+                    it.unacknowledged().headMap(to).keySet().stream().map(OffsetRange::of),
+                    Stream.of(new OffsetRange(Math.min(it.cursor(), to), to)))
+                .toList())
         .orElse(List.of(new OffsetRange(committed, to)));
   }
 

@@ -1,10 +1,10 @@
 package io.escrowmq.broker.consuming;
 
-import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.runtime.WaitingRequest;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
+import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import java.util.List;
@@ -31,13 +31,22 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
   volatile long nextOffset;
 
   PendingPull(
-      PullRequest request, Subscription subscription, MessageFilter filter, long deadlineNanos, boolean recordBatches) {
+      PullRequest request,
+      Subscription subscription,
+      MessageFilter filter,
+      long deadlineNanos,
+      boolean recordBatches) {
     super(deadlineNanos);
     this.request = request;
     this.recordBatches = recordBatches;
     this.subscription = subscription;
     this.filter = filter;
     this.nextOffset = request.offset();
+  }
+
+  void subscribe(Subscription newest, MessageFilter compiled) {
+    subscription = newest;
+    filter = compiled;
   }
 
   void respond(PullAnswer found) {

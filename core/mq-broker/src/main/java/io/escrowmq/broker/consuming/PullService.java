@@ -1,6 +1,5 @@
 package io.escrowmq.broker.consuming;
 
-import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.layouts.ResizeGate;
@@ -11,6 +10,7 @@ import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.members.QueueHandovers;
 import io.escrowmq.broker.offsets.CommitSource;
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.pop.PopService;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
@@ -207,7 +207,8 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
           Math.clamp(request.suspendMs(), 0, settings.timings().maxSuspend().toMillis());
       long deadline = runtime.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
       PendingPull pull =
-          new PendingPull(request, subscription, filter, deadline, recordBatches && !isThrottled(request));
+          new PendingPull(
+              request, subscription, filter, deadline, recordBatches && !isThrottled(request));
       if (!respondIfOffsetReset(pull)) {
         deliveries.pulled(request, request.offset());
         serve(pull);
@@ -352,10 +353,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   private void refreshFilter(PendingPull pull) {
     PullRequest request = pull.request;
     if (request.subscription().isEmpty()) {
-      registeredSubscription(request).ifPresent(newest -> {
-pull.filter = filters.of(newest);
-pull.subscription = newest;
-});
+      registeredSubscription(request).ifPresent(it -> pull.subscribe(it, filters.of(it)));
     }
   }
 

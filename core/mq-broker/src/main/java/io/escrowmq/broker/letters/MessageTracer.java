@@ -1,11 +1,11 @@
 package io.escrowmq.broker.letters;
 
-import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
 import io.escrowmq.broker.runtime.DelayedMessageLookups;
 import io.escrowmq.broker.runtime.IdGenerator;
@@ -181,7 +181,8 @@ final class MessageTracer {
     Course ofOriginal = traceWithoutRetries(group, original);
     return switch (ofOriginal.state()) {
       case CONSUMED, PASSED, NOT_SUBSCRIBED -> ofRetry;
-      case SKIPPED -> ofOriginal.steps().getLast().atMs() > last.storeTimeMs() ? State.SKIPPED : ofRetry;
+      case SKIPPED ->
+          ofOriginal.steps().getLast().atMs() > last.storeTimeMs() ? State.SKIPPED : ofRetry;
       case WAITING, IN_FLIGHT, RETRYING, DEAD, SUPERSEDED, UNKNOWN -> ofOriginal.state();
     };
   }
@@ -210,9 +211,10 @@ final class MessageTracer {
           ? new Course(group, failures > 0 ? State.RETRYING : State.IN_FLIGHT, failures, List.of())
           : byEvidence(group, message, State.CONSUMED);
     }
-    boolean pulled = members.isActive(group)
-        && offsets.history().hasRead(group, message.queueId(), message.queueOffset())
-        && evidence(group, message) instanceof RangeEvidence.Read;
+    boolean pulled =
+        members.isActive(group)
+            && offsets.history().hasRead(group, message.queueId(), message.queueOffset())
+            && evidence(group, message) instanceof RangeEvidence.Read;
     return pulled ? byEvidence(group, message, State.IN_FLIGHT) : course(group, State.WAITING);
   }
 
@@ -221,7 +223,11 @@ final class MessageTracer {
       case RangeEvidence.Unread _ -> course(group, State.PASSED);
       case RangeEvidence.Skipped skip -> new Course(group, State.SKIPPED, 0, List.of(step(skip)));
       case RangeEvidence.Read(String type, String expression) ->
-          course(group, matches(new Subscription(message.topic(), type, expression, 0), message) ? ifReceived : State.NOT_SUBSCRIBED);
+          course(
+              group,
+              matches(new Subscription(message.topic(), type, expression, 0), message)
+                  ? ifReceived
+                  : State.NOT_SUBSCRIBED);
     };
   }
 
@@ -292,11 +298,12 @@ final class MessageTracer {
 
   private List<Step> steps(String group, Message original, Copies copies) {
     Set<Step> steps = new LinkedHashSet<>();
-    Stream.concat(Stream.of(original), copies.retries().stream()).forEach(it -> {
-      if (evidence(group, it) instanceof RangeEvidence.Skipped skip) {
-        steps.add(step(skip));
-      }
-    });
+    Stream.concat(Stream.of(original), copies.retries().stream())
+        .forEach(it -> {
+          if (evidence(group, it) instanceof RangeEvidence.Skipped skip) {
+            steps.add(step(skip));
+          }
+        });
     copies
         .all()
         .flatMap(copy -> AttemptHistory.of(copy.propertiesText()).stream())
@@ -324,6 +331,7 @@ final class MessageTracer {
                 switch (reason) {
                   case ATTEMPTS_USED_UP -> "every attempt failed";
                   case GIVEN_UP -> "a consumer gave it up";
+                  case SKIPPED -> "an operator skipped it";
                 })
             .orElse("");
     steps.add(new Step(Event.DEAD, deadLetter.storeTimeMs(), deadLetter.reconsumeTimes(), why));

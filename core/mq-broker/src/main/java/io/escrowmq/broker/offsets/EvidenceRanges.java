@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+
 /**
- * The {@link RangeEvidence} of one group for all offsets of one queue. The last range has no end, so that a consumer's progress changes nothing. Immutable.
+ * The {@link RangeEvidence} of one group for all offsets of one queue. The last range has no end,
+ * so that a consumer's progress changes nothing. Immutable.
  *
  * @param starts each range by its first offset; lower offsets are unread
  */
@@ -72,16 +74,26 @@ record EvidenceRanges(NavigableMap<Long, RangeEvidence> starts) {
 
   byte[] encode() {
     Map<RangeEvidence, Integer> indexes = new LinkedHashMap<>();
-    ByteWriter ranges = new ByteWriter().list(starts.entrySet(), (range, out) ->
-        out.number(range.getKey()).number(indexes.computeIfAbsent(range.getValue(), _ -> indexes.size())));
-    return new ByteWriter().int8(VERSION).list(indexes.keySet(), EvidenceRanges::write).raw(ranges.toArray()).toArray();
+    ByteWriter ranges =
+        new ByteWriter()
+            .list(
+                starts.entrySet(),
+                (range, out) ->
+                    out.number(range.getKey())
+                        .number(indexes.computeIfAbsent(range.getValue(), _ -> indexes.size())));
+    return new ByteWriter()
+        .int8(VERSION)
+        .list(indexes.keySet(), EvidenceRanges::write)
+        .raw(ranges.toArray())
+        .toArray();
   }
 
   private static void write(RangeEvidence evidence, ByteWriter out) {
     switch (evidence) {
       case RangeEvidence.Unread _ -> out.int8(UNREAD);
       case RangeEvidence.Read it -> out.int8(READ).text(it.expressionType()).text(it.expression());
-      case RangeEvidence.Skipped it -> out.int8(SKIPPED).text(it.operator()).int64(it.atMs()).text(it.reason());
+      case RangeEvidence.Skipped it ->
+          out.int8(SKIPPED).text(it.operator()).int64(it.atMs()).text(it.reason());
     }
   }
 

@@ -1,23 +1,24 @@
 package io.escrowmq.broker.offsets;
 
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.storage.Bytes;
-import java.util.Collection;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.List;
-import java.util.function.LongSupplier;
-import java.util.Map;
 import io.escrowmq.spi.storage.Mutation;
-import java.util.function.Predicate;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.TableRow;
-import io.escrowmq.broker.runtime.TableScan;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import io.escrowmq.broker.offsets.OffsetRows.Key;
 
 /**
- * Records how each group has moved through each queue, because an offset alone does not show that a message was consumed. All rows are in memory. A changed row joins the next batch that writes the group's offset, so reading causes no write of its own. Thread-safe; blocks only where stated.
+ * Records how each group has moved through each queue, because an offset alone does not show that a
+ * message was consumed. All rows are in memory. A changed row joins the next batch that writes the
+ * group's offset, so reading causes no write of its own. Thread-safe; blocks only where stated.
  */
 public final class OffsetHistory {
 
@@ -42,10 +43,16 @@ public final class OffsetHistory {
       return new QueueHistory(ranges, offset, stored);
     }
 
+    QueueHistory skipTo(long offset) {
+      return readUntil == UNKNOWN ? this : until(Math.max(readUntil, offset));
+    }
+
     QueueHistory jumpTo(long offset) {
       return readUntil == UNKNOWN || offset <= readUntil
           ? this
-          : with(ranges.with(List.of(new OffsetRange(readUntil, offset)), new RangeEvidence.Unread())).until(offset);
+          : with(ranges.with(
+                  List.of(new OffsetRange(readUntil, offset)), new RangeEvidence.Unread()))
+              .until(offset);
     }
 
     QueueHistory read(OffsetRange range, RangeEvidence.Read read) {
@@ -61,40 +68,46 @@ public final class OffsetHistory {
   }
 
   private final Storage storage;
-  private final Map<Key, QueueHistory> queues = new ConcurrentHashMap<>();
+  private final Map<OffsetKey, QueueHistory> queues = new ConcurrentHashMap<>();
 
   /** Loads the rows. Blocks. */
   OffsetHistory(Storage storage) {
     this.storage = storage;
     for (TableRow row : TableScan.all(storage.tables(), TABLE)) {
-      queues.put(Key.of(row), new QueueHistory(EvidenceRanges.decode(row.value().toArray()), UNKNOWN, true));
+      queues.put(
+          OffsetKey.of(row),
+          new QueueHistory(EvidenceRanges.decode(row.value().toArray()), UNKNOWN, true));
     }
   }
 
   /** Returns the evidence for an offset that the group has passed. */
   public RangeEvidence at(String group, QueueId queue, long offset) {
-    return get(new Key(group, queue)).ranges().at(offset);
+    return get(new OffsetKey(group, queue)).ranges().at(offset);
   }
 
   /** Whether the group has read past the offset since the broker's start and the last reset. */
   public boolean hasRead(String group, QueueId queue, long offset) {
-    return offset < get(new Key(group, queue)).readUntil();
+    return offset < get(new OffsetKey(group, queue)).readUntil();
   }
 
   /** Records that a consumer receives the matching messages of a range. */
   public void onRead(String group, QueueId queue, long from, long to, RangeEvidence.Read read) {
     if (from < to) {
-      update(new Key(group, queue), it -> it.jumpTo(from).read(new OffsetRange(from, to), read));
+      update(
+          new OffsetKey(group, queue), it -> it.jumpTo(from).read(new OffsetRange(from, to), read));
     }
   }
 
   /** Records a commit, which may pass messages that no consumer has read. */
-  void onCommit(Key key, long offset) {
+  void onCommit(OffsetKey key, long offset) {
     queues.computeIfPresent(key, (_, it) -> it.jumpTo(offset));
   }
 
-  /** Prepares for a commit that may come from a tool: without a read since the broker's start, only the messages below the previous offset count as read. May block. */
-  void beforeExplicitCommit(Key key, LongSupplier previousOffset) {
+  /**
+   * Prepares for a commit that may come from a tool: without a read since the broker's start, only
+   * the messages below the previous offset count as read. May block.
+   */
+  void beforeExplicitCommit(OffsetKey key, LongSupplier previousOffset) {
     if (queues.containsKey(key) && get(key).readUntil() == UNKNOWN) {
       long previous = previousOffset.getAsLong();
       update(key, it -> it.until(Math.max(it.readUntil(), previous)));
@@ -103,41 +116,54 @@ public final class OffsetHistory {
 
   /** Returns the queue's row, unless the row is stored. */
   public Change pending(String group, QueueId queue) {
-    Key key = new Key(group, queue);
+    OffsetKey key = new OffsetKey(group, queue);
     QueueHistory history = get(key);
     return history.stored()
         ? Change.NONE
-        : new Change(List.of(put(key, history.ranges())), () ->
-            queues.computeIfPresent(key, (_, it) ->
-                new QueueHistory(it.ranges(), it.readUntil(), it.ranges().equals(history.ranges()))));
+        : new Change(
+            List.of(put(key, history.ranges())),
+            () ->
+                queues.computeIfPresent(
+                    key,
+                    (_, it) ->
+                        new QueueHistory(
+                            it.ranges(), it.readUntil(), it.ranges().equals(history.ranges()))));
   }
 
-  /** Returns the change that marks ranges as skipped. The row is written again with the next offset, because a concurrent batch may overwrite the row. */
-  public Change skip(String group, QueueId queue, Collection<OffsetRange> ranges, RangeEvidence.Skipped skip) {
+  /**
+   * Returns the change that marks ranges as skipped. The row is written again with the next offset,
+   * because a concurrent batch may overwrite the row.
+   */
+  public Change skip(
+      String group, QueueId queue, Collection<OffsetRange> ranges, RangeEvidence.Skipped skip) {
     if (ranges.isEmpty()) {
       return pending(group, queue);
     }
-    Key key = new Key(group, queue);
+    OffsetKey key = new OffsetKey(group, queue);
+    long end = ranges.stream().mapToLong(OffsetRange::to).max().orElseThrow();
     return new Change(
         List.of(put(key, get(key).ranges().with(ranges, skip))),
-        () -> update(key, it -> it.with(it.ranges().with(ranges, skip))));
+        () -> update(key, it -> it.with(it.ranges().with(ranges, skip)).skipTo(end)));
   }
 
   /** Records that the group continues at the offset. */
-  void onReset(Key key, long offset) {
+  void onReset(OffsetKey key, long offset) {
     update(key, it -> it.until(offset));
   }
 
   /** Deletes the matching histories. Blocks. */
-  void delete(Predicate<Key> filter) {
-    List<Key> keys = queues.keySet().stream().filter(filter).toList();
+  void delete(Predicate<OffsetKey> filter) {
+    List<OffsetKey> keys = queues.keySet().stream().filter(filter).toList();
     StoreWrites.inChunks(
         storage,
         keys.stream().<Mutation>map(key -> new Mutation.Delete(TABLE, key.bytes())).toList(),
         () -> keys.forEach(queues::remove));
   }
 
-  /** Drops the ranges of deleted messages, and the rows of deleted topics. A shortened row is written with the group's next offset. Blocks. */
+  /**
+   * Drops the ranges of deleted messages, and the rows of deleted topics. A shortened row is
+   * written with the group's next offset. Blocks.
+   */
   public void deleteExpired(Predicate<String> topicExists) {
     delete(key -> !topicExists.test(key.queue().topic()));
     queues.forEach((key, history) -> {
@@ -148,15 +174,15 @@ public final class OffsetHistory {
     });
   }
 
-  private QueueHistory get(Key key) {
+  private QueueHistory get(OffsetKey key) {
     return queues.getOrDefault(key, QueueHistory.EMPTY);
   }
 
-  private void update(Key key, UnaryOperator<QueueHistory> change) {
+  private void update(OffsetKey key, UnaryOperator<QueueHistory> change) {
     queues.compute(key, (_, old) -> change.apply(old == null ? QueueHistory.EMPTY : old));
   }
 
-  private static Mutation put(Key key, EvidenceRanges ranges) {
+  private static Mutation put(OffsetKey key, EvidenceRanges ranges) {
     return new Mutation.Put(TABLE, key.bytes(), Bytes.wrap(ranges.encode()));
   }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Gatherers;
 final class OffsetKeyIndex {
 
   private final Storage storage;
-  private final Map<String, Set<OffsetRows.Key>> byTopic = new ConcurrentHashMap<>();
+  private final Map<String, Set<OffsetKey>> byTopic = new ConcurrentHashMap<>();
   private boolean loaded;
 
   OffsetKeyIndex(Storage storage) {
@@ -25,12 +25,12 @@ final class OffsetKeyIndex {
   }
 
   /** Does not block. */
-  void add(OffsetRows.Key key) {
+  void add(OffsetKey key) {
     byTopic.computeIfAbsent(key.queue().topic(), _ -> ConcurrentHashMap.newKeySet()).add(key);
   }
 
-  void remove(OffsetRows.Key key) {
-    Set<OffsetRows.Key> keys = byTopic.get(key.queue().topic());
+  void remove(OffsetKey key) {
+    Set<OffsetKey> keys = byTopic.get(key.queue().topic());
     if (keys != null) {
       keys.remove(key);
     }
@@ -41,7 +41,7 @@ final class OffsetKeyIndex {
     load();
     return topics.stream()
         .flatMap(topic -> byTopic.getOrDefault(topic, Set.of()).stream())
-        .map(OffsetRows.Key::bytes)
+        .map(OffsetKey::bytes)
         .gather(Gatherers.windowFixed(OffsetTable.PAGE_SIZE))
         .flatMap(keys -> storage.tables().getAll(OffsetTable.TABLE, keys).values().stream())
         .toList();
@@ -49,8 +49,7 @@ final class OffsetKeyIndex {
 
   private synchronized void load() {
     if (!loaded) {
-      TableScan.all(storage.tables(), OffsetTable.TABLE)
-          .forEach(row -> add(OffsetRows.Key.of(row)));
+      TableScan.all(storage.tables(), OffsetTable.TABLE).forEach(row -> add(OffsetKey.of(row)));
       loaded = true;
     }
   }

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.offsets;
 
-import java.util.List;
 import io.escrowmq.spi.storage.QueueId;
+import java.util.List;
 import java.util.Map;
 
 /** Receives every offset that is committed through the {@link OffsetTable}. */

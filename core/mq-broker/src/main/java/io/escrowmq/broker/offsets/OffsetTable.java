@@ -1,20 +1,17 @@
 package io.escrowmq.broker.offsets;
 
-import io.escrowmq.spi.protocol.audit.Author;
-import io.escrowmq.broker.offsets.OffsetRows.Key;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
-import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,10 +20,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +51,8 @@ public final class OffsetTable implements AutoCloseable {
   private final OffsetHistory history;
 
   private final Object lock = new Object();
-  private Map<Key, Long> accepted = new HashMap<>();
-  private Map<Key, Long> beingWritten = Map.of();
+  private Map<OffsetKey, Long> accepted = new HashMap<>();
+  private Map<OffsetKey, Long> beingWritten = Map.of();
   private boolean flushPlanned;
   private volatile boolean failing;
 
@@ -105,7 +100,7 @@ public final class OffsetTable implements AutoCloseable {
       if (!offsetListener.acceptsCommit(group, queue, offset, source)) {
         return;
       }
-      accept(new Key(group, queue), offset);
+      accept(new OffsetKey(group, queue), offset);
       scheduleFlush(flushAfterMs);
     }
     offsetListener.onOffsetChanged(group, queue, offset);
@@ -136,16 +131,18 @@ public final class OffsetTable implements AutoCloseable {
       List<Mutation> changes = new ArrayList<>(otherRows.get());
       Map<String, Long> before = new TreeMap<>();
       Map<String, Long> after = new TreeMap<>();
-      RangeEvidence.Skipped skip = RangeEvidence.Skipped.by(Author.current(), runtime.time().nowMs());
+      RangeEvidence.Skipped skip =
+          RangeEvidence.Skipped.by(Author.current(), runtime.time().nowMs());
       List<Runnable> effects = new ArrayList<>();
       offsets.forEach((queue, offset) -> {
-        index.add(new Key(group, queue));
+        index.add(new OffsetKey(group, queue));
         OptionalLong previous = find(group, queue);
-        List<OffsetRange> skipped = offsetListener.unfinished(group, queue, previous.orElse(0), offset);
+        List<OffsetRange> skipped =
+            offsetListener.unfinished(group, queue, previous.orElse(0), offset);
         OffsetHistory.Change change = history.skip(group, queue, skipped, skip);
         changes.addAll(change.rows());
         effects.add(change.onApplied());
-        effects.add(() -> history.onReset(new Key(group, queue), offset));
+        effects.add(() -> history.onReset(new OffsetKey(group, queue), offset));
         changes.add(OffsetRows.putReset(group, queue, offset));
         previous.ifPresent(old -> before.put(OffsetRows.nameOf(queue), old));
         after.put(OffsetRows.nameOf(queue), offset);
@@ -157,12 +154,28 @@ public final class OffsetTable implements AutoCloseable {
           () -> {
             synchronized (lock) {
               // Discard the offsets that members committed before the reset.
-              offsets.keySet().forEach(queue -> accepted.remove(new Key(group, queue)));
+              offsets.keySet().forEach(queue -> accepted.remove(new OffsetKey(group, queue)));
               effects.forEach(Runnable::run);
               offsetListener.onReset(group, offsets);
             }
           });
     }
+  }
+
+  /** Moves a group past one message, with other rows, if its offset is still the expected one. */
+  public boolean skip(
+      String group, QueueId queue, long expected, long offset, List<Mutation> rows) {
+    synchronized (writeLock) {
+      boolean unchanged = find(group, queue).orElse(0) == expected;
+      if (unchanged) {
+        reset(group, Map.of(queue, offset + 1), () -> rows);
+      }
+      return unchanged;
+    }
+  }
+
+  public StoredAuditLog audit() {
+    return audit;
   }
 
   /** Returns, by group, the offsets that a reset wrote and that no commit has replaced. Blocks. */
@@ -177,7 +190,7 @@ public final class OffsetTable implements AutoCloseable {
     synchronized (writeLock) {
       if (find(group, queue).orElse(-1) == offset) {
         synchronized (lock) {
-          accepted.putIfAbsent(new Key(group, queue), offset);
+          accepted.putIfAbsent(new OffsetKey(group, queue), offset);
           scheduleFlush(flushAfterMs);
         }
       }
@@ -203,7 +216,8 @@ public final class OffsetTable implements AutoCloseable {
         return;
       }
       synchronized (lock) {
-        offsets.forEach((queue, offset) -> accepted.putIfAbsent(new Key(group, queue), offset));
+        offsets.forEach(
+            (queue, offset) -> accepted.putIfAbsent(new OffsetKey(group, queue), offset));
       }
     }
     flushOrRetryLater();
@@ -217,7 +231,8 @@ public final class OffsetTable implements AutoCloseable {
   void commit(String group, Map<QueueId, Long> offsets, CommitSource source) {
     if (source.kind() == CommitSource.Kind.OTHER) {
       for (QueueId queue : offsets.keySet()) {
-        history.beforeExplicitCommit(new Key(group, queue), () -> find(group, queue).orElse(0));
+        history.beforeExplicitCommit(
+            new OffsetKey(group, queue), () -> find(group, queue).orElse(0));
       }
     }
     Map<QueueId, Long> valid = new HashMap<>(offsets);
@@ -225,13 +240,13 @@ public final class OffsetTable implements AutoCloseable {
       valid
           .entrySet()
           .removeIf(it -> !offsetListener.acceptsCommit(group, it.getKey(), it.getValue(), source));
-      valid.forEach((queue, offset) -> accept(new Key(group, queue), offset));
+      valid.forEach((queue, offset) -> accept(new OffsetKey(group, queue), offset));
     }
     valid.forEach((queue, offset) -> offsetListener.onOffsetChanged(group, queue, offset));
     flushOrRetryLater();
   }
 
-  private void accept(Key key, long offset) {
+  private void accept(OffsetKey key, long offset) {
     history.onCommit(key, offset);
     accepted.put(key, offset);
   }
@@ -252,7 +267,7 @@ public final class OffsetTable implements AutoCloseable {
    * read the store.
    */
   public OptionalLong find(String group, QueueId queue) {
-    Key key = new Key(group, queue);
+    OffsetKey key = new OffsetKey(group, queue);
     synchronized (lock) {
       Long newest = accepted.get(key);
       if (newest == null) {
@@ -265,7 +280,7 @@ public final class OffsetTable implements AutoCloseable {
     return findStored(key);
   }
 
-  private OptionalLong findStored(Key key) {
+  private OptionalLong findStored(OffsetKey key) {
     return storage
         .tables()
         .get(TABLE, key.bytes())
@@ -278,7 +293,7 @@ public final class OffsetTable implements AutoCloseable {
    * necessary. May block.
    */
   public OptionalLong findFlushed(String group, QueueId queue) {
-    Key key = new Key(group, queue);
+    OffsetKey key = new OffsetKey(group, queue);
     boolean pending;
     synchronized (lock) {
       pending = accepted.containsKey(key) || beingWritten.containsKey(key);
@@ -317,30 +332,26 @@ public final class OffsetTable implements AutoCloseable {
 
   /** Returns the groups with a stored offset by topic, from one scan of any shard's table. */
   public static Map<String, Set<String>> groupsIn(Tables tables) {
-    return TableScan.rows(tables, TABLE, Bytes.EMPTY, Optional.empty(), PAGE_SIZE)
-        .map(Key::of)
-        .collect(
-            Collectors.groupingBy(
-                it -> it.queue().topic(), Collectors.mapping(Key::group, Collectors.toSet())));
+    return OffsetRows.groupsIn(tables);
   }
 
   /** Must be called before the scan, or an offset that is written in between would be missed. */
-  private Map<Key, Long> unwritten() {
+  private Map<OffsetKey, Long> unwritten() {
     synchronized (lock) {
-      Map<Key, Long> unwritten = new HashMap<>(beingWritten);
+      Map<OffsetKey, Long> unwritten = new HashMap<>(beingWritten);
       unwritten.putAll(accepted);
       return unwritten;
     }
   }
 
-  private Map<String, Map<QueueId, Long>> read(Bytes prefix, Map<Key, Long> unwritten) {
+  private Map<String, Map<QueueId, Long>> read(Bytes prefix, Map<OffsetKey, Long> unwritten) {
     return OffsetRows.byGroup(
         TableScan.rows(storage.tables(), TABLE, prefix, Optional.empty(), PAGE_SIZE), unwritten);
   }
 
   /** Returns the offsets in the topics by group, and reads no other offsets. */
   public Map<String, Map<QueueId, Long>> inTopics(Set<String> topics) {
-    Map<Key, Long> unwritten = unwritten();
+    Map<OffsetKey, Long> unwritten = unwritten();
     unwritten.keySet().removeIf(key -> !topics.contains(key.queue().topic()));
     return OffsetRows.byGroup(index.rowsIn(topics).stream(), unwritten);
   }
@@ -372,13 +383,13 @@ public final class OffsetTable implements AutoCloseable {
             .removeIf(key -> key.group().equals(group) && topics.test(key.queue().topic()));
       }
       List<Mutation> deletions = new ArrayList<>();
-      List<Key> keys = new ArrayList<>();
+      List<OffsetKey> keys = new ArrayList<>();
       Map<String, Long> before = new TreeMap<>();
       for (TableRow row : TableScan.all(storage.tables(), TABLE, Bytes.utf8(group + "@"))) {
-        QueueId queue = Key.of(row).queue();
+        QueueId queue = OffsetKey.of(row).queue();
         if (topics.test(queue.topic())) {
           deletions.add(new Mutation.Delete(TABLE, row.key()));
-          keys.add(Key.of(row));
+          keys.add(OffsetKey.of(row));
           before.put(OffsetRows.nameOf(queue), OffsetRows.decode(row));
         }
       }
@@ -394,7 +405,7 @@ public final class OffsetTable implements AutoCloseable {
   /** Writes all offsets accepted so far. Blocks. */
   public void flush() {
     synchronized (writeLock) {
-      Map<Key, Long> taken;
+      Map<OffsetKey, Long> taken;
       synchronized (lock) {
         taken = accepted;
         beingWritten = taken;
@@ -459,7 +470,7 @@ public final class OffsetTable implements AutoCloseable {
     }
   }
 
-  private void write(Map<Key, Long> offsets) {
+  private void write(Map<OffsetKey, Long> offsets) {
     List<Mutation> rows = new ArrayList<>(offsets.size());
     List<Runnable> effects = new ArrayList<>();
     offsets.forEach((key, offset) -> {
@@ -473,7 +484,7 @@ public final class OffsetTable implements AutoCloseable {
 
   /** Returns the row of an offset that the caller writes in a batch of its own. */
   public Mutation.Put preparePut(String group, QueueId queue, long offset) {
-    index.add(new Key(group, queue));
+    index.add(new OffsetKey(group, queue));
     return putOf(group, queue, offset);
   }
 
@@ -481,5 +492,4 @@ public final class OffsetTable implements AutoCloseable {
   public static Mutation.Put putOf(String group, QueueId queue, long offset) {
     return OffsetRows.put(group, queue, offset);
   }
-
 }

@@ -1,7 +1,8 @@
 package io.escrowmq.broker.offsets;
 
-import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.audit.Author;
+
 /** The way in which a group has moved over a range of offsets. */
 public sealed interface RangeEvidence {
 

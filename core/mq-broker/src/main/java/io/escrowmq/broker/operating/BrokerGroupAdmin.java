@@ -4,6 +4,7 @@ import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
@@ -33,6 +34,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
   private final MembershipService.Registry registry;
   private final PullService pulls;
   private final GroupProgress progress;
+  private final MessageSkipper skipper;
   private final Consumer<String> requireChangeable;
 
   BrokerGroupAdmin(
@@ -43,6 +45,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
       MembershipService.Registry registry,
       PullService pulls,
       GroupProgress progress,
+      MessageSkipper skipper,
       Consumer<String> requireChangeable) {
     this.storage = storage;
     this.time = time;
@@ -51,6 +54,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
     this.registry = registry;
     this.pulls = pulls;
     this.progress = progress;
+    this.skipper = skipper;
     this.requireChangeable = requireChangeable;
   }
 
@@ -92,6 +96,13 @@ final class BrokerGroupAdmin implements GroupAdmin {
               .map(it -> calculator.resetEffect(group, current, it.getKey(), it.getValue()))
               .toList();
     });
+  }
+
+  @Override
+  public boolean skip(String group, QueueId queue, long offset, boolean preview) {
+    requireChangeable.accept(group);
+    BrokerOffsetService.check(topicManager, group, queue, offset);
+    return BrokerExceptions.translate(() -> skipper.skip(group, queue, offset, preview));
   }
 
   @Override

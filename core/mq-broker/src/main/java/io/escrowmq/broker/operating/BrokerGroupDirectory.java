@@ -199,6 +199,8 @@ public final class BrokerGroupDirectory implements GroupDirectory {
         registry,
         pulls,
         progress(),
+        new MessageSkipper(
+            storage, time, offsets, redelivery, pulls, registry.consumers().modes(), progress()),
         requireNotStream.andThen(BrokerGroupDirectory::requireNoLink));
   }
 

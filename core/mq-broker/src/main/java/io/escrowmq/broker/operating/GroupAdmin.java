@@ -28,6 +28,15 @@ public interface GroupAdmin {
   List<ResetEffect> previewReset(String group, Map<QueueId, Long> offsets);
 
   /**
+   * Moves the group's first unfinished message of a queue to the group's dead letters, and lets the
+   * queue's consumer continue behind the message.
+   *
+   * @param preview true to check the request without changing anything
+   * @return false, without a change, if the message at the offset is not the first unfinished one
+   */
+  boolean skip(String group, QueueId queue, long offset, boolean preview);
+
+  /**
    * Pauses or resumes a group, durably. The pulls and pops of a paused group wait as if there were
    * no messages; its acknowledgements, commits and resets are accepted.
    */

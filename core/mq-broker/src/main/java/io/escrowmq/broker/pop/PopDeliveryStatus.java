@@ -32,8 +32,10 @@ public record PopDeliveryStatus(boolean inFlight, int failures) {
     return Optional.of(
         rows.leases(storage.tables(), time).stream()
             .filter(lease -> lease.attempts().containsKey(offset))
-            .map(lease -> lease.state() == MessageLease.State.DELIVERED && !lease.isExpired(time.steadyMs())
-                ? lease.attempts().getOrDefault(offset, 0) : lease.attemptsAfterExpiry(offset))
+            .map(lease ->
+                lease.state() == MessageLease.State.DELIVERED && !lease.isExpired(time.steadyMs())
+                    ? lease.attempts().getOrDefault(offset, 0)
+                    : lease.attemptsAfterExpiry(offset))
             .findFirst()
             .map(failures -> new PopDeliveryStatus(true, failures))
             .orElse(new PopDeliveryStatus(false, 0)));

@@ -239,7 +239,7 @@ final class PopQueue {
       PopLease lease =
           requested.invisibleMs() > 0 || result == MessageLease.State.SUSPENDED
               ? requested
-              : leaseFromRetryPolicy(state, delivery, requested);
+              : reader.leaseFromRetryPolicy(state, delivery, requested);
       long visibleAtMs = lease.popTimeMs() + lease.invisibleMs();
       LeaseId id = new LeaseId(lease.popTimeMs(), lease.generation());
       Delivery.Outcome outcome =
@@ -258,20 +258,6 @@ final class PopQueue {
           outcome == Delivery.Outcome.DONE
               ? lease
               : new PopLease(delivery.popTimeMs(), 0, delivery.generation()));
-    }
-
-    /**
-     * Returns a lease whose duration is the next delay of the group's retry policy. Used when a
-     * consumer gives a message back without specifying an invisible time.
-     */
-    private PopLease leaseFromRetryPolicy(
-        @Nullable PopQueueState state, Delivery delivery, PopLease requested) {
-      int attempts = state == null ? 0 : state.attemptOf(delivery.offset());
-      long delayMs = checks.groups().retryPolicy(group).delayMs(attempts).orElse(0);
-      return new PopLease(
-          requested.popTimeMs(),
-          Math.min(delayMs, PopService.MAX_INVISIBLE_MS),
-          requested.generation());
     }
 
     /**
@@ -346,6 +332,20 @@ final class PopQueue {
         writer.setWriteNow(true);
         wakeWaiters = true;
       }
+      return true;
+    }
+
+    boolean skip(SkipRequest request) {
+      PopQueueState state = loaded(false);
+      if (state.committed() < request.committed() || !state.skip(request.offset())) {
+        return false;
+      }
+      if (ordered) {
+        state.revokeLeases(runtime.time().nowMs(), runtime.time().steadyMs());
+      }
+      writer.addSkip(request);
+      counts.deadLettered++;
+      wakeWaiters = true;
       return true;
     }
 

@@ -263,6 +263,27 @@ final class PopQueueState {
     return lease == null ? 0 : attemptOf(offset, lease);
   }
 
+  /** Finishes a message without an acknowledgement. Returns false if the message is finished. */
+  boolean skip(long offset) {
+    boolean unfinished = offset >= cursor || isInFlight(offset);
+    remove(offset);
+    advance(offset + 1);
+    return unfinished;
+  }
+
+  /** Ends all running leases without counting an attempt. */
+  void revokeLeases(long wallClockMs, long nowMs) {
+    for (MessageLease lease : List.copyOf(byExpiry)) {
+      if (!lease.isExpired(nowMs)) {
+        // A different id makes the owner's receipts stale. Generations are unique.
+        LeaseId id = new LeaseId(lease.id().popTimeMs() - 1, lease.id().generation());
+        lease(
+            new MessageLease(
+                id, wallClockMs, nowMs, "", lease.attempts(), MessageLease.State.SUSPENDED));
+      }
+    }
+  }
+
   /** Drops all leases and continues at the given offset. */
   void reset(long offset) {
     changed.addAll(byId.keySet());

@@ -145,6 +145,11 @@ public final class PopService implements PopServices, PopLeases {
     queues.reset(group, offsets);
   }
 
+  /** Returns false if the message is no longer the first unfinished one. Blocks. */
+  public boolean skip(String group, QueueId queue, SkipRequest request) {
+    return BrokerExceptions.await(queues.of(group, queue).submit(round -> round.skip(request)));
+  }
+
   /** Wakes all waiting requests of the group. Does not block. */
   public void wake(String group) {
     waiters.wakeAll(group);

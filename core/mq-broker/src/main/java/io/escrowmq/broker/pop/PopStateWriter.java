@@ -1,6 +1,7 @@
 package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.offsets.OffsetHistory;
+import io.escrowmq.broker.offsets.OffsetRange;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Durability;
@@ -38,6 +39,7 @@ final class PopStateWriter {
   private final OffsetTable offsets;
   private final LeaseRowCache leaseRows;
   private final List<Mutation> deadLetters = new ArrayList<>();
+  private @Nullable SkipRequest skip;
   private long deadLetterBytes;
   private long writtenCursor;
   private long writtenOffset;
@@ -78,9 +80,16 @@ final class PopStateWriter {
     deadLetterBytes += append.message().size();
   }
 
+  /** Adds an operator's skip, which is the last request of its batch. */
+  void addSkip(SkipRequest request) {
+    deadLetters.addAll(request.rows());
+    skip = request;
+  }
+
   /** Whether the batch can take the changes of one more request. */
   boolean hasRoom(PopQueueState state) {
-    return state.changes() + deadLetters.size() < MAX_CHANGES
+    return skip == null
+        && state.changes() + deadLetters.size() < MAX_CHANGES
         && deadLetterBytes < MAX_DEAD_LETTER_BYTES;
   }
 
@@ -98,17 +107,24 @@ final class PopStateWriter {
   /** Writes all pending changes. Blocks. */
   void write(PopQueueState state, boolean requiresDurability) {
     long offset = state.committed();
-    OffsetHistory.Change history = offsets.history().pending(group, queue);
+    OffsetHistory.Change history =
+        skip == null
+            ? offsets.history().pending(group, queue)
+            : offsets
+                .history()
+                .skip(group, queue, List.of(OffsetRange.of(skip.offset())), skip.evidence());
     WriteBatch.Builder builder = batch(state, offset, requiresDurability);
     history.rows().forEach(builder::add);
     WriteBatch batch = builder.build();
-    leaseRows.write(batch.mutations(), () -> StoreWrites.atomic(storage, batch, history.onApplied()));
+    leaseRows.write(
+        batch.mutations(), () -> StoreWrites.atomic(storage, batch, history.onApplied()));
     setWrittenPosition(state.cursor(), offset);
     clearPending();
   }
 
   /** Drops the pending dead letters and clears the flag {@code writeNow}. */
   void clearPending() {
+    skip = null;
     deadLetters.clear();
     deadLetterBytes = 0;
     writeNow = false;

@@ -1,7 +1,7 @@
 package io.escrowmq.broker.pop;
 
-import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.offsets.RangeEvidence;
 
 /**
  * The part of a POP request that is directed at one queue.

@@ -6,7 +6,9 @@ import io.escrowmq.broker.pop.PopQueueState.RedeliveryCandidate;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -152,6 +155,20 @@ final class QueueReader {
           "Try again; the server's log gives the reason.");
     }
     return plan;
+  }
+
+  /**
+   * Returns a lease whose duration is the next delay of the group's retry policy. Used when a
+   * consumer gives a message back without specifying an invisible time.
+   */
+  PopLease leaseFromRetryPolicy(
+      @Nullable PopQueueState state, Delivery delivery, PopLease requested) {
+    int attempts = state == null ? 0 : state.attemptOf(delivery.offset());
+    long delayMs = checks.groups().retryPolicy(group).delayMs(attempts).orElse(0);
+    return new PopLease(
+        requested.popTimeMs(),
+        Math.min(delayMs, PopService.MAX_INVISIBLE_MS),
+        requested.generation());
   }
 
   private void readRedeliveries(

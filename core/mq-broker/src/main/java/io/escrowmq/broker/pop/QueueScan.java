@@ -1,7 +1,7 @@
 package io.escrowmq.broker.pop;
 
-import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.ArrayDeque;
@@ -110,7 +110,11 @@ final class QueueScan {
             new LeaseId(progress.lease.popTimeMs(), progress.lease.generation()),
             progress.lease.popTimeMs() + progress.lease.invisibleMs(),
             queue.hasResentMessages() ? MessageFilter.all() : pop.filter,
- pop.request.subscription().filter(_ -> !queue.hasResentMessages()).map(RangeEvidence.Read::of).orElse(RangeEvidence.Read.ALL),
+            pop.request
+                .subscription()
+                .filter(_ -> !queue.hasResentMessages())
+                .map(RangeEvidence.Read::of)
+                .orElse(RangeEvidence.Read.ALL),
             pop.request.fromEnd() && !queue.hasResentMessages(),
             pop.request.ordered(),
             pop.request.attemptId());

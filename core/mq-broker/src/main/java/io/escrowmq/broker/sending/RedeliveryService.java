@@ -161,11 +161,20 @@ public final class RedeliveryService {
    *     attempt
    */
   public Mutation.Append deadLetterOf(String group, Message last, ConsumerFailure failure) {
+    return deadLetterOf(group, last, failure, reason(last, groups.maxRetries(group)));
+  }
+
+  private Mutation.Append deadLetterOf(
+      String group, Message last, ConsumerFailure failure, DeathReason reason) {
     String topic = TopicNames.deadLetterOf(group);
     TopicConfig _ = BrokerExceptions.await(topics.ensureGroupTopic(topic));
-    DeathReason reason = reason(last, groups.maxRetries(group));
     Message deadLetter = copyTo(last, topic, failure.in(asDeadLetter(withOrigin(last), reason)));
     return new Mutation.Append(deadLetter.queueId(), deadLetter);
+  }
+
+  /** Builds the dead letter of a message that an operator skips. May block. */
+  public Mutation.Append skippedLetterOf(String group, Message message) {
+    return deadLetterOf(group, message, ConsumerFailure.UNKNOWN, DeathReason.SKIPPED);
   }
 
   private CompletionStage<Void> sendBack(SendBackRequest request, Message original) {

@@ -87,7 +87,7 @@ final class EventPacker {
     return gaps;
   }
 
-  private long nextOffset() {
+  long nextOffset() {
     return cursor.from() + count + skippedOffsets;
   }
 

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.runtime.AppendWaiters;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.ClockMonitor;
@@ -257,6 +258,7 @@ final class StreamEventReader {
     boolean withProperties =
         !cursor.handedOver() && options.withProperties().contains(cursor.name());
     EventPacker packer = new EventPacker(queue, cursor, limits, withProperties);
+    long from = packer.nextOffset();
     PackedEvents events = packer.read(storage.log());
     if (!options.acceptsGaps() && !packer.gaps().isEmpty()) {
       throw new StreamRejectedException(
@@ -265,6 +267,9 @@ final class StreamEventReader {
           "Upgrade escrowmq-streams in application " + application.name() + ".");
     }
     if (!cursor.handedOver()) {
+      offsets
+          .history()
+          .onRead(application.name(), queue, from, packer.nextOffset(), RangeEvidence.Read.ALL);
       checks.recordDelivery(
           application.name(), queue.topic(), events.count(), packer.storedBytes());
     }

@@ -80,7 +80,8 @@ record MessageHistoryController(BrokerResolver brokers) {
   record MessageHistory(List<StepView> steps, List<GroupState> groups) {}
 
   /**
-   * Returns the history of a message and its state in each group.
+   * Returns the history of a message and its state in each group. This route reports a message in
+   * flight as {@code WAITING}.
    *
    * @param topic the message's topic
    * @param queue the number of the message's queue
@@ -90,7 +91,16 @@ record MessageHistoryController(BrokerResolver brokers) {
   @MergedBy(MergeFunction.OnlyMatch.class)
   MessageHistory history(
       @PathVariable String topic, @PathVariable int queue, @PathVariable long offset) {
-    return of(TopicBrowser.existing(brokers.current().offsets(), topic, queue, offset));
+    MessageHistory history =
+        of(TopicBrowser.existing(brokers.current().offsets(), topic, queue, offset));
+    return new MessageHistory(
+        history.steps(),
+        history.groups().stream()
+            .map(it ->
+                it.state() == MessageDesk.State.IN_FLIGHT
+                    ? new GroupState(it.group(), MessageDesk.State.WAITING, it.attempts())
+                    : it)
+            .toList());
   }
 
   /** Returns the history of a visible message of the current request's broker. */

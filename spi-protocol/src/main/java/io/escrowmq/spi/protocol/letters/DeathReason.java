@@ -13,7 +13,9 @@ public enum DeathReason {
   /** The group used up all attempts. */
   ATTEMPTS_USED_UP,
   /** A consumer gave up on the message before the last attempt. */
-  GIVEN_UP;
+  GIVEN_UP,
+  /** An operator skipped the message. */
+  SKIPPED;
 
   public static final String PROPERTY = "EMQ_DEATH_REASON";
 

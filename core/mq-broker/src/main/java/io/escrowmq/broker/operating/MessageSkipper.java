@@ -1,0 +1,107 @@
+package io.escrowmq.broker.operating;
+
+import io.escrowmq.broker.consuming.PullService;
+import io.escrowmq.broker.members.ConsumeModeTracker;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.RangeEvidence;
+import io.escrowmq.broker.pop.SkipRequest;
+import io.escrowmq.broker.sending.RedeliveryService;
+import io.escrowmq.spi.protocol.GroupProgress;
+import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Skips the message that blocks a group. The dead letter, the offset, the history and the audit
+ * record are one batch. Thread-safe; blocks.
+ */
+final class MessageSkipper {
+
+  private final Storage storage;
+  private final TimeSource time;
+  private final OffsetTable offsets;
+  private final RedeliveryService redelivery;
+  private final PullService pulls;
+  private final ConsumeModeTracker modes;
+  private final GroupProgress progress;
+
+  MessageSkipper(
+      Storage storage,
+      TimeSource time,
+      OffsetTable offsets,
+      RedeliveryService redelivery,
+      PullService pulls,
+      ConsumeModeTracker modes,
+      GroupProgress progress) {
+    this.storage = storage;
+    this.time = time;
+    this.offsets = offsets;
+    this.redelivery = redelivery;
+    this.pulls = pulls;
+    this.modes = modes;
+    this.progress = progress;
+  }
+
+  /** See {@link GroupAdmin#skip}. */
+  boolean skip(String group, QueueId queue, long offset, boolean preview) {
+    long committed = offsets.find(group, queue).orElse(0);
+    Optional<Message> first = firstFrom(queue, committed).filter(it -> it.queueOffset() == offset);
+    if (first.isEmpty() || preview) {
+      return first.isPresent();
+    }
+    Message message = first.get();
+    Map<String, Object> details =
+        new TreeMap<>(
+            Map.of(
+                "topic",
+                queue.topic(),
+                "queue",
+                queue.queue(),
+                "offset",
+                offset,
+                "id",
+                message.uniqueKey().orElse("")));
+    List<Mutation> rows =
+        List.of(
+            redelivery.skippedLetterOf(group, message),
+            offsets.audit().record("group.skip", group, Map.of(), details));
+    if (pops(group, queue, committed)) {
+      RangeEvidence.Skipped skip = RangeEvidence.Skipped.by(Author.current(), time.nowMs());
+      return pulls.popping().skip(group, queue, new SkipRequest(committed, offset, rows, skip));
+    }
+    Map<QueueId, Long> next = Map.of(queue, offset + 1);
+    boolean skipped = offsets.skip(group, queue, committed, offset, rows);
+    if (skipped) {
+      pulls.changes().afterReset(group, next);
+      progress.announce(group, queue.topic(), next);
+    }
+    return skipped;
+  }
+
+  private boolean pops(String group, QueueId queue, long committed) {
+    return modes.lastPopped(group, queue.topic())
+        || pulls
+            .popping()
+            .snapshot(Optional.of(List.of(group)))
+            .of(group, queue)
+            .filter(it -> it.unacknowledged().firstKey() >= committed)
+            .isPresent();
+  }
+
+  private Optional<Message> firstFrom(QueueId queue, long offset) {
+    long from = Math.max(offset, storage.log().bounds(queue).min());
+    try (MessageBatch batch =
+        storage.log().read(queue, from, new ReadLimits(1, Integer.MAX_VALUE))) {
+      return batch.messages().stream().findFirst().map(Message::copy);
+    }
+  }
+}

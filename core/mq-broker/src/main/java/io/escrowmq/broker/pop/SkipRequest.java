@@ -1,0 +1,15 @@
+package io.escrowmq.broker.pop;
+
+import io.escrowmq.broker.offsets.RangeEvidence;
+import io.escrowmq.spi.storage.Mutation;
+import java.util.List;
+
+/**
+ * An operator's skip of the first unfinished message of a POP queue.
+ *
+ * @param committed the group's offset when the message was read. The queue has no message between
+ *     that offset and {@code offset}
+ * @param rows the dead letter and the audit record
+ */
+public record SkipRequest(
+    long committed, long offset, List<Mutation> rows, RangeEvidence.Skipped evidence) {}
