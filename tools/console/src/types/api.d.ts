@@ -1,6 +1,6 @@
 // What the REST API answers, as far as the console shows it. What a server does not know is absent.
 
-type Role = 'LOOK' | 'OPERATE' | 'SETTLE' | 'ADMIN' | 'MAINTAIN';
+type Role = 'LOOK' | 'OPERATE' | 'SETTLE' | 'ADMIN' | 'MAINTAIN' | 'UNMASK';
 
 interface BrokerArchive {
   broker: string;
@@ -449,6 +449,8 @@ interface Foreseen<T> {
 
 /** A list of the API that comes in pages, on a page. */
 interface Listing<T> {
+  /** Why the server has omitted rows, or has not searched them. */
+  leftOut?: string;
   rows?: T[];
   error?: import('../main/resources/console/app/api.js').ApiError;
   loading: boolean;
@@ -627,6 +629,11 @@ interface Outbox {
   error: string;
   reportedAt: string;
   problems: string[];
+}
+
+interface RejectedRowList {
+  rows: Array<{messageId: string; topic: string; keys: string[]; orderingKey: string; createdAt: string; reason: string}>;
+  unlisted: number;
 }
 
 interface RecoveryEvent {

@@ -606,6 +606,8 @@
 #escrowmq.security.ldap.roles.admin:
 # Distinguished names of the groups whose members have the role MAINTAIN, separated by semicolons. Default: none.
 #escrowmq.security.ldap.roles.maintain:
+# Distinguished names of the groups whose members have the role UNMASK, separated by semicolons. Default: none.
+#escrowmq.security.ldap.roles.unmask:
 # Confirms that each person has the same name in the directory and at the OpenID provider. The four-eyes rule requires this if both grant SETTLE or ADMIN.
 #escrowmq.security.ldap.same-names-as-oidc: false
 # How long a checked password and the person's groups are used before the directory is asked again.
@@ -645,6 +647,8 @@
 #escrowmq.security.oidc.roles.admin:
 # Groups whose members have the role MAINTAIN, separated by semicolons. Default: none.
 #escrowmq.security.oidc.roles.maintain:
+# Groups whose members have the role UNMASK, separated by semicolons. Default: none.
+#escrowmq.security.oidc.roles.unmask:
 # How long a session uses an access token, and so its groups, before it refreshes the token.
 #escrowmq.security.oidc.recheck-interval: 1m
 # Time limit for connecting to the provider, and for each response.

@@ -33,6 +33,12 @@ export const lostSince = store(/** @type {string | null} */ (null));
 export const broker = store(globalThis.sessionStorage?.getItem(FILTER_KEY) || null);
 broker.listen(() => globalThis.sessionStorage?.setItem(FILTER_KEY, broker.get() ?? ''));
 
+/** The reason for which the current page shows masked fields; empty while fields are masked. */
+export const unmaskReason = store('');
+
+/** The resources of the frame, which has no use for bodies. */
+const NEVER_UNMASKED = /^(session|cluster|overview|live)\b/;
+
 /** The brokers that the latest response of each resource lacks. */
 export const missing = store(/** @type {Record<string, string[]>} */ ({}));
 
@@ -77,6 +83,9 @@ export function address(method, path, query = {}) {
     if (value !== undefined && value !== null && value !== '') {
       search.set(name, String(value));
     }
+  }
+  if (unmaskReason.get() && !NEVER_UNMASKED.test(path)) {
+    search.set('unmask', unmaskReason.get());
   }
   const chosen = broker.get();
   const toAll = OF_ALL.test(path) && method !== 'GET';

@@ -1,10 +1,11 @@
 // @ts-check
 import {Notice} from '../parts/dialog.js';
 import {Lasting} from '../parts/time.js';
+import {UnmaskSwitch} from '../parts/unmask.js';
 import {PAGES} from '../pages/index.js';
 import {Login} from '../pages/login.js';
 import {Verdict} from '../pages/overview.js';
-import {FILTERED, broker, lostSince, missing, session} from './api.js';
+import {FILTERED, broker, lostSince, missing, session, unmaskReason} from './api.js';
 import {LANGUAGES, language, number, speak, t} from './i18n.js';
 import {html, useEffect, useRef, useState} from './preact.js';
 import {href, go, route} from './router.js';
@@ -27,6 +28,7 @@ export function Frame() {
 function Inside() {
   const {page} = useStore(route);
   const lost = useStore(lostSince);
+  const unmasked = useStore(unmaskReason);
   const cluster = /** @type {Answer<Cluster>} */ (useApi('cluster', {every: page === 'cluster' ? LOOK_EVERY_MS : undefined}));
   const chosen = useBrokerFilter(cluster.data);
   useEffect(() => missing.set({}), [page, chosen]);
@@ -46,7 +48,8 @@ function Inside() {
         <button type="button" class="link" onClick=${() => broker.set(null)}>${t('brokers.clear')}</button>
       </p>`}
       <${MissingBrokers} />
-      <${Page} key=${page} overview=${overview} cluster=${cluster} />
+      <${UnmaskSwitch} page=${page} />
+      <${Page} key=${`${page} ${unmasked}`} overview=${overview} cluster=${cluster} />
     </main>
     <${Notice} />`;
 }

@@ -134,6 +134,7 @@ export function useList(path, member, {query = {}, every} = {}) {
     error: error ?? first.error,
     loading: first.loading,
     total: all[0]?.total,
+    leftOut: all.find((page) => page.leftOut)?.leftOut,
     isIncomplete: all.some((page) => page.missingBrokers?.length > 0),
     scanned: last?.complete === false && last.scanned !== undefined
       ? all.reduce((sum, page) => sum + page.scanned, 0)

@@ -7,10 +7,11 @@ import {html, useState} from '../app/preact.js';
 import {href, route} from '../app/router.js';
 import {may} from '../app/session.js';
 import {useStore} from '../app/store.js';
-import {useList} from '../app/use-api.js';
-import {Change} from '../parts/dialog.js';
+import {useApi, useList} from '../app/use-api.js';
+import {Change, Field} from '../parts/dialog.js';
 import {Nothing} from '../parts/filters.js';
 import {Mark} from '../parts/marks.js';
+import {Problem} from '../parts/problem.js';
 import {Split} from '../parts/split.js';
 import {Listed, table} from '../parts/table.js';
 import {Timestamp} from '../parts/time.js';
@@ -64,10 +65,51 @@ function OutboxDetails({outbox, reload}) {
       <p><strong>${t(`finding.${code}`, {subject: nameOf(outbox)})}</strong><br />${t(`outbox.remedy.${code}`)}</p>
     </div>`)}
     ${error && html`<p class="muted">${error}</p>`}
+    ${outbox.rejectedRows > 0 && html`<${RejectedRows} outbox=${outbox} />`}
     ${problems.includes('OUTBOX_SILENT') && may('OPERATE')
       && html`<p><button type="button" onClick=${() => setDismissing(true)}>${t('outbox.dismiss')}…</button></p>`}
     ${dismissing && html`<${Change} title=${t('outbox.dismiss')} action=${t('outbox.dismiss')} run=${dismiss}
       close=${() => setDismissing(false)} command=${command(['outbox', 'dismiss'], [source], {})}>
       <p>${t('outbox.dismiss.effect')}</p>
     <//>`}`;
+}
+
+/** @param {{outbox: Outbox}} props */
+function RejectedRows({outbox: {source, problems}}) {
+  const {data, error} = /** @type {Answer<RejectedRowList>} */ (useApi(path('outboxes', source, 'rejected'), {every: REFRESH_MS}));
+  const [selected, setSelected] = useState(/** @type {string[] | null} */ (null));
+  const canResend = may('OPERATE') && !problems.includes('OUTBOX_SILENT');
+  return html`
+    <h3>${t('outbox.rows')}</h3>
+    <${Problem} error=${error} />
+    ${data && data.rows.length > 0 && html`
+      ${canResend && html`<p><button type="button" onClick=${() => setSelected([])}>${t('outbox.resend.all')}…</button></p>`}
+      ${data.rows.map((row) => html`<section key=${row.messageId}>
+        <p class="facts">
+          <span><strong>${row.keys.join(' ') || row.orderingKey}</strong> <code>${row.messageId}</code></span>
+          <span>${row.topic}</span>
+          <span><${Timestamp} at=${row.createdAt} /></span>
+        </p>
+        <p>
+          ${row.reason}${' '}
+          ${canResend && html`<button type="button" class="link" onClick=${() => setSelected([row.messageId])}>${t('outbox.resend')}…</button>`}
+        </p>
+      </section>`)}`}
+    ${data && data.unlisted > 0 && html`<p class="muted">${t('outbox.unlisted', {rows: number(data.unlisted)})}</p>`}
+    ${selected && html`<${ResendDialog} source=${source} messageIds=${selected} close=${() => setSelected(null)} />`}`;
+}
+
+/** @param {{source: string, messageIds: string[], close: () => void}} props no ids select all rows */
+function ResendDialog({source, messageIds, close}) {
+  const [reason, setReason] = useState('');
+  const all = messageIds.length === 0;
+  const resend = async () => {
+    const {requested} = await request('POST', path('outboxes', source, 'resend'), {body: {...(all ? {all} : {messageIds}), reason: reason || undefined}});
+    return t('outbox.resend.requested', {rows: number(requested)});
+  };
+  return html`<${Change} title=${all ? t('outbox.resend.all') : t('outbox.resend')} action=${t('outbox.resend')} run=${resend} close=${close}
+    command=${command(['outbox', 'resend'], [source, ...messageIds], {all: all ? '' : undefined, reason: reason || undefined})}>
+    <p>${t('outbox.resend.effect')}</p>
+    <${Field} label=${t('outbox.resend.reason')} name="reason" value=${reason} onChange=${setReason} />
+  <//>`;
 }

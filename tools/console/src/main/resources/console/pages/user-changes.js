@@ -7,7 +7,7 @@ import {go} from '../app/router.js';
 import {Change, Check, Field} from '../parts/dialog.js';
 
 /** @type {Role[]} */
-const ROLES = ['LOOK', 'OPERATE', 'MAINTAIN', 'SETTLE', 'ADMIN'];
+const ROLES = ['LOOK', 'OPERATE', 'MAINTAIN', 'SETTLE', 'ADMIN', 'UNMASK'];
 
 /**
  * Adds a user, or changes secret and roles.

@@ -111,6 +111,7 @@ export function Listed({list, empty, children}) {
   }
   return html`<div class=${list.loading ? 'listed stale' : 'listed'}>
     ${list.rows.length > 0 ? children : !list.next && (list.isIncomplete ? html`<p class="muted">${t('brokers.empty')}</p>` : empty)}
+    ${list.leftOut && html`<p class="muted">${t('list.incomplete', {reason: list.leftOut})}</p>`}
     ${list.next && html`<p class="more">
       <button type="button" onClick=${list.more}>${t('list.more')}</button>
       <span class="muted if-sorted">${t('list.sorted')}</span>

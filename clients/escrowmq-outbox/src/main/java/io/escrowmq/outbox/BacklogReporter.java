@@ -2,7 +2,10 @@ package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Lease;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.RejectedRow;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Report;
+import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -10,21 +13,31 @@ import java.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the number and age of waiting rows to the brokers, on another thread. */
+/** Reports the waiting and the rejected rows to the brokers, on another thread. */
 final class BacklogReporter {
   private static final Logger log = LoggerFactory.getLogger(BacklogReporter.class);
   private static final long INTERVAL_MS = 5_000;
+  private static final long MAX_LIST_AGE_MS = 60_000;
 
   private final OutboxBrokers brokers;
   private final OutboxAdmin admin;
   private final RelayContext context;
+  private final ResendRequestExecutor resends;
   private Future<?> running = CompletableFuture.completedFuture(true);
   private long nextReportMs;
+  private volatile Listing lastListing = new Listing(List.of(), 0);
+
+  private record Listing(List<RejectedRow> rejected, long readAtMs) {}
+
+  private record Backlog(OutboxAdmin.Counts counts, List<RejectedRow> rejected) {
+    static final Backlog NONE = new Backlog(OutboxAdmin.Counts.NONE, List.of());
+  }
 
   BacklogReporter(OutboxBrokers brokers, OutboxAdmin admin, RelayContext context) {
     this.brokers = brokers;
     this.admin = admin;
     this.context = context;
+    this.resends = new ResendRequestExecutor(admin, context);
   }
 
   void reportIfDue(RowDispatcher dispatcher, String problem, boolean failed) {
@@ -41,8 +54,8 @@ final class BacklogReporter {
       boolean backlog = dispatcher.hasBacklog() || !problem.isEmpty();
       running =
           context
-              .call(() -> backlog ? admin.count() : OutboxAdmin.Counts.NONE)
-              .thenCompose(counts -> report(leases, counts, problem))
+              .call(() -> backlog ? read() : Backlog.NONE)
+              .thenCompose(found -> report(leases, found, problem))
               .whenComplete((done, failure) -> {
                 if (failure != null) {
                   log.debug("outbox {}: a report has failed", context.name(), failure);
@@ -51,18 +64,42 @@ final class BacklogReporter {
     }
   }
 
+  private Backlog read() throws SQLException {
+    OutboxAdmin.Counts counts = admin.count();
+    long rejected = counts.rejectedRows();
+    // The query may read all rejected rows, so its result is reused for a millisecond per row.
+    if (lastListing.rejected().isEmpty()
+        || context.nowMs() - lastListing.readAtMs() >= Math.min(rejected, MAX_LIST_AGE_MS)) {
+      lastListing =
+          new Listing(
+              rejected == 0 ? List.of() : admin.rejectedRows(OutboxBrokers.MAX_LISTED_ROWS),
+              context.nowMs());
+    }
+    return new Backlog(counts, lastListing.rejected());
+  }
+
   private CompletableFuture<Void> report(
-      Map<String, Lease> leases, OutboxAdmin.Counts counts, String problem) {
+      Map<String, Lease> leases, Backlog backlog, String problem) {
+    return CompletableFuture.allOf(
+        leases.entrySet().stream()
+            .map(lease -> report(lease.getKey(), lease.getValue(), backlog, problem))
+            .toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> report(
+      String broker, Lease lease, Backlog backlog, String problem) {
+    OutboxAdmin.Counts counts = backlog.counts();
     Report report =
         new Report(
             context.name(),
             counts.waitingRows(),
             counts.oldestAge().toMillis(),
             counts.rejectedRows(),
-            problem);
-    return CompletableFuture.allOf(
-        leases.entrySet().stream()
-            .map(lease -> brokers.report(lease.getKey(), lease.getValue(), report))
-            .toArray(CompletableFuture<?>[]::new));
+            problem,
+            backlog.rejected(),
+            resends.executedId(broker));
+    return brokers
+        .report(broker, lease, report)
+        .thenAccept(request -> request.ifPresent(it -> resends.execute(broker, it)));
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.RejectedRow;
 import io.escrowmq.outbox.RowStore.Filter;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
@@ -109,6 +110,18 @@ final class OutboxAdmin {
   }
 
   List<RejectedMessage> rejected(int limit) throws SQLException {
+    return rejectedRows(limit).stream()
+        .map(row ->
+            new RejectedMessage(
+                row.messageId(),
+                row.topic(),
+                row.orderingKey().isEmpty() ? null : row.orderingKey(),
+                Instant.ofEpochMilli(row.createdAtMs()),
+                row.reason()))
+        .toList();
+  }
+
+  List<RejectedRow> rejectedRows(int limit) throws SQLException {
     try (RelayConnection connection = new RelayConnection(dataSource)) {
       Dialect dialect = connection.dialect();
       // The primary key soon leads to many rejected rows, but to a few only through the backlog.
@@ -124,14 +137,16 @@ final class OutboxAdmin {
       return connection.queryAnyServer(
           sql,
           List.of(),
-          row ->
-              new RejectedMessage(
-                  row.getString(1),
-                  row.getString(2),
-                  PropertyCodec.find(new String(row.getBytes(3), UTF_8), PropertyCodec.ORDERING_KEY)
-                      .orElse(null),
-                  Instant.ofEpochMilli(row.getLong(4)),
-                  Objects.toString(row.getString(5), "")));
+          row -> {
+            String properties = new String(row.getBytes(3), UTF_8);
+            return new RejectedRow(
+                row.getString(1),
+                row.getString(2),
+                PropertyCodec.find(properties, PropertyCodec.KEYS).orElse(""),
+                PropertyCodec.find(properties, PropertyCodec.ORDERING_KEY).orElse(""),
+                row.getLong(4),
+                Objects.toString(row.getString(5), ""));
+          });
     }
   }
 
@@ -141,7 +156,8 @@ final class OutboxAdmin {
    * @param messageId null for all rejected rows
    */
   int resolve(@Nullable String messageId, String decision) throws SQLException {
-    return resolveAll(messageId == null ? Filter.ALL : Filter.message(messageId), decision);
+    return resolveAll(
+        messageId == null ? Filter.ALL : Filter.messages(List.of(messageId)), decision);
   }
 
   int resolveAll(Filter filter, String decision) throws SQLException {

@@ -44,8 +44,8 @@ final class RowStore {
 
     String condition(List<@Nullable Object> values);
 
-    static Filter message(String id) {
-      return (List<@Nullable Object> values) -> " and " + in("message_id", List.of(id), values);
+    static Filter messages(List<String> ids) {
+      return (List<@Nullable Object> values) -> " and " + in("message_id", ids, values);
     }
 
     static Filter retriable(List<String> topics) {

@@ -41,6 +41,7 @@ final class FakeBrokers implements OutboxBrokers {
   volatile Executor network = Runnable::run;
   volatile BooleanSupplier losesResponse = () -> false;
   volatile Report lastReport;
+  volatile Resend resend;
   volatile String cluster = "first";
   volatile ClientLogin login = new ClientLogin(List.of("production:9876"), "");
   volatile Optional<Boolean> sourceInUse = Optional.of(false);
@@ -282,9 +283,9 @@ final class FakeBrokers implements OutboxBrokers {
   }
 
   @Override
-  public CompletableFuture<Void> report(String broker, Lease lease, Report report) {
+  public CompletableFuture<Optional<Resend>> report(String broker, Lease lease, Report report) {
     lastReport = report;
-    return CompletableFuture.completedFuture(null);
+    return CompletableFuture.completedFuture(Optional.ofNullable(resend));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.escrowmq.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
 import java.sql.Connection;
@@ -194,5 +195,28 @@ class RelayStateMachineTest {
     assertThat(other.machine.leaseVacantAtMs()).isEqualTo(1_000);
     other.step(1_000);
     assertThat(other.machine.leaseVacantAtMs()).isEqualTo(4_000);
+  }
+
+  @Test
+  void rejectedRowsAreReportedAndResentAtAnOperatorsRequest() throws Exception {
+    brokers.refusedBodies.addAll(List.of("first", "other"));
+    String first = database.send(message("first"));
+    database.send(message("blocked"));
+    String other = database.send(Outgoing.to("t", "other").key("pay-1"));
+    relay.run(6_000);
+    assertThat(brokers.lastReport.rejected())
+        .map(it -> it.messageId() + it.keys())
+        .containsExactly(first, other + "pay-1");
+
+    brokers.refusedBodies.clear();
+    brokers.resend = new OutboxBrokers.Resend(7, List.of(first));
+    relay.run(11_000);
+    assertThat(brokers.bodies()).containsExactly("first", "blocked");
+    assertThat(brokers.lastReport.executedResend()).isEqualTo(7);
+
+    brokers.resend = new OutboxBrokers.Resend(8, List.of());
+    relay.run(11_000);
+    assertThat(brokers.bodies()).containsExactly("first", "blocked", "other");
+    assertThat(brokers.lastReport.rejected()).isEmpty();
   }
 }

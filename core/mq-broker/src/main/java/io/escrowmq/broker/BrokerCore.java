@@ -35,6 +35,7 @@ import io.escrowmq.broker.sagas.SagaReplies;
 import io.escrowmq.broker.sending.SagaChecks;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TransactionRules;
+import io.escrowmq.broker.streams.StreamTables;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.broker.writes.BrokerWrites;
@@ -91,8 +92,7 @@ public record BrokerCore(
     StoredAuditLog audit = new StoredAuditLog(storage, time, idGenerator.firstNumber());
     SenderContentionDetector contention = new SenderContentionDetector(time);
     TransactionRules rules = settings.transactions();
-    StoredAuthority authority =
-        new StoredAuthority(storage, settings.security(), rules.fourEyes().required(), audit, time);
+    StoredAuthority authority = authority(settings, storage, audit, time);
     BrokerCounters counters = new BrokerCounters(time, storage.maintenance().stalls());
     GroupTable table = new GroupTable(storage, time, settings.topics(), audit);
     TopicManager topicManager = loadTopics(storage, runtime, writes, settings, table, audit);
@@ -143,6 +143,17 @@ public record BrokerCore(
         new StoredHistory(storage, retentionClock),
         new StoredQuotas(storage, audit, topicManager, authority.enforced(), runtime, contention),
         new ClusterCatalog(writes, runtime, topicManager, audit, random));
+  }
+
+  private static StoredAuthority authority(
+      BrokerSettings settings, Storage storage, StoredAuditLog audit, TimeSource time) {
+    return new StoredAuthority(
+        storage,
+        settings.security(),
+        settings.transactions().fourEyes().required(),
+        audit,
+        time,
+        job -> StreamTables.inputsOf(storage, job));
   }
 
   private static MembershipService.Registry registry(

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.audit.AccessAuditor;
 import io.escrowmq.broker.encryption.KeyRingSource;
+import io.escrowmq.broker.masking.BodyAccessPolicy;
+import io.escrowmq.broker.masking.UnmaskScope;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.MaskedFields;
 import io.escrowmq.broker.settings.SecuritySettings;
@@ -305,5 +307,63 @@ final class BodyAccessTest {
   void aMaskThatCannotMatchIsRefused(String setting) {
     assertThatThrownBy(() -> MaskedFields.parse(setting))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void unmaskingNeedsTheRoleAndAReasonAndIsAudited() throws Exception {
+    fixture.send(Requests.to("payments").body(STORED));
+    createUser("ann", Role.ADMIN, Role.UNMASK);
+    fixture.restart();
+    BrokerServices ann = as("ann");
+    BrokerServices night = createUser("night", Role.MAINTAIN, Role.UNMASK);
+
+    assertThat(body(first(ann))).isEqualTo(MASKED);
+    assertThat(body(first(night))).isEmpty();
+    assertThat(body(UnmaskScope.call("ticket 1", () -> first(as("admin"))))).isEqualTo(MASKED);
+    for (String reason : List.of("ticket 1", "ticket 1", "ticket 2")) {
+      assertThat(body(UnmaskScope.call(reason, () -> first(ann)))).isEqualTo(STORED);
+    }
+    var bodies = UnmaskScope.call("ticket 3", () -> night.authority().bodies());
+    assertThat(bodies.showError(List.of("payments"), "bad DE89")).isEqualTo("bad DE89");
+    assertThat(bodies.restricts(List.of("payments"))).isTrue();
+
+    assertThat(records("message.unmask"))
+        .map(it -> it.user() + " " + it.subject())
+        .containsExactly("night payments", "ann payments", "ann payments");
+    assertThat(records("message.unmask").getFirst().json()).contains("ticket 3");
+  }
+
+  @Test
+  void lateRowsInheritTheMasksOfTheirJobsInputs() {
+    Map<String, List<String>> inputs = Map.of("fraud", List.of("cards"), "stock", List.of("items"));
+    var authority = fixture.broker.authority();
+    var bodies =
+        new BodyAccessPolicy(
+                authority,
+                MaskedFields.parse("cards:pin"),
+                fixture.broker.operations().auditLog(),
+                fixture.time,
+                job -> inputs.getOrDefault(job, List.of()))
+            .as(
+                Caller.of(
+                    authority.principal("admin").orElseThrow(),
+                    InetAddress.getLoopbackAddress(),
+                    _ -> {}));
+    String row = "{\"step\":\"s\",\"row\":{\"renamed\":4711}}";
+    String masked = "{\"step\":\"s\",\"row\":\"***\"}";
+
+    assertThat(body(bodies.show(stored("fraud-late", row)))).isEqualTo(masked);
+    assertThat(body(bodies.show(stored("stock-late", row)))).isEqualTo(row);
+    assertThat(body(bodies.show(stored("trains-late", "text")))).isEqualTo("text");
+    assertThat(bodies.restricts(List.of("fraud-late"))).isTrue();
+    assertThat(bodies.restricts(List.of("stock-late", "trains-late"))).isFalse();
+    assertThat(body(as("admin").authority().bodies().show(stored("deleted-late", row))))
+        .isEqualTo(masked);
+  }
+
+  private Message stored(String topic, String body) {
+    fixture.topic(topic, 1);
+    fixture.send(Requests.to(topic).body(body));
+    return fixture.broker.offsets().look(new QueueId(topic, 0), 0, 1).getFirst();
   }
 }

@@ -3,6 +3,7 @@ package io.escrowmq.broker;
 import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -12,6 +13,7 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.OutboxBatch;
 import io.escrowmq.spi.protocol.OutboxServices;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
 import io.escrowmq.spi.protocol.outbox.OutboxAppendResult.Fenced;
@@ -363,6 +365,49 @@ final class OutboxTest {
     fixture.restart();
     assertThat(outboxes().admin().list()).isEmpty();
     assertThat(get(outboxes().claim(SECOND)).lastBatch().asUtf8()).isEqualTo("rows");
+  }
+
+  @Test
+  void aResendIsAuditedAndRepeatedUntilTheRelayConfirmsIt() {
+    get(outboxes().claim(FIRST));
+    assertThat(reportRejected(0)).isEmpty();
+    assertThat(outboxes().admin().rejected().getFirst().unlisted()).isOne();
+    assertThat(outboxes().admin().list().getFirst().report().rejected()).isEmpty();
+
+    assertThat(outboxes().admin().resend("bank", List.of("A", "A"))).contains(1L);
+    OutboxReport.Resend first = reportRejected(0).orElseThrow();
+    assertThat(reportRejected(0)).contains(first);
+    assertThat(outboxes().admin().resend("bank", List.of("B"))).contains(1L);
+    OutboxReport.Resend second = reportRejected(first.id()).orElseThrow();
+
+    assertThat(second.messageIds()).containsExactly("A", "B");
+    assertThat(reportRejected(second.id())).isEmpty();
+    var query =
+        new AuditLog.Query(0, Long.MAX_VALUE, "", "outbox.resend", "", 10, Optional.empty());
+    assertThat(fixture.broker.operations().auditLog().entries(query).entries()).hasSize(2);
+  }
+
+  @Test
+  void aResendThatNoRelayWouldExecuteIsRefused() {
+    assertThat(outboxes().admin().resend("bank", List.of())).isEmpty();
+    get(outboxes().claim(FIRST));
+    get(outboxes().report(FIRST, new OutboxReport("earlier library", 0, 0, 1, "")));
+    assertThatThrownBy(() -> outboxes().admin().resend("bank", List.of()))
+        .hasMessageContaining("has not listed");
+    assertThat(reportRejected(0)).isEmpty();
+    assertThatThrownBy(() -> outboxes().admin().resend("bank", List.of("C")))
+        .hasMessageContaining("no rejected row");
+    fixture.pass(OutboxStatus.SILENCE_TIMEOUT);
+    assertThatThrownBy(() -> outboxes().admin().resend("bank", List.of("A")))
+        .hasMessageContaining("stopped reporting");
+  }
+
+  private Optional<OutboxReport.Resend> reportRejected(long executedResend) {
+    List<OutboxReport.RejectedRow> rows =
+        Stream.of("A", "B")
+            .map(id -> new OutboxReport.RejectedRow(id, "orders", "", "", 1, "too large"))
+            .toList();
+    return get(outboxes().report(FIRST, new OutboxReport("d", 0, 0, 3, "", rows, executedResend)));
   }
 
   @Test

@@ -112,6 +112,7 @@ record ClusterAuthority(
         broker.security(),
         broker.transactions().fourEyes().required(),
         new StoredAuditLog(readOnly, time, 0),
-        time);
+        time,
+        _ -> List.of());
   }
 }

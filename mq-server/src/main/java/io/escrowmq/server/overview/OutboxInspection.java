@@ -54,7 +54,7 @@ public final class OutboxInspection {
     if (report.rejectedRows() > 0) {
       problems.put(
           Finding.Code.OUTBOX_REJECTED,
-          "Outbox %s has rejected rows (%s), which the application must resend or discard"
+          "Outbox %s has rejected rows (%s), which wait until they are resent or discarded"
               .formatted(name, report.rejectedRows()));
     }
     return problems;

@@ -67,7 +67,8 @@ public final class QueryParameterCheck implements HandlerInterceptor, WebMvcConf
 
   /** Returns the names that a route binds, and those that filters read for every route. */
   public static Set<String> knownNames(HandlerMethod route) {
-    Set<String> names = new TreeSet<>(Set.of(BrokerResolver.BROKER, "reason"));
+    Set<String> names =
+        new TreeSet<>(Set.of(BrokerResolver.BROKER, "reason", UnmaskParameterFilter.PARAMETER));
     for (MethodParameter parameter : route.getMethodParameters()) {
       Class<?> type = parameter.getParameterType();
       boolean isPlain = !parameter.hasParameterAnnotations();

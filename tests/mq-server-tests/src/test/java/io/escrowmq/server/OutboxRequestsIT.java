@@ -14,6 +14,7 @@ import io.escrowmq.light.internal.outbox.OutboxBrokers.Message;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Refusal;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Refused;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Report;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.Resend;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Stored;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Target;
 import io.escrowmq.light.internal.outbox.RemoteOutboxBrokers;
@@ -164,9 +165,18 @@ final class OutboxRequestsIT {
 
   private static void operatorsSeeTheReport(RunningServer server, OutboxBrokers brokers)
       throws Exception {
-    for (String broker : brokers.brokers().get()) {
-      brokers.report(broker, LEASE, new Report("payments", 12, 90_000, 3, "no route")).get();
-    }
+    assertThat(report(brokers, 0)).isEmpty();
+    assertThat(mq(server, "rejected", "bank"))
+        .containsPattern("A1 +orders +pay-1 +ann .* too large")
+        .contains("can list: 2");
+    assertThat(mq(server, "resend", "bank")).contains("either message ids or --all");
+    assertThat(mq(server, "resend", "bank", "B2")).contains("no rejected row");
+    assertThat(mq(server, "resend", "bank", "A1")).contains("next report: 1");
+    Resend resend = report(brokers, 0).getFirst();
+    assertThat(resend.messageIds()).containsExactly("A1");
+    assertThat(report(brokers, resend.id())).isEmpty();
+    assertThat(mq(server, "resend", "bank", "--all")).contains("next report: 3");
+    assertThat(report(brokers, resend.id()).getFirst().messageIds()).isEmpty();
     assertThat(mq(server, "list"))
         .containsOnlyOnce("payments")
         .containsPattern(
@@ -186,6 +196,16 @@ final class OutboxRequestsIT {
     assertThat(server.json("/api/v1/outboxes").at("/outboxes/0/user").asString()).isEqualTo("ann");
     assertThat(mq(server, "dismiss", "bank")).contains("dismissed");
     assertThat(mq(server, "dismiss", "bank")).contains("There is no outbox");
+  }
+
+  private static List<Resend> report(OutboxBrokers brokers, long executed) throws Exception {
+    var row = new OutboxBrokers.RejectedRow("A1", "orders", "pay-1", "ann", 1, "too large");
+    Report report = new Report("payments", 12, 90_000, 3, "no route", List.of(row), executed);
+    List<Resend> resends = new ArrayList<>();
+    for (String broker : brokers.brokers().get()) {
+      brokers.report(broker, LEASE, report).get().ifPresent(resends::add);
+    }
+    return resends;
   }
 
   private static Message message(Outgoing message, int queue) {

@@ -56,6 +56,7 @@ public final class OutboxWorkload implements Workload {
       run.allowGrowth(step, "end) from escrow_outbox", "a larger table is counted less often");
       run.allowGrowth(step, "and id + 0 >", "one call lists the rows of 100 pages");
       run.allowGrowth(step, "select distinct topic", "more rejected rows are searched less often");
+      run.allowGrowth(step, "select message_id", "more rejected rows are listed less often");
     }
     if (run.vendor().equals("postgresql")) {
       String reason = "passes the deleted rows that no vacuum has removed yet";

@@ -8,6 +8,7 @@ import io.escrowmq.commandline.messages.MaskingWarning;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.OutputOption;
 import io.escrowmq.commandline.rest.PagedQueries;
+import io.escrowmq.commandline.rest.UnmaskOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
@@ -39,6 +40,8 @@ final class DeadLetterCommand extends ParentCommand {
   private static final String AGAIN = "Include dead letters that were already resent";
   private static final int MAX_PAGE = 500;
   private static final Pattern POSITION_PATTERN = Pattern.compile("(\\d{1,9})-(\\d{1,18})");
+
+  @Mixin UnmaskOption unmask = new UnmaskOption();
 
   static final class FilterOptions {
 

@@ -3,6 +3,7 @@ package io.escrowmq.commandline;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.PagedQueries;
+import io.escrowmq.commandline.rest.UnmaskOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import java.util.List;
@@ -21,6 +22,8 @@ final class DelayedCommand extends ParentCommand {
   private static final String PATH = "/api/v1/delayed";
   private static final String ID = "The id as printed by 'list'";
   private static final int MAX_PAGE = 500;
+
+  @Mixin UnmaskOption unmask = new UnmaskOption();
 
   @Command(name = "list", description = "Lists the delayed messages, soonest first.")
   int list(

@@ -11,6 +11,7 @@ import io.escrowmq.commandline.messages.SendCommand;
 import io.escrowmq.commandline.messages.TailCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.PagedQueries;
+import io.escrowmq.commandline.rest.UnmaskOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
@@ -40,6 +41,8 @@ final class MessageCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/messages";
   private static final int MAX_CELL_LENGTH = 60;
+
+  @Mixin UnmaskOption unmask = new UnmaskOption();
 
   @Command(
       name = "get",

@@ -5,6 +5,7 @@ import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.LimitOption;
 import io.escrowmq.commandline.rest.PagedQueries;
+import io.escrowmq.commandline.rest.UnmaskOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.inbox.Fence;
@@ -27,6 +28,8 @@ final class SagaCommand extends ParentCommand {
   /** The states of steps that are waiting for a reply. */
   private static final Set<String> AWAITING_REPLY =
       Set.of("COMPOSING", "DOING", "SETTLING", "CONFIRMING", "UNDOING");
+
+  @Mixin UnmaskOption unmask = new UnmaskOption();
 
   static final class FilterOptions {
     @Option(

@@ -9,6 +9,7 @@ import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.ReasonOption;
+import io.escrowmq.commandline.rest.UnmaskOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;
@@ -25,6 +26,8 @@ import tools.jackson.databind.JsonNode;
 @Command(name = "streams", description = "Inspects, resumes and resets stream applications.")
 final class StreamsCommand extends ParentCommand {
   private static final String PATH = "/api/v1/streams";
+
+  @Mixin UnmaskOption unmask = new UnmaskOption();
 
   /**
    * The options of {@code resume}: which parked tasks to resume, and whether to skip the failing

@@ -9,6 +9,7 @@ import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.LimitOption;
 import io.escrowmq.commandline.rest.OutputOption;
 import io.escrowmq.commandline.rest.PagedQueries;
+import io.escrowmq.commandline.rest.UnmaskOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.DurationConverter;
 import io.escrowmq.commandline.text.JsonText;
@@ -32,6 +33,8 @@ final class TransactionCommand extends ParentCommand {
   private static final String PATH = "/api/v1/transactions";
   private static final String TRAIL_COMPLETE = "X-EscrowMQ-Trail-Complete";
   private static final int MAX_PAGE = 1000;
+
+  @Mixin UnmaskOption unmask = new UnmaskOption();
 
   /** The reason and the operator of a manual action. */
   static final class ManualActionOptions {

@@ -37,6 +37,7 @@ final class UserCommand extends ParentCommand {
     SETTLE,
     ADMIN,
     MAINTAIN,
+    UNMASK,
     NONE
   }
 
@@ -68,7 +69,7 @@ final class UserCommand extends ParentCommand {
         paramLabel = "ROLE",
         description =
             "The user's operator roles, replacing the current ones: look, operate (change"
-                + " topics, groups and dead letters), settle (decide transactions), maintain (operate without seeing bodies), admin, none")
+                + " topics, groups and dead letters), settle (decide transactions), maintain (operate without seeing bodies), unmask (see masked fields on request), admin, none")
     @Nullable List<Role> roles;
 
     @Option(

@@ -54,6 +54,14 @@ final class ScriptCompatibilityTest {
     server.stop(0);
   }
 
+  @Test
+  void anInheritedOptionLeavesTheArgumentsOfASubcommandIntact() {
+    responses.put("/api/v1/messages?unmask=t1", "{\"marker\":1}");
+
+    assertThat(mq("message send t b --unmask t1 --json")).as(err::toString).isZero();
+    assertThat(out.toString()).contains("marker");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

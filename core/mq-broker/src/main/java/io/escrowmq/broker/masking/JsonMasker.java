@@ -83,15 +83,17 @@ final class JsonMasker {
   }
 
   /**
-   * Whether a string may itself be JSON with a masked field, as the payload in an envelope often
-   * is.
+   * Whether a string may itself be JSON, XML or a form with a masked field, as the payload in an
+   * envelope often is.
    */
   private boolean embedsField(String value) {
-    if (value.indexOf('{') < 0) {
-      return false;
-    }
+
     String lower = value.toLowerCase(Locale.ROOT);
-    return lower.contains("\\u")
-        || suffixes.stream().anyMatch(it -> lower.contains(it.substring(it.lastIndexOf('.') + 1)));
+    boolean json = lower.contains("{");
+    boolean markup = json || lower.contains("<") || lower.contains("&lt;");
+    return (json && lower.contains("\\u"))
+        || suffixes.stream()
+            .map(it -> it.substring(it.lastIndexOf('.') + 1))
+            .anyMatch(name -> lower.contains(markup ? name : name + "="));
   }
 }

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,19 +69,21 @@ public final class StoredAuthority implements Authority {
    * Loads all users. Blocks.
    *
    * @param fourEyes whether manual decisions require two super users
+   * @param jobInputs returns the topics whose masks apply to the late rows of an SQL job
    */
   public StoredAuthority(
       Storage storage,
       SecuritySettings settings,
       boolean fourEyes,
       StoredAuditLog audit,
-      TimeSource time) {
+      TimeSource time,
+      Function<String, List<String>> jobInputs) {
 
     this.settings = settings;
     this.fourEyes = fourEyes;
     this.storage = storage;
     this.audit = audit;
-    this.bodies = new BodyAccessPolicy(this, settings.maskedFields(), audit, time);
+    this.bodies = new BodyAccessPolicy(this, settings.maskedFields(), audit, time, jobInputs);
     this.jobTable = new JobTable(storage, audit);
     this.userTable = new UserTable(storage, settings.keys(), audit, RandomBytesSource.system());
     userTable.load().forEach(user -> users.put(user.name(), user));

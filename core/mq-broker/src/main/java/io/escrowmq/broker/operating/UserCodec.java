@@ -81,6 +81,7 @@ final class UserCodec {
       case SETTLE -> 4;
       case ADMIN -> 8;
       case MAINTAIN -> 16;
+      case UNMASK -> 32;
     };
   }
 

@@ -70,7 +70,7 @@ final class RejectedRowRegistry {
         throw new BrokerException(
             ErrorCode.INVALID_PARAMETER,
             "outbox %s lists no rejected row with the id '%s'".formatted(source, id),
-            "List the rows with './mq outbox rejected'.");
+            "List the rows with './mq outbox rejected " + source + "'.");
       }
     }
   }

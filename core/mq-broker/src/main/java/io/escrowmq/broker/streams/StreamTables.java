@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads and writes the tables of stream applications ({@code docs/formats/streams.md}). Blocks. */
-final class StreamTables {
+public final class StreamTables {
   static final String APPLICATIONS = "stream-applications";
   static final String TASKS = "stream-tasks";
   static final String STATE = WriteBatch.STATE_TABLE;
@@ -51,6 +51,19 @@ final class StreamTables {
     return TableScan.all(storage.tables(), APPLICATIONS).stream()
         .map(row -> ApplicationRow.of(row.value().toArray()))
         .toList();
+  }
+
+  /**
+   * Returns all topics that an application has read; empty if the store has no such application.
+   */
+  public static List<String> inputsOf(Storage storage, String application) {
+    return application.isEmpty()
+        ? List.of()
+        : storage
+            .tables()
+            .get(APPLICATIONS, Bytes.utf8(application))
+            .map(row -> ApplicationRow.of(row.value().toArray()).everyInput())
+            .orElse(List.of());
   }
 
   static Mutation put(ApplicationRow row) {

@@ -28,6 +28,8 @@ final class JsonMaskerTest {
           {"payer":{"iban":"DE1"},"iban":"x","amount":1.10} | {"payer":{"iban":"***"},"iban":"x","amount":1.10}
           {"a":[{"PAYER":[{"Iban":[1,{}]}]}]} | {"a":[{"PAYER":[{"Iban":"***"}]}]}
           {"p\\u0069n":1,"pin":2,"spin":3} | {"p\\u0069n":"***","pin":"***","spin":3}
+          {"a":"<p><x:PIN>1</x:PIN></p>","b":"<p>1</p>"} | {"a":"***","b":"<p>1</p>"}
+          {"a":"id=1&pin=2","b":"wrong pin"} | {"a":"***","b":"wrong pin"}
           {"payer.iban":null} | {"payer.iban":"***"}
           {"payload":"{\\"pin\\":1}"} | {"payload":"***"}
           """)

@@ -43,7 +43,12 @@ final class ProducerGroupsTest {
           new IdGenerator(RandomBytesSource.system()),
           SHARE,
           new StoredAuthority(
-              storage, SecuritySettings.OPEN, false, new StoredAuditLog(storage, time, 0), time),
+              storage,
+              SecuritySettings.OPEN,
+              false,
+              new StoredAuditLog(storage, time, 0),
+              time,
+              _ -> List.of()),
           _ -> List.of(),
           _ -> Optional.empty());
   private final FakeConnection first = new FakeConnection("first");

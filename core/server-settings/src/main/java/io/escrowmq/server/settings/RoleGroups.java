@@ -14,7 +14,8 @@ public record RoleGroups(
     @Nullable String operate,
     @Nullable String settle,
     @Nullable String admin,
-    @Nullable String maintain) {
+    @Nullable String maintain,
+    @Nullable String unmask) {
 
   /**
    * Returns the groups listed for exactly this role, without the groups of higher roles that
@@ -28,6 +29,7 @@ public record RoleGroups(
           case SETTLE -> settle;
           case ADMIN -> admin;
           case MAINTAIN -> maintain;
+          case UNMASK -> unmask;
         };
     return ListSetting.split(groups, ";");
   }

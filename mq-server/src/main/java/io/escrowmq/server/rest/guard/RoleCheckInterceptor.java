@@ -3,6 +3,7 @@ package io.escrowmq.server.rest.guard;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.ForApplications;
 import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.UnmaskParameterFilter;
 import io.escrowmq.spi.protocol.security.Role;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
@@ -36,6 +37,7 @@ record RoleCheckInterceptor(BrokerResolver brokers)
     if (!exempt) {
       brokers.current().authority().requireRole(role(handler));
     }
+    UnmaskParameterFilter.check(brokers.caller());
     return true;
   }
 

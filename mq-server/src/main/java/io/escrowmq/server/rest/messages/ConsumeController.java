@@ -17,6 +17,7 @@ import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.security.BodyAccess;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -138,7 +139,7 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
     try (PopAnswer answer = await(broker.consuming().popping().pop(request))) {
       return new Received(
           answer.messages().stream()
-              .map(bodies::show) // audits the read
+              .map(message -> auditedOriginal(bodies, message))
               .map(message -> WholeMessage.of(message, message.reconsumeTimes() + 1))
               .toList(),
           answer.messages().stream()
@@ -199,13 +200,25 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
    */
   private static void requireStoredBodies(BodyAccess bodies, String topic) {
     if (bodies.restricts(List.of(topic))) {
-      throw new BrokerException(
-          ErrorCode.NO_PERMISSION,
-          "bodies of topic "
-              + topic
-              + " are masked or withheld for this user, so consuming them would lose data",
-          "Use './mq message tail', or consume as a user that has Sub and no role.");
+      throw maskedBodies(topic);
     }
+  }
+
+  /** Late rows of a deleted job are masked although their topic is not restricted. */
+  private static Message auditedOriginal(BodyAccess bodies, Message message) {
+    if (!bodies.show(message).equals(message)) {
+      throw maskedBodies(message.topic());
+    }
+    return message;
+  }
+
+  private static BrokerException maskedBodies(String topic) {
+    return new BrokerException(
+        ErrorCode.NO_PERMISSION,
+        "bodies of topic "
+            + topic
+            + " are masked or withheld for this user, so consuming them would lose data",
+        "Use './mq message tail', or consume as a user that has Sub and no role.");
   }
 
   private List<Delivery> deliveries(SettleRequest input) {

@@ -162,7 +162,7 @@ final class DeadLetterChangeRunner {
         new DeadLetterScanner(
             broker.offsets(),
             queues,
-            new DeadLetterFilter(all.topic(), all.search(), all.error()),
+            new DeadLetterFilter(all.topic(), all.search(), all.error()).reportingTo(caller),
             caller.isDeniedTopics(),
             begin);
     Effect effect = Effect.NONE;

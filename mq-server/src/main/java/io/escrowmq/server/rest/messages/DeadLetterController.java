@@ -207,7 +207,12 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
     NewestFirstReader.Page<DeadLetterView> page =
         queues.isEmpty()
             ? new NewestFirstReader.Page<>(List.of(), 0, Optional.empty())
-            : page(broker.offsets(), queues, query, keyMatches, remaining.and(query.filter()));
+            : page(
+                broker.offsets(),
+                queues,
+                query,
+                keyMatches,
+                remaining.and(query.filter().reportingTo(brokers.caller())));
     return new Letters(
         withResends(broker.operations().messageAdmin().deadLetters(), group, page.found()),
         remaining.count(),
@@ -309,7 +314,8 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
         new NewestFirstReader<>(
                 broker.offsets(),
                 time,
-                new RemainingDeadLetters(broker, queues).and(query.filter()),
+                new RemainingDeadLetters(broker, queues)
+                    .and(query.filter().reportingTo(brokers.caller())),
                 DeadLetterSample::of)
             .read(
                 queues,

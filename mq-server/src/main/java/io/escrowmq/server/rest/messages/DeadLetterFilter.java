@@ -1,10 +1,12 @@
 package io.escrowmq.server.rest.messages;
 
+import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.messages.MaskedCopy;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,14 +18,25 @@ import org.jspecify.annotations.Nullable;
  *     for all
  * @param error a case-insensitive substring of {@code class: message} of the consumer's exception;
  *     null for all
+ * @param notes receives a note if a dead letter may have failed to match only because of a mask
  */
-record DeadLetterFilter(@Nullable String topic, @Nullable String search, @Nullable String error)
+record DeadLetterFilter(
+    @Nullable String topic, @Nullable String search, @Nullable String error, Consumer<String> notes)
     implements Predicate<Message> {
 
   DeadLetterFilter {
     topic = topic == null || topic.isBlank() ? null : topic;
     search = search == null || search.isBlank() ? null : search;
     error = error == null || error.isBlank() ? null : error.toLowerCase(Locale.ROOT);
+  }
+
+  DeadLetterFilter(@Nullable String topic, @Nullable String search, @Nullable String error) {
+    this(topic, search, error, _ -> {});
+  }
+
+  /** Returns a filter whose notes become the member {@code leftOut} of the response. */
+  DeadLetterFilter reportingTo(RestCaller caller) {
+    return new DeadLetterFilter(topic, search, error, caller.current().refusals());
   }
 
   boolean matchesAll() {
@@ -33,8 +46,25 @@ record DeadLetterFilter(@Nullable String topic, @Nullable String search, @Nullab
   @Override
   public boolean test(Message message) {
     return (topic == null || topic.equals(origin(message)))
-        && (error == null || errorText(message).contains(error))
-        && (search == null || new SearchText(search).isInKeysOrBody(message));
+        && (error == null || hasError(message, error))
+        && (search == null || hasText(message, search));
+  }
+
+  private boolean hasError(Message message, String wanted) {
+    boolean found = errorText(message).contains(wanted);
+    if (!found && failure(message).exceptionMessage().equals(MaskedCopy.WITHHELD_TEXT)) {
+      notes.accept(
+          "withheld error texts were not searched, only their exception classes; unmask to search them");
+    }
+    return found;
+  }
+
+  private boolean hasText(Message message, String wanted) {
+    boolean found = new SearchText(wanted).isInKeysOrBody(message);
+    if (!found && MaskedCopy.of(message).isPresent()) {
+      notes.accept("masked fields and withheld bodies were not searched; unmask to search them");
+    }
+    return found;
   }
 
   /**

@@ -80,7 +80,7 @@ record OutboxController(BrokerResolver brokers, RestCaller caller) {
     }
   }
 
-  private static ApiException notFound(String source) {
+  static ApiException notFound(String source) {
     return ApiException.notFound(
         "OUTBOX_NOT_FOUND",
         "There is no outbox with the source " + source,

@@ -7,6 +7,8 @@ import io.escrowmq.spi.protocol.messages.MaskedCopy;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.QueueId;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class DeadLetterFilterTest {
@@ -21,7 +23,10 @@ final class DeadLetterFilterTest {
                 new ConsumerFailure("TimeoutException", MaskedCopy.WITHHELD_TEXT).in(""))
             .build();
 
-    assertThat(new DeadLetterFilter(null, null, "timeout")).accepts(letter);
-    assertThat(new DeadLetterFilter(null, null, "message body")).rejects(letter);
+    List<String> notes = new ArrayList<>();
+    assertThat(new DeadLetterFilter(null, null, "timeout", notes::add)).accepts(letter);
+    assertThat(notes).isEmpty();
+    assertThat(new DeadLetterFilter(null, null, "message body", notes::add)).rejects(letter);
+    assertThat(notes).anyMatch(it -> it.contains("not searched"));
   }
 }

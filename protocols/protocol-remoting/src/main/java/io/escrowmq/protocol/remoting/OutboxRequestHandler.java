@@ -1,5 +1,7 @@
 package io.escrowmq.protocol.remoting;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.protocol.remoting.request.OutboxBatchDecoder;
 import io.escrowmq.protocol.remoting.request.RequestFields;
@@ -55,7 +57,10 @@ final class OutboxRequestHandler {
                   lost.map(OutboxRequestHandler::comparison)
                       .orElseGet(() -> RemotingResponse.success(Map.of("result", "FENCED"))));
       case RequestCodes.OUTBOX_REPORT ->
-          outboxes.report(lease(fields), report(fields)).thenApply(_ -> RemotingResponse.success());
+          outboxes
+              .report(lease(fields), report(fields, body))
+              .thenApply(
+                  it -> it.map(OutboxRequestHandler::resend).orElseGet(RemotingResponse::success));
       case RequestCodes.OUTBOX_WAKE ->
           outboxes.wake(fields.text("source"), "").thenApply(_ -> RemotingResponse.success());
       default ->
@@ -85,13 +90,21 @@ final class OutboxRequestHandler {
         fields.text("source"), fields.longNumber("epoch"), fields.text("holder"));
   }
 
-  private static OutboxReport report(RequestFields fields) {
+  private static OutboxReport report(RequestFields fields, ByteBuffer body) {
     return new OutboxReport(
         fields.textOr("description", ""),
         fields.longNumber("waitingRows"),
         fields.longNumber("oldestAgeMs"),
         fields.longNumber("rejectedRows"),
-        fields.textOr("error", ""));
+        fields.textOr("error", ""),
+        OutboxBatchDecoder.decodeRejectedRows(body),
+        fields.longOr("executedResend", 0));
+  }
+
+  private static RemotingResponse resend(OutboxReport.Resend resend) {
+    return RemotingResponse.success(
+        Map.of("resend", Long.toString(resend.id())),
+        String.join("\n", resend.messageIds()).getBytes(UTF_8));
   }
 
   static RemotingResponse result(OutboxAppendResult result) {

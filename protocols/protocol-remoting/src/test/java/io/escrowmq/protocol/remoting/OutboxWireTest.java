@@ -22,6 +22,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Kind;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
+import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.storage.Bytes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -152,6 +153,34 @@ final class OutboxWireTest {
     try {
       assertThat(OutboxBatchDecoder.decodeReconciliation(ByteBuffer.wrap(bytes)).batches())
           .hasSizeLessThan(bytes.length);
+    } catch (ProtocolException refused) {
+      assertThat(refused).hasMessageContaining("unreadable at byte");
+    }
+  }
+
+  @Test
+  void rejectedRowsHaveFixedBytesAndDamagedOnesAreDecodedOrRefused() {
+    byte[] valid =
+        HexFormat.of()
+            .parseHex(
+                "0001" + "000169" + "000174" + "00016b" + "0000" + "0000000000000007" + "000172");
+    assertThat(OutboxBatchDecoder.decodeRejectedRows(ByteBuffer.wrap(valid)))
+        .containsExactly(new OutboxReport.RejectedRow("i", "t", "k", "", 7, "r"));
+    assertThat(OutboxBatchDecoder.decodeRejectedRows(ByteBuffer.allocate(0))).isEmpty();
+    long seed = Long.getLong("escrowmq.seed", 1);
+    Random random = new Random(seed);
+    for (int round = 0; round < 500; round++) {
+      byte[] bytes = valid.clone();
+      bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+      assertThatCode(() -> anyRejectedRows(bytes)).as("seed %d", seed).doesNotThrowAnyException();
+    }
+  }
+
+  @FuzzTest(maxDuration = "60s")
+  void anyRejectedRows(byte[] bytes) {
+    try {
+      assertThat(OutboxBatchDecoder.decodeRejectedRows(ByteBuffer.wrap(bytes)))
+          .hasSizeLessThanOrEqualTo(OutboxReport.MAX_LISTED_ROWS);
     } catch (ProtocolException refused) {
       assertThat(refused).hasMessageContaining("unreadable at byte");
     }

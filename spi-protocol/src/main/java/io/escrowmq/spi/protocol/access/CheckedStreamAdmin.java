@@ -39,7 +39,7 @@ record CheckedStreamAdmin(StreamDesk admin, PermissionChecker permissionChecker)
   }
 
   private StreamApplication asReadable(StreamApplication all) {
-    if (!permissionChecker.bodies().restricts(List.copyOf(all.row().everyInput()))) {
+    if (permissionChecker.bodies().showsErrors(List.copyOf(all.row().everyInput()))) {
       return all;
     }
     List<StreamApplication.Task> tasks =

@@ -176,7 +176,7 @@ public record PermissionChecker(Authority authority, Caller caller, Resource clu
     }
   }
 
-  /** Throws unless the caller has the role. Super users have all roles. */
+  /** Throws unless the caller has the role. Super users have the role ADMIN. */
   public void requireRole(Role role, String operation) {
     Principal user = user();
     if (!user.has(role)) {

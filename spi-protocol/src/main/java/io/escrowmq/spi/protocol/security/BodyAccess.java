@@ -47,11 +47,19 @@ public interface BodyAccess {
   }
 
   /**
+   * Whether the caller sees error texts that may quote bodies of these topics. May block to audit
+   * the read.
+   */
+  default boolean showsErrors(List<String> topics) {
+    return !restricts(topics);
+  }
+
+  /**
    * Returns an error text that may quote bodies of these topics, or a notice that the text is
    * withheld.
    */
   default String showError(List<String> topics, String text) {
-    return text.isEmpty() || !restricts(topics) ? text : MaskedCopy.WITHHELD_TEXT;
+    return text.isEmpty() || showsErrors(topics) ? text : MaskedCopy.WITHHELD_TEXT;
   }
 
   /**

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,7 @@ public final class Principal {
     this.roles =
         Collections.unmodifiableSet(
             user.type() == User.Type.SUPER
-                ? Role.withImplied(Set.of(Role.ADMIN))
+                ? Role.withImplied(EnumSet.of(Role.ADMIN, user.roles().toArray(Role[]::new)))
                 : Role.withImplied(user.roles()));
   }
 
@@ -120,9 +121,14 @@ public final class Principal {
         subjects);
   }
 
-  /** Whether the user's only role is {@link Role#MAINTAIN}, so that bodies are withheld. */
+  /**
+   * Whether the user's only role besides UNMASK is {@link Role#MAINTAIN}, so that bodies are
+   * withheld.
+   */
   public boolean isDeniedBodies() {
-    return !superUser() && user.roles().equals(Set.of(Role.MAINTAIN));
+    return !superUser()
+        && has(Role.MAINTAIN)
+        && Set.of(Role.MAINTAIN, Role.UNMASK).containsAll(user.roles());
   }
 
   /** Whether this principal is from {@link #ofExternal}, and so unknown to an {@link Authority}. */

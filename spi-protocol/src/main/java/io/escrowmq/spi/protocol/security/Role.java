@@ -15,10 +15,12 @@ public enum Role {
   OPERATE,
   /** Decides transactions and changes check-back rules. */
   SETTLE,
-  /** Manages users and permissions. Implies all other roles. */
+  /** Manages users and permissions. Implies LOOK, OPERATE and SETTLE. */
   ADMIN,
   /** Like {@link #OPERATE}, but sees no message bodies unless the user also has another role. */
-  MAINTAIN;
+  MAINTAIN,
+  /** Sees masked fields in a request that gives a reason. No other role implies this one. */
+  UNMASK;
 
   /** Whether the role allows the action on every topic, group and cluster. */
   boolean allows(Action action) {
@@ -31,11 +33,13 @@ public enum Role {
 
   /** Returns these roles plus the roles that they imply. */
   public static Set<Role> withImplied(Set<Role> roles) {
-    if (roles.contains(ADMIN)) {
-      return EnumSet.of(LOOK, OPERATE, SETTLE, ADMIN);
-    }
+
     EnumSet<Role> all = EnumSet.noneOf(Role.class);
     all.addAll(roles);
+    if (all.contains(ADMIN)) {
+      all.remove(MAINTAIN);
+      all.addAll(EnumSet.of(OPERATE, SETTLE));
+    }
     if (all.contains(MAINTAIN)) {
       all.add(OPERATE);
     }

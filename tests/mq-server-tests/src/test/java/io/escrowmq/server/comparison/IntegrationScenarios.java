@@ -43,18 +43,24 @@ record IntegrationScenarios(ComparedSite site, Random random, int size) {
     site.rest("POST links/plant/topics/meters/replay").refused();
     site.rest("POST links/topics/meters/release").refused();
     site.rest("DELETE links/plant");
+    var row = new OutboxReport.RejectedRow("A1", "payments", "pay-1", "", 1, "too large");
     OutboxLease lease = new OutboxLease("ledger", 1, "relay");
     for (BrokerServices broker : site.brokers()) {
       broker
           .outboxes()
           .claim(lease)
-          .thenCompose(
-              _ -> broker.outboxes().report(lease, new OutboxReport("ledger", size, 0, 0, "")))
+          .thenCompose(_ ->
+              broker
+                  .outboxes()
+                  .report(lease, new OutboxReport("ledger", size, 0, 2, "", List.of(row), 0)))
           .toCompletableFuture()
           .join();
     }
     site.rest("PUT outboxes/ledger/owner {'user':'admin'}");
     site.rest("GET outboxes").only("source", "waitingRows");
+    site.rest("GET outboxes/ledger/rejected").without("reportedAt");
+    site.rest("POST outboxes/ledger/resend {'messageIds':['A1']}");
+    site.rest("POST outboxes/ledger/resend {'messageIds':['B2']}").refused();
     site.rest("DELETE outboxes/ledger");
   }
 

@@ -190,9 +190,9 @@ final class RelayTransport implements OutboxBrokers {
   }
 
   @Override
-  public CompletableFuture<Void> report(String broker, Lease lease, Report report) {
-    return call(broker, it -> it.report(leaseOf(lease), OutboxReport.NONE).thenApply(_ -> true))
-        .thenAccept(_ -> {});
+  public CompletableFuture<Optional<Resend>> report(String broker, Lease lease, Report report) {
+    return call(broker, it -> it.report(leaseOf(lease), OutboxReport.NONE))
+        .thenApply(resend -> resend.map(it -> new Resend(it.id(), it.messageIds())));
   }
 
   @Override

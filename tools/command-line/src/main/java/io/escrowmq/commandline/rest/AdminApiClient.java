@@ -326,7 +326,8 @@ public final class AdminApiClient {
     String base = base();
     HttpRequest.Builder request;
     try {
-      request = HttpRequest.newBuilder(URI.create(base + path + named));
+      request =
+          HttpRequest.newBuilder(URI.create(base + UnmaskOption.addTo(path + named, command)));
     } catch (IllegalArgumentException e) {
       throw CliException.usage(
           base + " is not a valid server address (" + e.getMessage() + ")",

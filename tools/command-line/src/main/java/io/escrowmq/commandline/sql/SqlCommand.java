@@ -6,6 +6,7 @@ import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.ReasonOption;
+import io.escrowmq.commandline.rest.UnmaskOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
@@ -32,6 +33,8 @@ import tools.jackson.databind.JsonNode;
 public final class SqlCommand extends ParentCommand {
   private static final String JOBS = "/api/v1/jobs";
   private static final String FILE_DESCRIPTION = "The script; - for standard input";
+
+  @Mixin UnmaskOption unmask = new UnmaskOption();
 
   static final class JobOptions {
     @Parameters(index = "0", paramLabel = "NAME", description = "The job")

@@ -30,6 +30,9 @@ public interface OutboxBrokers {
   /** The maximum size of a batch's identity. */
   int MAX_IDENTITY_BYTES = 128 << 10;
 
+  /** The maximum number of rejected rows in a report. */
+  int MAX_LISTED_ROWS = 1_000;
+
   /** The maximum wait of {@link #awaitWake}. */
   Duration MAX_WAIT = Duration.ofSeconds(10);
 
@@ -132,9 +135,33 @@ public interface OutboxBrokers {
    *
    * @param description tells operators which application and table this is
    * @param error the reason why rows are not being sent; empty if there is none
+   * @param rejected the oldest rejected rows
+   * @param executedResend the id of this broker's last executed {@link Resend}, or 0
    */
   record Report(
-      String description, long waitingRows, long oldestAgeMs, long rejectedRows, String error) {}
+      String description,
+      long waitingRows,
+      long oldestAgeMs,
+      long rejectedRows,
+      String error,
+      List<RejectedRow> rejected,
+      long executedResend) {}
+
+  /** A row whose message the brokers refuse. Absent keys are empty. */
+  record RejectedRow(
+      String messageId,
+      String topic,
+      String keys,
+      String orderingKey,
+      long createdAtMs,
+      String reason) {}
+
+  /**
+   * An operator's request, which a broker repeats until a report confirms its id.
+   *
+   * @param messageIds empty for all rejected rows
+   */
+  record Resend(long id, List<String> messageIds) {}
 
   /**
    * Names a batch that a broker has acknowledged.
@@ -235,7 +262,7 @@ public interface OutboxBrokers {
    * Reports to a broker on which the lease has claimed the source. A broker shows a relay as silent
    * after a minute without a report.
    */
-  CompletableFuture<Void> report(String broker, Lease lease, Report report);
+  CompletableFuture<Optional<Resend>> report(String broker, Lease lease, Report report);
 
   /**
    * Ends the {@link #awaitWake} of a source's relay. Best effort: never blocks or throws, and

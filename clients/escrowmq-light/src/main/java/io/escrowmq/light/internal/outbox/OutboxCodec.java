@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Message;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Refusal;
+import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,7 +20,31 @@ final class OutboxCodec {
   /** Bounds a source of 127 ASCII characters together with its numbers. */
   private static final int MAX_RECONCILIATION_ITEM_BYTES = 168;
 
+  /** Keeps a report of the most rows within one frame. */
+  private static final int MAX_ROW_TEXT_CHARS = 500;
+
+  private static final int MAX_ROW_BYTES = 5 * (Short.BYTES + 3 * MAX_ROW_TEXT_CHARS) + Long.BYTES;
+
   private OutboxCodec() {}
+
+  static byte[] encodeRejectedRows(List<OutboxBrokers.RejectedRow> rows) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    out.writeBytes(ByteBuffer.allocate(Short.BYTES).putShort((short) rows.size()).array());
+    ByteBuffer encoded = ByteBuffer.allocate(MAX_ROW_BYTES);
+    for (OutboxBrokers.RejectedRow row : rows) {
+      encoded.clear();
+      for (String text : List.of(row.messageId(), row.topic(), row.keys(), row.orderingKey())) {
+        putText(encoded, shortened(text));
+      }
+      putText(encoded.putLong(row.createdAtMs()), shortened(row.reason()));
+      out.write(encoded.array(), 0, encoded.position());
+    }
+    return out.toByteArray();
+  }
+
+  private static String shortened(String text) {
+    return text.substring(0, Math.min(text.length(), MAX_ROW_TEXT_CHARS));
+  }
 
   static byte[] encodeReconciliation(OutboxBrokers.Reconciliation request) {
     int items = 1 + request.batches().size() + request.losses().size();

@@ -1,5 +1,7 @@
 package io.escrowmq.light.internal.outbox;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.ClientLogin;
 import io.escrowmq.light.EscrowClient;
@@ -242,16 +244,26 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
   }
 
   @Override
-  public CompletableFuture<Void> report(String broker, Lease lease, Report report) {
+  public CompletableFuture<Optional<Resend>> report(String broker, Lease lease, Report report) {
     OutboundRequest request =
         request(ProtocolCodes.OUTBOX_REPORT, lease)
             .with("description", report.description())
             .with("waitingRows", report.waitingRows())
             .with("oldestAgeMs", report.oldestAgeMs())
             .with("rejectedRows", report.rejectedRows())
-            .with("error", report.error());
+            .with("error", report.error())
+            .with("executedResend", report.executedResend())
+            .withBody(OutboxCodec.encodeRejectedRows(report.rejected()));
     return ask(broker, request, "reporting the state of the outbox", HANDLED_CODES)
-        .thenAccept(response -> {});
+        .thenApply(RemoteOutboxBrokers::resend);
+  }
+
+  private static Optional<Resend> resend(InboundFrame response) {
+    if (response.field("resend").isEmpty()) {
+      return Optional.empty();
+    }
+    String ids = UTF_8.decode(response.body().duplicate()).toString();
+    return Optional.of(new Resend(response.number("resend"), ids.lines().toList()));
   }
 
   @Override

@@ -60,4 +60,15 @@ final class OutboxCodecTest {
                 + "00000000000000050000000000000006"
                 + "00000000000000070000000000000008");
   }
+
+  @Test
+  void rejectedRowsHaveFixedBytesAndBoundedTexts() {
+    var row = new OutboxBrokers.RejectedRow("i", "t", "k", "", 7, "r");
+    assertThat(HexFormat.of().formatHex(OutboxCodec.encodeRejectedRows(List.of(row))))
+        .isEqualTo(
+            "0001" + "000169" + "000174" + "00016b" + "0000" + "0000000000000007" + "000172");
+    String text = "张".repeat(30_000);
+    var large = new OutboxBrokers.RejectedRow(text, text, text, text, 7, text);
+    assertThat(OutboxCodec.encodeRejectedRows(List.of(large))).hasSizeLessThan(8_000);
+  }
 }

@@ -12,6 +12,8 @@ import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Kind;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
+import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.OutboxReport.RejectedRow;
 import io.escrowmq.spi.storage.Bytes;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -98,5 +100,30 @@ public final class OutboxBatchDecoder {
     }
     return new Loss(
         LOSS_KINDS.get(kind), in.text16(), in.int64(), in.int64(), in.int64(), in.int64());
+  }
+
+  /**
+   * Returns the rejected rows of a report. Earlier libraries send no body.
+   *
+   * @throws ProtocolException if the body is malformed
+   */
+  public static List<RejectedRow> decodeRejectedRows(ByteBuffer body) {
+    ByteReader in = new ByteReader(body);
+    try {
+      int count = in.hasMore() ? in.uint16() : 0;
+      if (count > OutboxReport.MAX_LISTED_ROWS) {
+        throw in.malformed(count + " rows exceed the limit of " + OutboxReport.MAX_LISTED_ROWS);
+      }
+      return in.list(
+          count,
+          _ ->
+              new RejectedRow(
+                  in.text16(), in.text16(), in.text16(), in.text16(), in.int64(), in.text16()));
+    } catch (IllegalArgumentException e) {
+      throw new ProtocolException(
+          ProtocolException.Fault.BAD_BODY,
+          "the report of an outbox is " + e.getMessage() + "; see docs/formats/outbox.md",
+          e);
+    }
   }
 }

@@ -6,6 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.Lease;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.RejectedRow;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.Report;
+import io.escrowmq.light.internal.outbox.RemoteOutboxBrokers;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -147,6 +151,65 @@ final class AccessTaskIT {
         .doesNotContain("night-shift");
     assertThat(admin.get(200, "/audit" + broker + "&action=login."))
         .contains("login.session", "login.request", "login.failure", "night-shift");
+    aReasonUnmasks(fixture);
+  }
+
+  private static void aReasonUnmasks(OperatorFixture fixture) throws Exception {
+    RestUser auditor = createUser(fixture, "card-auditor", "'UNMASK'");
+    String cards = "/messages?topic=cards";
+    fixture.rest().get(403, cards + "&unmask=ticket-1");
+    auditor.get(400, cards + "&unmask=false");
+    assertThat(auditor.get(200, cards + "&search=DE89-&unmask=ticket-1")).contains("DE89-3704");
+
+    Browser browser = fixture.browser();
+    fixture.logIn("card-auditor", "a-long-secret");
+    browser.open("messages?topic=cards");
+    browser.sees("***");
+    browser.click("Show masked fields…");
+    browser.enter("reason", "ticket-2");
+    browser.sees("DE89-3704", "Masked fields are visible");
+    browser.screenshot("access-unmasked");
+    browser.click("Mask again");
+    browser.seesNoMore("DE89-3704");
+    assertThat(fixture.rest().get(200, "/audit?action=message.unmask"))
+        .contains("card-auditor", "ticket-1", "ticket-2");
+  }
+
+  @Test
+  void anOperatorResendsOnlyTheOutboxRowsOfAllowedTopics(OperatorFixture fixture) throws Exception {
+    RestUser clerk = createUser(fixture, "outbox-clerk", "'OPERATE'");
+    fixture
+        .rest()
+        .send(
+            200, "POST", "/permissions/add", entry("outbox-clerk", "DENY", "Topic:bonuses", "All"));
+    Lease lease = new Lease("ledger-outbox", 1, "host-1");
+    List<RejectedRow> rows =
+        List.of(
+            new RejectedRow("A1", "refunds", "pay-4711", "", 1, "the body is <b>too large"),
+            new RejectedRow("B2", "bonuses", "bonus-7", "", 1, "no such topic"));
+    Report report = new Report("ledger", 0, 0, 2, "", rows, 0);
+    String broker = fixture.brokers().getLast();
+    fixture.logIn("outbox-clerk", "a-long-secret");
+    try (EscrowClient client = fixture.client()) {
+      RemoteOutboxBrokers relay = new RemoteOutboxBrokers(client);
+      relay.claim(broker, lease).get();
+      relay.report(broker, lease, report).get();
+      clerk.send(403, "POST", "/outboxes/ledger-outbox/resend", "{'all':true}");
+      clerk.send(403, "POST", "/outboxes/ledger-outbox/resend", "{'messageIds':['B2']}");
+
+      Browser browser = fixture.browser();
+      browser.open("outboxes?open=ledger-outbox");
+      browser.sees("pay-4711", "<b>too large");
+      browser.screenshot("outbox-rejected");
+      assertThat(browser.text()).doesNotContain("bonus-7");
+      browser.click("Resend…");
+      browser.enter("reason", "limit raised");
+      browser.sees("Rows that the relay resends: 1");
+      assertThat(relay.report(broker, lease, report).get().orElseThrow().messageIds())
+          .containsExactly("A1");
+    } finally {
+      fixture.rest().send(204, "DELETE", "/outboxes/ledger-outbox", "");
+    }
   }
 
   @Test
