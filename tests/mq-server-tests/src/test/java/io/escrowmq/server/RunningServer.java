@@ -1,5 +1,7 @@
 package io.escrowmq.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.escrowmq.node.EscrowNode;
 import java.io.IOException;
 import java.net.URI;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.servlet.mvc.method.RequestMappingInfoHandlerMapping;
 import tools.jackson.databind.JsonNode;
@@ -24,15 +27,22 @@ import tools.jackson.databind.json.JsonMapper;
 public final class RunningServer implements AutoCloseable {
 
   private final ConfigurableApplicationContext context;
+  private final OpenApiValidationFilter validation;
   private final HttpClient client = HttpClient.newHttpClient();
   private final JsonMapper json = new JsonMapper();
 
-  private RunningServer(ConfigurableApplicationContext context) {
+  private RunningServer(
+      ConfigurableApplicationContext context, OpenApiValidationFilter validation) {
+    this.validation = validation;
     this.context = context;
   }
 
   public static RunningServer start(Path dataDir, String... more) {
-    return new RunningServer(EscrowServer.application().run(arguments(dataDir, more)));
+    OpenApiValidationFilter validation = new OpenApiValidationFilter();
+    SpringApplication application = EscrowServer.application();
+    application.addInitializers(
+        context -> context.getBeanFactory().registerSingleton("openApiValidation", validation));
+    return new RunningServer(application.run(arguments(dataDir, more)), validation);
   }
 
   /**
@@ -128,5 +138,6 @@ public final class RunningServer implements AutoCloseable {
   public void close() {
     context.close();
     client.close();
+    assertThat(validation.violations()).as("responses that differ from openapi.json").isEmpty();
   }
 }

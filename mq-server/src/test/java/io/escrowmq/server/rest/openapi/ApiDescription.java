@@ -268,7 +268,7 @@ final class ApiDescription {
     if (!parameters.isEmpty()) {
       operation.put("parameters", parameters);
     }
-    operation.put("responses", responses(path, method));
+    operation.put("responses", responses(verb, path, method));
     return operation;
   }
 
@@ -341,29 +341,33 @@ final class ApiDescription {
     return parameter;
   }
 
-  private Map<String, Object> responses(String path, Method method) {
+  private Map<String, Object> responses(String verb, String path, Method method) {
     Map<String, Object> done = new LinkedHashMap<>();
     done.put("description", "Done.");
-    String status = "200";
+    ResponseStatus declared =
+        AnnotatedElementUtils.findMergedAnnotation(method, ResponseStatus.class);
+    String status = declared == null ? "200" : Integer.toString(declared.code().value());
     List<String> written = WRITTEN.get(path);
     if (written != null) {
       Map<String, Object> content = new LinkedHashMap<>();
       written.forEach(type -> content.put(type, ordered()));
       done.put("content", content);
-    } else if (method.getReturnType() == void.class) {
-      ResponseStatus said =
-          AnnotatedElementUtils.findMergedAnnotation(method, ResponseStatus.class);
-      status = said == null ? "200" : Integer.toString(said.code().value());
     } else if (method.getReturnType() == ResponseEntity.class) {
       status = "2XX";
       AnnotatedType[] answer =
           ((AnnotatedParameterizedType) method.getAnnotatedReturnType())
               .getAnnotatedActualTypeArguments();
-      done.put("content", json(schemas.of(answer[0])));
-    } else {
-      done.put("content", json(schemas.of(method.getAnnotatedReturnType())));
+      done.put("content", body(verb, method, answer[0]));
+    } else if (method.getReturnType() != void.class) {
+      done.put("content", body(verb, method, method.getAnnotatedReturnType()));
     }
     return ordered(status, done, "default", ordered("$ref", "#/components/responses/problem"));
+  }
+
+  private Map<String, Object> body(String verb, Method route, AnnotatedType type) {
+    Map<String, Object> schema = schemas.of(type);
+    new ClusterMembers(schemas).declare(verb, route, schema);
+    return json(schema);
   }
 
   private static Map<String, Object> json(Map<String, Object> schema) {
