@@ -86,7 +86,9 @@ export function Configuration() {
   });
   const compare = () => attempt(async () => {
     setApplying(false);
-    setCompared({yaml, prune, diff: await request('PUT', 'configuration', {query: {preview: true}, body: {yaml, prune}})});
+    const body = {yaml, prune};
+    const diff = await (may('OPERATE') ? request('PUT', 'configuration', {query: {preview: true}, body}) : request('POST', 'configuration/comparisons', {body}));
+    setCompared({yaml, prune, diff});
   });
   /** @param {{target: HTMLInputElement}} event */
   const open = async ({target}) => {
@@ -103,13 +105,13 @@ export function Configuration() {
     </div>
     ${notes?.map((note) => html`<p>${note}</p>`)}
     ${notes && html`<${Field} label=${t('configuration.file')} name="yaml" value=${yaml} onChange=${setYaml}
-      long rows="16" class="yaml" readonly=${!may('OPERATE')} />`}
-    ${notes && may('OPERATE') && html`
+      long rows="16" class="yaml" />`}
+    ${notes && html`
       <label class="field"><span>${t('configuration.open')}</span><input type="file" accept=".yaml,.yml" onChange=${open} /></label>
       <${Check} label=${t('configuration.prune')} name="prune" checked=${prune} onChange=${setPrune} />
       <p class="buttons">
         <button type="button" onClick=${compare}>${t('configuration.compare')}</button>
-        <button type="button" class="primary" disabled=${!comparison?.diff.changes.length} onClick=${() => setApplying(true)}>${t('configuration.apply')}…</button>
+        <button type="button" class="primary" disabled=${!may('OPERATE') || !comparison?.diff.changes.length} onClick=${() => setApplying(true)}>${t('configuration.apply')}…</button>
       </p>`}
     <${Problem} error=${error} />
     ${comparison && html`<h2>${t('configuration.differences')}</h2><${Differences} diff=${comparison.diff} />`}

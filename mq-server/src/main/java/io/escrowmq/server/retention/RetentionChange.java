@@ -86,9 +86,9 @@ public record RetentionChange(
     if (text == null) {
       return;
     }
-    String plain = text.strip().toLowerCase(Locale.ROOT);
+    String plain = text.strip();
     try {
-      (plain.equals("default") ? Optional.<String>empty() : parser.apply(plain))
+      (plain.equalsIgnoreCase("default") ? Optional.<String>empty() : parser.apply(plain))
           .ifPresentOrElse(
               value -> attributes.put(attribute, value), () -> attributes.remove(attribute));
     } catch (IllegalArgumentException e) {
@@ -104,7 +104,8 @@ public record RetentionChange(
       throw new IllegalArgumentException(
           "Use forever for no limit, or default for the store's retention");
     }
-    Duration age = text.equals("forever") ? TopicAttributes.FOREVER : DurationParser.parse(text);
+    Duration age =
+        text.equalsIgnoreCase("forever") ? TopicAttributes.FOREVER : DurationParser.parseAge(text);
     if (age.toHours() < 1
         || !age.equals(Duration.ofHours(age.toHours()))
         || age.compareTo(TopicAttributes.FOREVER) > 0) {
@@ -116,7 +117,7 @@ public record RetentionChange(
   }
 
   private static Optional<String> bytes(String text) {
-    if (text.equals("none") || text.equals("-1")) {
+    if (text.equalsIgnoreCase("none") || text.equals("-1")) {
       return Optional.empty();
     }
     long bytes = SizeParser.parse(text);

@@ -70,6 +70,11 @@ public sealed interface RetryPolicy {
       delaysMs = List.copyOf(delaysMs);
     }
 
+    /** Returns the delays from that of the first retry on. */
+    public List<Long> effectiveDelaysMs() {
+      return delaysMs.subList(Math.min(FIRST, delaysMs.size() - 1), delaysMs.size());
+    }
+
     @Override
     public OptionalLong delayMs(int attempts) {
       int last = delaysMs.size() - 1;

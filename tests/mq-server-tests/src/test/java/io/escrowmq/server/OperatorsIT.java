@@ -211,6 +211,20 @@ final class OperatorsIT {
   }
 
   @Test
+  void aReadOnlyOperatorComparesAFileAndIsAuditedForApplyingIt() throws Exception {
+    as(ADMIN, "PUT", "/api/v1/users/viewer", "{\"secret\":\"viewer-pw\",\"roles\":[\"LOOK\"]}");
+    String file = "{\"yaml\":\"roles: {viewer: [ADMIN]}\"}";
+
+    JsonNode diff = json(as("viewer:viewer-pw", "POST", "/api/v1/configuration/comparisons", file));
+
+    assertThat(diff.at("/changes/0/added/0").asString()).isEqualTo("ADMIN");
+    assertThat(as("viewer:viewer-pw", "PUT", "/api/v1/configuration", file).statusCode())
+        .isEqualTo(403);
+    assertThat(as(ADMIN, "GET", "/api/v1/audit?action=change.refused&user=viewer", "").body())
+        .contains("PUT /api/v1/configuration");
+  }
+
+  @Test
   void theAuditLogSaysWhoChangedWhat() throws Exception {
     String topic = TOPICS + "/audited";
     as(ADMIN, "PUT", topic + "?reason=more%20load", "{\"queues\":2}");

@@ -62,7 +62,7 @@ public final class AuditDescriptions {
                   "maxMs", growing.maxMs(),
                   "multiplier", growing.multiplier()));
       case RetryPolicy.Customized listed ->
-          new TreeMap<>(Map.of("type", "CUSTOMIZED", "delaysMs", listed.delaysMs()));
+          new TreeMap<>(Map.of("type", "CUSTOMIZED", "delaysMs", listed.effectiveDelaysMs()));
     };
   }
 

@@ -39,6 +39,19 @@ public final class CheckRulesAdmin implements CheckRulesDesk {
   }
 
   @Override
+  public void validate(Scope scope, String name, Rules rules) {
+    validate(registry, scope, name, rules);
+  }
+
+  static void validate(CheckRuleRegistry registry, Scope scope, String name, Rules rules) {
+    checked(() -> {
+      checkName(scope, name);
+      registry.validate(scope, name, rules);
+      return true;
+    });
+  }
+
+  @Override
   public void put(Scope scope, String name, Rules rules, String operator) {
     checked(() -> {
       admissionControl.checkOpen();
@@ -66,12 +79,12 @@ public final class CheckRulesAdmin implements CheckRulesDesk {
                 AuditJson.read(after)));
   }
 
-  static boolean checked(Supplier<Boolean> call) {
+  private static boolean checked(Supplier<Boolean> call) {
     return BrokerExceptions.translate(
         call, "See docs/transactions.md for the rules and their ranges.");
   }
 
-  static void checkName(Scope scope, String name) {
+  private static void checkName(Scope scope, String name) {
     switch (scope) {
       case GROUP -> TopicNames.checkGroup(name);
       case TOPIC -> TopicNames.requireLegal("topic", name);

@@ -55,12 +55,7 @@ public final class CheckRulesCatalogTable implements CatalogTable<Rules> {
   @Override
   public void validate(
       String name, Optional<Rules> before, Optional<Rules> after, CatalogDraft draft) {
-    after.ifPresent(rules ->
-        CheckRulesAdmin.checked(() -> {
-          CheckRulesAdmin.checkName(scope(name), subject(name));
-          registry.validate(scope(name), subject(name), rules);
-          return true;
-        }));
+    after.ifPresent(rules -> CheckRulesAdmin.validate(registry, scope(name), subject(name), rules));
   }
 
   @Override

@@ -65,6 +65,19 @@ public final class DurationParser {
             + " example 500ms, 72h or 1h30m");
   }
 
+  /**
+   * Like {@link #parse}, for the age at which data is deleted or given up.
+   *
+   * @throws IllegalArgumentException also for a text such as {@code 120M}, which can mean months
+   */
+  public static Duration parseAge(String text) {
+    if (TextFileReader.strip(text).matches("\\+?\\d+\\s*M")) {
+      throw new IllegalArgumentException(
+          "M can mean months or minutes: write days, as in 90d, or a small m for minutes");
+    }
+    return parse(text);
+  }
+
   private static Duration sum(String plain) {
     Duration sum = Duration.ZERO;
     int smallest = -1;

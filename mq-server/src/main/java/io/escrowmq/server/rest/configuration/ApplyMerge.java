@@ -30,6 +30,14 @@ final class ApplyMerge implements MergeFunction {
             " Other brokers may have applied the file; './mq diff' shows the remaining changes.");
   }
 
+  /** Compares a file with all brokers. */
+  static final class Comparison implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      return combine(request.sendToAll(Map.of()));
+    }
+  }
+
   private static BrokerResponse combine(Map<String, BrokerResponse> responses) {
     Map<String, Map<String, ConfigurationChange>> changes = new LinkedHashMap<>();
     List<ConfigurationDiff> diffs = new ArrayList<>();

@@ -21,13 +21,14 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
 import java.util.Map;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Topics, groups, quotas and permissions as one YAML file. */
+/** Topics, groups, quotas, check-back rules, roles and permissions as one YAML file. */
 @RestController
 @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
 @RequestMapping("/api/v1/configuration")
@@ -52,13 +53,19 @@ final class ConfigurationController {
     this.time = time;
   }
 
-  /** Exports the configuration, without users and secrets. */
+  /**
+   * Exports the configuration, without users and secrets.
+   *
+   * @param roles true to include the users' roles
+   */
   @GetMapping
   @RequiresRole(Role.LOOK)
   @MergedBy(ExportWithoutCatalog.class)
-  ConfigurationFile export() {
+  ConfigurationFile export(@RequestParam(defaultValue = "false") boolean roles) {
     ConfigurationScope scope = scopes.current();
-    return ConfigurationFile.export(scope, sections(scope));
+    return ConfigurationFile.export(
+        scope,
+        sections(scope).stream().filter(it -> roles || !(it instanceof RoleSection)).toList());
   }
 
   /** Until the catalog is active, exports the first broker, and names the brokers that differ. */
@@ -93,21 +100,45 @@ final class ConfigurationController {
   ConfigurationDiff apply(
       @RequestParam(defaultValue = "false") boolean preview,
       @RequestBody ConfigurationRequest request) {
-    if (request.yaml() == null) {
-      throw ApiException.invalid(
-          "The request has no 'yaml'", "Send a JSON object with the text of the file as 'yaml'.");
-    }
     brokers.caller().recordReason(request.reason());
     ConfigurationScope scope = scopes.current();
     ConfigurationPlan plan =
         new ConfigurationPlanner(scope, Boolean.TRUE.equals(request.prune()))
-            .plan(request.yaml(), sections(scope));
+            .plan(yamlOf(request), sections(scope));
     return preview ? plan.preview() : plan.apply(request, time);
   }
 
   /**
-   * Returns the sections in the order of applying. Permissions are last, because they can restrict
-   * the caller.
+   * Compares a file with the configuration, and changes nothing. For a caller with the role
+   * OPERATE, the result is that of a preview.
+   */
+  @PostMapping("/comparisons")
+  @RequiresRole(Role.LOOK)
+  @MergedBy(ApplyMerge.Comparison.class)
+  ConfigurationDiff compare(@RequestBody ConfigurationRequest request) {
+    ConfigurationScope scope = scopes.current();
+    boolean prune = Boolean.TRUE.equals(request.prune());
+    boolean mayApply =
+        ConfigurationPlan.failureOf(() -> scope.broker().authority().requireRole(Role.OPERATE))
+            .isEmpty();
+    return (mayApply
+            ? new ConfigurationPlanner(scope, prune)
+            : ConfigurationPlanner.readOnly(scope, prune))
+        .plan(yamlOf(request), sections(scope))
+        .preview();
+  }
+
+  private static String yamlOf(ConfigurationRequest request) {
+    if (request.yaml() == null) {
+      throw ApiException.invalid(
+          "The request has no 'yaml'", "Send a JSON object with the text of the file as 'yaml'.");
+    }
+    return request.yaml();
+  }
+
+  /**
+   * Returns the sections in the order of applying. Permissions and roles are last, because they can
+   * restrict the caller.
    */
   private List<ConfigurationSection<?>> sections(ConfigurationScope scope) {
     RetentionPolicy store =
@@ -119,6 +150,8 @@ final class ConfigurationController {
             settings.topics().defaultQueues()),
         new GroupSection(scope, BrokerSettings.Topics.DEFAULT.maxReconsumeTimes()),
         new QuotaSection(scope),
-        new PermissionSection(scope, permissions::newSubject));
+        new CheckRulesSection(scope),
+        new PermissionSection(scope, permissions::newSubject),
+        new RoleSection(scope));
   }
 }

@@ -27,7 +27,12 @@ record ConfigurationFile(String yaml, List<String> notes) {
       ConfigurationScope scope, List<ConfigurationSection<?>> sections) {
     Map<String, Map<String, Object>> file = new LinkedHashMap<>();
     List<String> notes = new ArrayList<>();
-    sections.forEach(section -> file.put(section.key(), describeAll(scope, section, notes)));
+    for (ConfigurationSection<?> section : sections) {
+      Map<String, Object> objects = describeAll(scope, section, notes);
+      if (!objects.isEmpty() || section.isExportedWhenEmpty()) {
+        file.put(section.key(), objects);
+      }
+    }
     return of(file, notes);
   }
 
@@ -88,7 +93,8 @@ record ConfigurationFile(String yaml, List<String> notes) {
   static Set<String> lines(Object description) {
     Set<String> lines = new LinkedHashSet<>();
     if (description instanceof List<?> items) {
-      items.forEach(item -> lines.add(String.join(", ", lines(item))));
+      items.forEach(
+          item -> lines.add(item instanceof String text ? text : String.join(", ", lines(item))));
     } else if (description instanceof Map<?, ?> settings) {
       settings.forEach((key, value) -> {
         if (value instanceof Map) {

@@ -5,6 +5,7 @@ import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.configuration.ConfigurationSection.ListedObject;
 import io.escrowmq.server.rest.configuration.ConfigurationSection.Operation;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.spi.protocol.TopicChanges;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,12 +29,26 @@ final class ConfigurationPlanner {
   private final ConfigurationScope scope;
   private final List<Integer> shards;
   private final boolean prune;
+  private final boolean validates;
   private final List<ConfigurationPlan.Step> steps = new ArrayList<>();
   private final List<String> unlisted = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private final List<ApiException> problems = new ArrayList<>();
 
   ConfigurationPlanner(ConfigurationScope scope, boolean prune) {
+    this(scope, prune, true);
+  }
+
+  /** Returns a planner that needs no permission for changes, and whose plan cannot be applied. */
+  static ConfigurationPlanner readOnly(ConfigurationScope scope, boolean prune) {
+    ConfigurationPlanner planner = new ConfigurationPlanner(scope, prune, false);
+    planner.notes.add(
+        "without the role OPERATE, the changes are not validated, and the messages that they delete are not counted");
+    return planner;
+  }
+
+  private ConfigurationPlanner(ConfigurationScope scope, boolean prune, boolean validates) {
+    this.validates = validates;
     this.scope = scope;
     this.shards = scope.admin().shards();
     this.prune = prune;
@@ -93,7 +108,7 @@ final class ConfigurationPlanner {
                     section,
                     name,
                     stored.byShard(),
-                    section.planDeletion(stored),
+                    validates ? section.planDeletion(stored) : unvalidated(Map.of()),
                     Optional.empty()));
       } else {
         unlisted.add(object);
@@ -137,8 +152,24 @@ final class ConfigurationPlanner {
             .anyMatch(it ->
                 object.storedOn(it).isEmpty()
                     || !lines(section, object.stored(), it).equals(lines(section, wanted, it)))) {
-      add(section, object.name(), object.stored(), section.planUpdate(object, wanted), placement);
+      add(
+          section,
+          object.name(),
+          object.stored(),
+          validates ? section.planUpdate(object, wanted) : unvalidated(wanted),
+          placement);
     }
+  }
+
+  private static <T> Operation<T> unvalidated(Map<Integer, T> result) {
+    return new Operation<>(
+        result,
+        result.isEmpty(),
+        TopicChanges.Loss.NONE,
+        Optional.empty(),
+        _ -> {
+          throw new IllegalStateException("a read-only plan cannot be applied");
+        });
   }
 
   private static <T> ListedObject<T> withUnlisted(

@@ -25,6 +25,10 @@ interface ConfigurationSection<T> {
 
   String key();
 
+  default boolean isExportedWhenEmpty() {
+    return true;
+  }
+
   /** Returns the stored objects by name, without those that the server manages. */
   Map<String, CatalogObject<T>> stored();
 

@@ -43,9 +43,6 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
           "attributes",
           BROKERS);
 
-  /** RocketMQ's list of retry delays begins with two entries that no retry uses. */
-  private static final int UNUSED_DELAYS = 2;
-
   private final ConfigurationScope scope;
   private final Set<String> streamApplications;
   private final int defaultRetries;
@@ -94,13 +91,9 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
     description.put("max-retries", group.maxRetries());
     switch (group.retryPolicy()) {
       case RetryPolicy.Levels _ -> {}
-      case RetryPolicy.Customized(List<Long> delaysMs) ->
+      case RetryPolicy.Customized it ->
           description.put(
-              "retry-delays",
-              delaysMs.stream()
-                  .skip(Math.min(UNUSED_DELAYS, delaysMs.size() - 1))
-                  .map(GroupSection::duration)
-                  .toList());
+              "retry-delays", it.effectiveDelaysMs().stream().map(GroupSection::duration).toList());
       case RetryPolicy.Exponential it ->
           description.put(
               "retry-backoff",

@@ -197,6 +197,15 @@ final class YamlValue {
     };
   }
 
+  /** Returns the constant with this name in any letter case. */
+  <E extends Enum<E>> E constantOf(Class<E> type) {
+    List<E> constants = List.of(type.getEnumConstants());
+    return constants.stream()
+        .filter(it -> it.name().equalsIgnoreCase(text()))
+        .findFirst()
+        .orElseThrow(() -> cannotBe("Write one of " + constants + "."));
+  }
+
   /** Parses a scalar with a parser whose exception describes the valid values. */
   <T> T as(Function<String, T> parser) {
     try {

@@ -122,6 +122,7 @@ final class ConfigurationPlannerTest {
             8),
         new GroupSection(scope(), 16),
         new QuotaSection(scope()),
+        new CheckRulesSection(scope()),
         new PermissionSection(scope(), it -> it));
   }
 
@@ -183,6 +184,61 @@ final class ConfigurationPlannerTest {
     assertThat(apply(file).changes()).hasSize(9);
     assertThat(sections().stream().map(ConfigurationSection::stored).toList()).isEqualTo(stored);
     assertThat(plan(file, true).preview().changes()).isEmpty();
+  }
+
+  @Test
+  void checkBackRulesAreExportedAsAppliedAndValidatedFirst() {
+    String rules =
+        """
+        check-rules:
+          Group:billing:
+            first: 10s
+            interval: 1m
+            backoff-percent: 160
+            max-interval: 5m
+            jitter-percent: 5
+            limit: 20
+            max-age: 2d
+            on-give-up: park
+        """;
+    apply(rules);
+
+    assertThat(export()).contains(rules);
+    assertThat(plan(rules, true).preview().changes()).isEmpty();
+    assertThatThrownBy(() -> plan("check-rules: {Topic:t: {on-give-up: park}}", false))
+        .hasMessageContaining("only for a producer group");
+    assertThatThrownBy(() -> apply(rules.replace("park", "rollback")))
+        .hasMessageContaining("not confirmed");
+  }
+
+  @Test
+  void aFileAssignsAndPrunesRolesButKeepsTheUsers() {
+    User ann = new User("ann", new Secret("ann-secret"), User.Type.NORMAL, User.Status.DISABLED);
+    broker.authority().users().create(ann);
+
+    planRoles("{ann: [settle, LOOK]}").apply(confirming(Map.of()), time);
+
+    assertThat(ConfigurationFile.export(scope(), List.of(new RoleSection(scope()))).yaml())
+        .isEqualTo("roles:\n  ann: [LOOK, SETTLE]\n");
+    assertThatThrownBy(() -> planRoles("{ann: LOOK}").apply(confirming(Map.of()), time))
+        .hasMessageContaining("not confirmed");
+    assertThatThrownBy(() -> planRoles("{bob: LOOK}")).hasMessageContaining("does not exist");
+    planRoles("{}").apply(confirming(Map.of("delete roles/ann", 0L)), time);
+    assertThat(broker.authority().users().find("ann")).contains(ann);
+    assertThat(planRoles("{ann: []}").preview().changes()).isEmpty();
+  }
+
+  private ConfigurationPlan planRoles(String roles) {
+    return new ConfigurationPlanner(scope(), true)
+        .plan("roles: " + roles, List.of(new RoleSection(scope())));
+  }
+
+  @Test
+  void aRetentionThatCanMeanMonthsIsRefused() {
+    assertThatThrownBy(() -> apply("topics: {t: {retention: 120M}}"))
+        .hasMessageContaining("cannot be '120M'");
+    apply("topics: {t: {retention: 120m}, u: {retention: 3D, retention-size: 2Gb}}");
+    assertThat(export()).contains("retention: 2h", "retention: 3d", "retention-size: 2GB");
   }
 
   @Test

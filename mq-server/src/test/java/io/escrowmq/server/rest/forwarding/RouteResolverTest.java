@@ -30,6 +30,7 @@ final class RouteResolverTest {
           "GET /api/v1/cluster THIS_SERVER",
           "GET /api/v1/configuration CATALOG",
           "GET /api/v1/configuration/differences CATALOG",
+          "POST /api/v1/configuration/comparisons CATALOG",
           "POST /api/v1/configuration/resolutions CATALOG",
           "DELETE /api/v1/groups/{name} CATALOG",
           "GET /api/v1/transactions/rules CATALOG",

@@ -26,6 +26,12 @@ record CheckedCheckBackRules(CheckRulesDesk rules, PermissionChecker permissionC
   }
 
   @Override
+  public void validate(Scope scope, String name, Rules wanted) {
+    permissionChecker.requireToChangeRules(scope, name, Optional.of(wanted));
+    rules.validate(scope, name, wanted);
+  }
+
+  @Override
   public void put(Scope scope, String name, Rules wanted, String operator) {
     permissionChecker.requireToChangeRules(scope, name, Optional.of(wanted));
     rules.put(scope, name, wanted, operator);

@@ -20,6 +20,11 @@ public interface CheckRulesDesk {
   /** Returns the effective rules for a group's message on a topic. Every field is present. */
   Rules of(String producerGroup, String topic);
 
+  /** Throws the exception that {@link #put} would throw, and changes nothing. */
+  default void validate(Scope scope, String name, Rules wanted) {
+    throw new UnsupportedOperationException("this server does not validate check-back rules");
+  }
+
   /** Sets the overrides of a group or topic, replacing any previous overrides. */
   void put(Scope scope, String name, Rules wanted, String operator);
 

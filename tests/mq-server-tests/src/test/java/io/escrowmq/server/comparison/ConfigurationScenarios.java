@@ -66,6 +66,8 @@ record ConfigurationScenarios(ComparedSite site, Random random, int size) {
     site.rest("GET groups/set-g");
     site.rest("PUT groups/set-g/paused {'paused':false}");
     site.rest("PUT configuration {'yaml':'topics:\\n  set-c:\\n    queues: 3\\n'}");
+    site.rest("POST configuration/comparisons {'yaml':'groups:\\n  set-h: {}\\n'}")
+        .without("unlisted");
     site.rest("GET configuration");
     site.rest("GET configuration/differences");
     site.rest("POST configuration/resolutions {}").refused().without("hint");

@@ -8,19 +8,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /** Prints the server's configuration file. */
 @Command(
     name = "export",
-    description = "Prints topics, groups, quotas and permissions as YAML, without secrets.")
+    description =
+        "Prints topics, groups, quotas, check-back rules and permissions as YAML, without secrets.")
 public final class ExportCommand implements Callable<Integer> {
 
   @Mixin AdminApiClient api = new AdminApiClient();
 
+  @Option(names = "--roles", description = "Include the users' roles")
+  boolean roles;
+
   @Override
   public Integer call() {
-    JsonNode file = api.get(FileOptions.PATH);
+    JsonNode file = api.get(FileOptions.PATH + (roles ? "?roles=true" : ""));
     file.path("notes").forEach(note -> api.err().println("warning: " + note.asString()));
     return api.print(file, _ -> write(file.path("yaml").asString()));
   }
