@@ -208,7 +208,7 @@ final class MultiMessageBatches {
       DecisionRequest request,
       TransactionState.Open anchor,
       MultiMessageRows.Register register,
-      boolean mustWait,
+      Map<Integer, List<String>> discardedKeys, boolean mustWait,
       long nowMs) {
     TxHandle transaction = request.handle();
     List<Mutation> batch = preconditions(transaction, register.version());
@@ -244,7 +244,7 @@ final class MultiMessageBatches {
     if (!isCommit(request)) {
       batch.add(MovedTransactionRows.delete(transaction.holdId()));
     }
-    batch.add(audit(request, anchor, register, nowMs));
+    batch.add(audit(request, anchor, register, discardedKeys, nowMs));
     return new DecisionBatch(
         new WriteBatch(batch, Optional.empty(), !request.awaited()),
         holds,
@@ -300,16 +300,18 @@ final class MultiMessageBatches {
     return request.decision().orElseThrow() == Decision.COMMIT;
   }
 
-  static boolean isCommitted(DecisionRequest request, int sequence) {
+  static boolean commitsAll(DecisionRequest request, MultiMessageRows.Register register) {
+return register.members().keySet().stream().allMatch(it -> isCommitted(request, it));
+}
+
+static boolean isCommitted(DecisionRequest request, int sequence) {
     return isCommit(request) && request.named().map(named -> named.contains(sequence)).orElse(true);
   }
 
   private static Mutation.Append audit(
       DecisionRequest request,
       TransactionState.Open anchor,
-      MultiMessageRows.Register register,
-      long nowMs) {
-    List<Map<String, Object>> holds = new ArrayList<>();
+      MultiMessageRows.Register register, Map<Integer, List<String>> discardedKeys, long nowMs) { List<Map<String, Object>> holds = new ArrayList<>();
     register
         .members()
         .forEach((sequence, member) -> {
@@ -322,7 +324,9 @@ final class MultiMessageBatches {
           hold.put("deliverAt", member.deliverAtMs());
           hold.put(
               "decision", isCommitted(request, sequence) ? Decision.COMMIT : Decision.ROLLBACK);
-          holds.add(hold);
+          List<String> keys = discardedKeys.getOrDefault(sequence, List.of());
+if (!keys.isEmpty()) { hold.put(AuditTrail.KEYS, keys); }
+holds.add(hold);
         });
     HoldAttributes attributes = anchor.attributes();
     return AuditTrail.append(

@@ -224,11 +224,9 @@ public final class TransactionCoordinator implements AutoCloseable {
    */
   public CompletionStage<Ended> end(DecisionRequest request) {
     return GuardedStages.guarded(() -> {
-      // An operator's decision bypasses the cache: operators identify a message by its keys, which
-      // must be read for the audit record.
+      
       Optional<TransactionState.Open> hint =
-          request.decider().kind() == DecisionMaker.Kind.OPERATOR
-                  || events.spans().needsLoad(request.handle())
+          events.spans().needsLoad(request.handle())
               ? Optional.empty()
               : recentlyOpened
                   .find(request.handle())
@@ -354,7 +352,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     if (outcome.result() != Outcome.Result.APPLIED) {
       return new HalfOutcome.AlreadyCommitted(held.txHandle());
     }
-    recentlyOpened.put(held.txHandle(), held.open());
+    if (held.open().isCacheable()) { recentlyOpened.put(held.txHandle(), held.open()); }
     effects.held(held);
     return new HalfOutcome.Prepared(held.txHandle(), held.open().queue());
   }

@@ -1,5 +1,7 @@
 package io.escrowmq.tx;
 
+import java.util.stream.Stream;
+import io.escrowmq.tx.audit.AuditedMessage;
 import io.escrowmq.spi.protocol.transactions.AuditEvent;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Details;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Page;
@@ -100,7 +102,18 @@ public final class TransactionQueryService {
     return new Page(pageScan.found, at.map(this::encrypted));
   }
 
-  private static void checkLimit(int limit) {
+  /** Returns undecided transactions with the unique key, without scanning other transactions. */
+public List<TransactionEntry> undecided(String uniqueKey) {
+Optional<HoldId> after = Optional.of(KeyPrefix.of(uniqueKey).predecessor());
+return Stream.of(HoldKind.TRANSACTION, HoldKind.PARKED).flatMap(kind -> storage.escrow().scan(kind, after, KEY_PAGE).stream()).flatMap(hold -> TransactionEntryFactory.open(hold).stream()).filter(it -> sameKey(uniqueKey, it.key())).toList();
+}
+
+/** Returns the transaction of a half message, or of a multi-message transaction's message. */
+public static Optional<TxHandle> transactionOf(HoldEntry hold) {
+return MultiMessageBatches.transactionOf(hold.attributes()).or(() -> TxHandle.of(hold.id()));
+}
+
+private static void checkLimit(int limit) {
     if (limit < 1 || limit > MAX_LIMIT) {
       throw new IllegalArgumentException("the limit must be 1 to " + MAX_LIMIT + ": " + limit);
     }
@@ -371,8 +384,9 @@ public final class TransactionQueryService {
   }
 
   private static boolean isAbout(String key, AuditEvent record) {
-    return sameKey(key, record.key())
-        || (record.more().get(AuditTrail.KEYS) instanceof List<?> keys && keys.contains(key));
+    // A commit that left out the message with the key must not look like that message's commit.
+boolean committed = record.decision().orElseThrow() == TransactionEntry.Decision.COMMIT;
+return sameKey(key, record.key()) || AuditedMessage.of(record).stream().anyMatch(it -> it.committed() == committed && it.keys().contains(key));
   }
 
   private static boolean sameKey(String wanted, String stored) {

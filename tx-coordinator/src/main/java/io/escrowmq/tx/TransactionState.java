@@ -15,9 +15,19 @@ sealed interface TransactionState {
   record Open(QueueId queue, HoldAttributes attributes, List<String> keys)
       implements TransactionState {
 
-    Open(QueueId queue, HoldAttributes attributes) {
+    private static final int MAX_CACHED_KEY_BYTES = 512;
+private static final int STRING_OVERHEAD_BYTES = 48;
+
+Open(QueueId queue, HoldAttributes attributes) {
       this(queue, attributes, List.of());
     }
+
+/** Whether the keys are small enough to stay in memory until the decision. */
+boolean isCacheable() {
+int bytes = 0;
+for (String key : keys) { bytes += STRING_OVERHEAD_BYTES + key.length(); }
+return bytes <= MAX_CACHED_KEY_BYTES;
+}
   }
 
   /** The transaction is decided, which is final. */

@@ -1,5 +1,6 @@
 package io.escrowmq.tx;
 
+import io.escrowmq.tx.audit.AuditedMessage;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
@@ -46,10 +47,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
   /** The table of committed messages that wait for their delivery time, keyed by hold id. */
   static final String DECIDED_TABLE = "tx-decided";
 
-  /** The maximum number of a message's keys in its audit record, and the maximum length of each. */
-  private static final int MAX_KEYS = 16;
-
-  private static final int MAX_KEY_LENGTH = 255;
+  
 
   /** The result of a request to end a transaction. */
   sealed interface EndStep {
@@ -103,7 +101,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
                 HoldKind.TRANSACTION,
                 attributes.firstCheckAtMs(),
                 attributes.encode()));
-    return new Held(handle, new TransactionState.Open(half.queue(), attributes), batch);
+    return new Held(handle, new TransactionState.Open(half.queue(), attributes, half.message().keys()), batch);
   }
 
   private HoldAttributes attributesFor(
@@ -325,9 +323,9 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
             "heldAt", attributes.heldAtMs(),
             "attempts", attributes.attempts(),
             "deliverAt", attributes.deliverAtMs());
-    List<String> keys =
-        open.keys().stream().filter(key -> key.length() <= MAX_KEY_LENGTH).limit(MAX_KEYS).toList();
-    if (request.decider().kind() != DecisionMaker.Kind.OPERATOR || keys.isEmpty()) {
+    // After a rollback, only the audit record has the keys.
+List<String> keys = decision == Decision.ROLLBACK || request.decider().kind() == DecisionMaker.Kind.OPERATOR ? AuditedMessage.recordable(open.keys()) : List.of();
+if (keys.isEmpty()) {
       return fields;
     }
     Map<String, Object> withKeys = new HashMap<>(fields);

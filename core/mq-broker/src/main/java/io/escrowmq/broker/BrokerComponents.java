@@ -1,5 +1,6 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.lookup.MessageFinder;
 import io.escrowmq.broker.admin.AddedQueueInitializer;
 import io.escrowmq.broker.admin.BrokerOperations;
 import io.escrowmq.broker.admin.ClusterConfiguration;
@@ -272,7 +273,7 @@ final class BrokerComponents {
         core.counters().flow,
         new UncheckedBrokerAdmin(
             directory.admin(),
-            core.history(),
+            core.history(), new MessageFinder(core.storage(), core.runtime().time(), core.topics(), core.coordinator()),
             messages.deadLetters(),
             core.recovery().events(),
             new ClusterConfiguration(

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.storage;
 
+import java.util.Set;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,6 +14,13 @@ public interface MessageIndex {
    * also examine the messages that have the value but are trimmed or outside the time range.
    */
   Answer find(Query query);
+
+/**
+ * Returns those of the topics in which {@link #find} may have a result for the value. An engine whose lookups are network requests should override this method, so that a search of all topics needs no request for each topic.
+ *
+ * <p>Cost: at most a lookup for each topic in each partition of the index, without bodies.
+ */
+default Set<String> candidateTopics(Set<String> topics, Field field, String value) { return topics; }
 
   /** Which property of the message is looked up. */
   enum Field {

@@ -73,7 +73,7 @@ public final class AuditEventParser {
     return number(event.more(), field);
   }
 
-  private static String topicOf(String queue) {
+  static String topicOf(String queue) {
     int end = queue.lastIndexOf('-');
     return end < 0 ? "" : queue.substring(0, end);
   }

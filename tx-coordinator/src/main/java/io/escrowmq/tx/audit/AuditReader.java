@@ -150,7 +150,8 @@ public final class AuditReader {
         Optional.empty());
   }
 
-  private static Found parse(MessageIndex.Answer answer) {
+  /** Parses the result of a search in the audit topic. */
+public static Found parse(MessageIndex.Answer answer) {
     List<AuditEvent> records = new ArrayList<>();
     answer.messages().forEach(message -> add(records, message));
     return new Found(records, answer.continuation());

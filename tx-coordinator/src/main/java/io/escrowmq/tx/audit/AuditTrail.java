@@ -97,9 +97,10 @@ public final class AuditTrail {
     String handle = subject.handle();
     String keys =
         subject.uniqueKey().isEmpty() ? handle : handle + " " + sanitizeKey(subject.uniqueKey());
-    if (more.get(KEYS) instanceof List<?> words) {
+    Collection<String> words = AuditedMessage.allKeys(more);
+if (!words.isEmpty()) {
       keys +=
-          words.stream().map(it -> " " + sanitizeKey(it.toString())).collect(Collectors.joining());
+          words.stream().map(it -> " " + sanitizeKey(it)).collect(Collectors.joining());
     }
     return record(event, keys, nowMs, body(event, subject, decider, nowMs, more));
   }

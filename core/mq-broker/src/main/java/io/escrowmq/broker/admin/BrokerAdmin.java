@@ -1,5 +1,6 @@
 package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.operating.GroupAdmin;
@@ -34,6 +35,9 @@ public interface BrokerAdmin {
 
   /** The stored metrics and findings of the last seven days. */
   MetricHistory history();
+
+/** The search for a message by key or id. */
+MessageLookup lookup();
 
   /** Resends, moves and purges of dead letters. */
   DeadLetterChanges deadLetters();

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.operating.GroupAdmin;
@@ -29,7 +30,10 @@ final class CheckedBrokerAdmin implements BrokerAdmin {
   }
 
   @Override
-  public MetricHistory history() {
+  public MessageLookup lookup() { return new CheckedMessageLookup(admin.lookup(), permissionChecker); }
+
+@Override
+public MetricHistory history() {
     return new CheckedMetricHistory(admin.history(), permissionChecker);
   }
 

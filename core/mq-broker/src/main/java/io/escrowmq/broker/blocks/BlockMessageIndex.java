@@ -1,5 +1,7 @@
 package io.escrowmq.broker.blocks;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
@@ -67,7 +69,14 @@ record BlockMessageIndex(Storage engine, BlockQueueRegistry registry, BlockReade
         : continueInBlocks(query, ofEngine.messages(), ResultCursor.START);
   }
 
-  private Answer continueInBlocks(Query query, List<Message> ofEngine, ResultCursor after) {
+  @Override
+public Set<String> candidateTopics(Set<String> topics, Field field, String value) {
+Set<String> candidates = new HashSet<>(engine.index().candidateTopics(topics, field, value));
+registry.all().filter(BlockQueue::hasOffsets).map(queue -> queue.id().topic()).filter(topics::contains).forEach(candidates::add);
+return candidates;
+}
+
+private Answer continueInBlocks(Query query, List<Message> ofEngine, ResultCursor after) {
     int room = query.limit() - ofEngine.size();
     NavigableMap<ResultCursor, Message> newest = new TreeMap<>();
     Consumer<Message> collector =

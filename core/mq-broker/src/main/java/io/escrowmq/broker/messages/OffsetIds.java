@@ -1,5 +1,7 @@
 package io.escrowmq.broker.messages;
 
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import java.net.InetSocketAddress;
 import java.util.HexFormat;
 
@@ -11,7 +13,17 @@ public final class OffsetIds {
 
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
-  private OffsetIds() {}
+  /** Address (4 or 16 bytes), port (4 bytes) and position (8 bytes) in hexadecimal digits. */
+private static final Pattern FORMAT = Pattern.compile("[0-9A-Fa-f]{32}|[0-9A-Fa-f]{56}");
+
+private static final int POSITION_DIGITS = 16;
+
+private OffsetIds() {}
+
+/** Returns the position in an offset id; empty if the text has another format. */
+public static OptionalLong positionOf(String id) {
+return FORMAT.matcher(id).matches() ? OptionalLong.of(HexFormat.fromHexDigitsToLong(id, id.length() - POSITION_DIGITS, id.length())) : OptionalLong.empty();
+}
 
   public static String of(InetSocketAddress storeHost, long position) {
     return HEX.formatHex(storeHost.getAddress().getAddress())

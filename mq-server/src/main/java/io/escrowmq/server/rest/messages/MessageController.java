@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest.messages;
 
+import io.escrowmq.broker.messages.OffsetIds;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.server.rest.ApiException;
@@ -42,11 +43,6 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
   private static final int MAX_LIMIT = 500;
   static final int DEFAULT_KEY_LIMIT = 32;
 
-  /** Address (4 or 16 bytes), port (4 bytes) and position (8 bytes) in hexadecimal digits. */
-  private static final Pattern OFFSET_MESSAGE_ID =
-      Pattern.compile("[0-9A-Fa-f]{32}|[0-9A-Fa-f]{56}");
-
-  private static final int POSITION_DIGITS = 16;
 
   /**
    * A page of messages.
@@ -207,7 +203,7 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
   }
 
   private Optional<Message> byId(String id, @Nullable String topic, TieredIndex index) {
-    OptionalLong position = position(id);
+    OptionalLong position = OffsetIds.positionOf(id);
     if (position.isPresent()) {
       // An archived message has a known position only while it is cached, which must not change the
       // response.
@@ -259,15 +255,6 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
     }
   }
 
-  /**
-   * Returns the position in an offset message id, which is the id that the broker assigns in Apache
-   * RocketMQ.
-   */
-  private static OptionalLong position(String id) {
-    return OFFSET_MESSAGE_ID.matcher(id).matches()
-        ? OptionalLong.of(Long.parseUnsignedLong(id.substring(id.length() - POSITION_DIGITS), 16))
-        : OptionalLong.empty();
-  }
 
   private static ApiException invalid(String text) {
     return ApiException.invalid(

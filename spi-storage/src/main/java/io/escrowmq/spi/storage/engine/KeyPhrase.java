@@ -34,7 +34,7 @@ public record KeyPhrase(List<String> words) {
   }
 
   /** Runs a query whose value may be a phrase. A page can be empty without being the last. */
-  static MessageIndex.Answer find(MessageIndex index, MessageIndex.Query query) {
+  public static MessageIndex.Answer find(MessageIndex index, MessageIndex.Query query) {
     KeyPhrase phrase = of(query.value());
     if (query.field() != MessageIndex.Field.KEY || phrase.words.size() == 1) {
       return index.find(query);

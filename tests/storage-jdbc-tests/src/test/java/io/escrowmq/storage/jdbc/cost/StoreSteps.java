@@ -1,5 +1,6 @@
 package io.escrowmq.storage.jdbc.cost;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.Bytes;
@@ -216,6 +217,7 @@ final class StoreSteps {
             PAGE,
             Optional.empty());
     assertThat(storage().index().find(missing).messages()).isEmpty();
+assertThat(storage().index().candidateTopics(Set.of("orders", "device", "other"), MessageIndex.Field.KEY, "account")).containsExactly("orders");
   }
 
   private void readRows() {
