@@ -101,7 +101,7 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
                 HoldKind.TRANSACTION,
                 attributes.firstCheckAtMs(),
                 attributes.encode()));
-    return new Held(handle, new TransactionState.Open(half.queue(), attributes, half.message().keys()), batch);
+    return new Held(handle, new TransactionState.Open(half.queue(), attributes, message.keys()), batch);
   }
 
   private HoldAttributes attributesFor(

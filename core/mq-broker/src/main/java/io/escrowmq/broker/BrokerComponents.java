@@ -273,7 +273,7 @@ final class BrokerComponents {
         core.counters().flow,
         new UncheckedBrokerAdmin(
             directory.admin(),
-            core.history(), new MessageFinder(core.storage(), core.runtime().time(), core.topics(), core.coordinator()),
+            core.history(), new MessageFinder(core.storage(), core.runtime().time(), core.topicManager(), core.coordinator()),
             messages.deadLetters(),
             core.recovery().events(),
             new ClusterConfiguration(

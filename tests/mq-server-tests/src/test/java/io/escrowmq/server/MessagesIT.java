@@ -262,6 +262,9 @@ final class MessagesIT {
     assertThat(life.path("groups").toString())
         .isEqualTo("[{\"group\":\"ahead\",\"state\":\"PASSED\",\"attempts\":0}]");
     assertThat(server.get(MESSAGES + "/lived/0/9/life").statusCode()).isEqualTo(404);
+    assertThat(server.json("/api/v1/lookup?key=" + handle).at("/matches/0/stored/history")).isEqualTo(life);
+assertThat(server.get("/api/v1/lookup").statusCode()).isEqualTo(400);
+assertThat(server.get(MESSAGES + "/lived/0/9/life").statusCode()).isEqualTo(404);
   }
 
   @Test

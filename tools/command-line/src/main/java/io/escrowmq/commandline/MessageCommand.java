@@ -32,7 +32,7 @@ import tools.jackson.databind.node.ObjectNode;
     name = "message",
     description = "Sends, consumes and inspects messages.",
     subcommands = {
-      SendCommand.class,
+      MessageFindCommand.class, SendCommand.class,
       TailCommand.class,
       ConsumeCommand.class,
       DownloadCommand.class
@@ -113,7 +113,7 @@ final class MessageCommand extends ParentCommand {
         : new CliException(
             ExitCode.NOT_FOUND,
             "no visible message has the key " + key,
-            "It may be undecided, delayed, expired, or in another topic.");
+            "It may be undecided, delayed, expired, or in another topic. './mq message find KEY' searches everywhere.");
   }
 
   static final class BrowseOptions {
@@ -225,7 +225,7 @@ final class MessageCommand extends ParentCommand {
     }
   }
 
-  private static void printHistory(JsonNode life, PrintWriter out) {
+  static void printHistory(JsonNode life, PrintWriter out) {
     new ConsoleTable("AT", "EVENT", "GROUP", "FAILED", "DETAIL")
         .rows(life.path("steps"), "at", "what*", "group?", "attempt?", "detail")
         .print(out);

@@ -32,7 +32,7 @@ private LookupMatch masked(LookupMatch match) {
 BodyAccess bodies = permissionChecker.bodies();
 return switch (match.location()) {
 case LookupMatch.InQueue it -> match.with(new LookupMatch.InQueue(bodies.show(it.message())));
-case LookupMatch.InOutbox it -> match.with(new LookupMatch.InOutbox(it.source(), it.row(), bodies.showError(List.of(match.topic()), it.reason())));
+case LookupMatch.InOutbox it -> match.with(new LookupMatch.InOutbox(it.source(),  bodies.showError(List.of(match.topic()), it.reason())));
 case LookupMatch.InSchedule _, LookupMatch.InTransaction _ -> match;
 };
 }

@@ -27,7 +27,7 @@ final class HeldMessageSearch {
 private static final int PAGE_SIZE = 5_000;
 
 /** A comparison of unique ids reads each message. */
-static final int MAX_COMPARED_IDS = 500;
+private static final int MAX_COMPARED_IDS = 500;
 
 private static final Pattern HANDLE = Pattern.compile("([0-7][0-9a-f]{15}){2}");
 

@@ -31,7 +31,7 @@ public record InSchedule(String id, long dueAtMs) implements Location {}
 public record InTransaction(String handle, String producerGroup, Optional<Long> decidedAtMs, Optional<String> blockedBy, String detail) implements Location {}
 
 /** A rejected outbox row. */
-public record InOutbox(String source, long row, String reason) implements Location {}
+public record InOutbox(String source,  String reason) implements Location {}
 
 static LookupMatch of(MatchState state, Message message, long atMs, Location location) {
 return new LookupMatch(state, message.topic(), MessageOrigin.all(message), message.uniqueKey().orElse(""), message.keys(), atMs, location);

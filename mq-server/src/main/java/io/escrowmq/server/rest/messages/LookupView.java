@@ -65,9 +65,8 @@ record LookupView(List<MatchView> matches, boolean more, List<GapView> notSearch
    * A rejected outbox row.
    *
    * @param source the name of the outbox
-   * @param row the id of the row
    */
-  record OutboxPart(String source, long row) {}
+  record OutboxPart(String source) {}
 
   /**
    * A place that was not searched completely.
