@@ -1,16 +1,16 @@
 package io.escrowmq.tx;
 
-import io.escrowmq.spi.storage.HoldStatus;
-import io.escrowmq.tx.audit.AuditedMessage;
-import io.escrowmq.tx.requests.DecisionRequest;
-import java.util.HashMap;
 import io.escrowmq.spi.protocol.transactions.TransactionContents.Part;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.tx.audit.AuditedMessage;
+import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,10 +19,10 @@ import java.util.Optional;
 public final class HeldMessageReader {
 
   private static final int MAX_BYTES = 1 << 20;
-private static final int MAX_AUDITED_MESSAGES = 100;
+  private static final int MAX_AUDITED_MESSAGES = 100;
 
-/** At three bytes for each character, the keys still fit into the audit record's properties. */
-private static final int MAX_AUDITED_KEY_CHARS = 8_000;
+  /** At three bytes for each character, the keys still fit into the audit record's properties. */
+  private static final int MAX_AUDITED_KEY_CHARS = 8_000;
 
   private final Storage storage;
   private final HandleGenerator handleGenerator;
@@ -80,28 +80,41 @@ private static final int MAX_AUDITED_KEY_CHARS = 8_000;
         .findFirst();
   }
 
-  /** Returns the holds of a transaction's messages; none once the transaction's own hold has ended. */
-public List<HoldId> holdsOf(TxHandle handle) {
-if (storage.escrow().status(handle.holdId()).state() != HoldStatus.State.HELD) { return List.of(); }
-List<HoldId> added = handleGenerator.members(handle, members.read(handle)).toList();
-return added.isEmpty() ? List.of(handle.holdId()) : added;
-}
+  /**
+   * Returns the holds of a transaction's messages; none once the transaction's own hold has ended.
+   */
+  public List<HoldId> holdsOf(TxHandle handle) {
+    if (storage.escrow().status(handle.holdId()).state() != HoldStatus.State.HELD) {
+      return List.of();
+    }
+    List<HoldId> added = handleGenerator.members(handle, members.read(handle)).toList();
+    return added.isEmpty() ? List.of(handle.holdId()) : added;
+  }
 
-/** Returns the keys of the first messages that a decision discards, by sequence number. */
-Map<Integer, List<String>> discardedKeys(DecisionRequest request, MultiMessageRows.Register register) {
-Map<Integer, List<String>> found = new HashMap<>();
-int chars = 0;
-for (Map.Entry<Integer, MultiMessageRows.Member> member : register.members().entrySet()) {
-if (MultiMessageBatches.isCommitted(request, member.getKey())) { continue; }
-List<String> keys = read(handleGenerator.member(request.handle(), member.getKey(), member.getValue().generation())).map(it -> AuditedMessage.recordable(it.keys())).orElse(List.of());
-chars += keys.stream().mapToInt(key -> key.length() + 1).sum();
-if (chars > MAX_AUDITED_KEY_CHARS || found.size() == MAX_AUDITED_MESSAGES) { break; }
-found.put(member.getKey(), keys);
-}
-return found;
-}
+  /** Returns the keys of the first messages that a decision discards, by sequence number. */
+  Map<Integer, List<String>> discardedKeys(
+      DecisionRequest request, MultiMessageRows.Register register) {
+    Map<Integer, List<String>> found = new HashMap<>();
+    int chars = 0;
+    for (Map.Entry<Integer, MultiMessageRows.Member> member : register.members().entrySet()) {
+      if (MultiMessageBatches.isCommitted(request, member.getKey())) {
+        continue;
+      }
+      List<String> keys =
+          read(handleGenerator.member(
+                  request.handle(), member.getKey(), member.getValue().generation()))
+              .map(it -> AuditedMessage.recordable(it.keys()))
+              .orElse(List.of());
+      chars += keys.stream().mapToInt(key -> key.length() + 1).sum();
+      if (chars > MAX_AUDITED_KEY_CHARS || found.size() == MAX_AUDITED_MESSAGES) {
+        break;
+      }
+      found.put(member.getKey(), keys);
+    }
+    return found;
+  }
 
-private static Part singlePart(HeldMessage held) {
+  private static Part singlePart(HeldMessage held) {
     long deliverAtMs =
         HoldAttributes.decode(held.entry().attributes())
             .map(HoldAttributes::deliverAtMs)

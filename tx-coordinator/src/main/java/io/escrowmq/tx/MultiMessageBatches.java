@@ -208,7 +208,8 @@ final class MultiMessageBatches {
       DecisionRequest request,
       TransactionState.Open anchor,
       MultiMessageRows.Register register,
-      Map<Integer, List<String>> discardedKeys, boolean mustWait,
+      Map<Integer, List<String>> discardedKeys,
+      boolean mustWait,
       long nowMs) {
     TxHandle transaction = request.handle();
     List<Mutation> batch = preconditions(transaction, register.version());
@@ -301,17 +302,20 @@ final class MultiMessageBatches {
   }
 
   static boolean commitsAll(DecisionRequest request, MultiMessageRows.Register register) {
-return register.members().keySet().stream().allMatch(it -> isCommitted(request, it));
-}
+    return register.members().keySet().stream().allMatch(it -> isCommitted(request, it));
+  }
 
-static boolean isCommitted(DecisionRequest request, int sequence) {
+  static boolean isCommitted(DecisionRequest request, int sequence) {
     return isCommit(request) && request.named().map(named -> named.contains(sequence)).orElse(true);
   }
 
   private static Mutation.Append audit(
       DecisionRequest request,
       TransactionState.Open anchor,
-      MultiMessageRows.Register register, Map<Integer, List<String>> discardedKeys, long nowMs) { List<Map<String, Object>> holds = new ArrayList<>();
+      MultiMessageRows.Register register,
+      Map<Integer, List<String>> discardedKeys,
+      long nowMs) {
+    List<Map<String, Object>> holds = new ArrayList<>();
     register
         .members()
         .forEach((sequence, member) -> {
@@ -325,8 +329,10 @@ static boolean isCommitted(DecisionRequest request, int sequence) {
           hold.put(
               "decision", isCommitted(request, sequence) ? Decision.COMMIT : Decision.ROLLBACK);
           List<String> keys = discardedKeys.getOrDefault(sequence, List.of());
-if (!keys.isEmpty()) { hold.put(AuditTrail.KEYS, keys); }
-holds.add(hold);
+          if (!keys.isEmpty()) {
+            hold.put(AuditTrail.KEYS, keys);
+          }
+          holds.add(hold);
         });
     HoldAttributes attributes = anchor.attributes();
     return AuditTrail.append(

@@ -179,9 +179,11 @@ public final class MultiMessageCoordinator {
         () ->
             appender
                 .takeCached(handle)
-                .filter(_ -> !events.spans().needsLoad(handle)).filter(it -> MultiMessageBatches.commitsAll(request, it.register()))
+                .filter(_ -> !events.spans().needsLoad(handle))
+                .filter(it -> MultiMessageBatches.commitsAll(request, it.register()))
                 .map(it ->
-                    loop.run(new EndState(it.anchor(), it.register(), List.of(), Map.of()), read, rules))
+                    loop.run(
+                        new EndState(it.anchor(), it.register(), List.of(), Map.of()), read, rules))
                 .orElseGet(() -> loop.run(read, rules))
                 .whenComplete((_, failure) -> markIfInDoubt(handle, failure)));
   }
@@ -304,7 +306,10 @@ public final class MultiMessageCoordinator {
    * @param placed for a repeated commit that names its messages, the messages that were committed
    */
   private record EndState(
-      TransactionState known, MultiMessageRows.Register register, List<Placed> placed, Map<Integer, List<String>> discardedKeys) {}
+      TransactionState known,
+      MultiMessageRows.Register register,
+      List<Placed> placed,
+      Map<Integer, List<String>> discardedKeys) {}
 
   private EndState readState(DecisionRequest request) {
     // Read the list of added messages first. The decision's batch requires that list's version, and
@@ -320,7 +325,11 @@ public final class MultiMessageCoordinator {
         request.named().isPresent()
             && request.decision().equals(Optional.of(Decision.COMMIT))
             && known.equals(new TransactionState.Decided(Decision.COMMIT));
-    return new EndState(known, register, compared ? committed.of(request.handle()) : List.of(), new HeldMessageReader(storage, batches.handleGenerator()).discardedKeys(request, register));
+    return new EndState(
+        known,
+        register,
+        compared ? committed.of(request.handle()) : List.of(),
+        new HeldMessageReader(storage, batches.handleGenerator()).discardedKeys(request, register));
   }
 
   private Step<Ended> end(DecisionRequest request, EndState endState, int tries) {
@@ -342,7 +351,8 @@ public final class MultiMessageCoordinator {
             request,
             anchor,
             endState.register(),
-            endState.discardedKeys(), releaser.order().mustWait(request.handle()),
+            endState.discardedKeys(),
+            releaser.order().mustWait(request.handle()),
             effects.time().nowMs());
     return new Step.Write<>(
         attempt.batch(),

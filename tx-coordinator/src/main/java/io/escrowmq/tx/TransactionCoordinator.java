@@ -224,7 +224,6 @@ public final class TransactionCoordinator implements AutoCloseable {
    */
   public CompletionStage<Ended> end(DecisionRequest request) {
     return GuardedStages.guarded(() -> {
-      
       Optional<TransactionState.Open> hint =
           events.spans().needsLoad(request.handle())
               ? Optional.empty()
@@ -352,7 +351,9 @@ public final class TransactionCoordinator implements AutoCloseable {
     if (outcome.result() != Outcome.Result.APPLIED) {
       return new HalfOutcome.AlreadyCommitted(held.txHandle());
     }
-    if (held.open().isCacheable()) { recentlyOpened.put(held.txHandle(), held.open()); }
+    if (held.open().isCacheable()) {
+      recentlyOpened.put(held.txHandle(), held.open());
+    }
     effects.held(held);
     return new HalfOutcome.Prepared(held.txHandle(), held.open().queue());
   }

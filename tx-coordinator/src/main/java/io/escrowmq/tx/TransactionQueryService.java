@@ -1,7 +1,5 @@
 package io.escrowmq.tx;
 
-import java.util.stream.Stream;
-import io.escrowmq.tx.audit.AuditedMessage;
 import io.escrowmq.spi.protocol.transactions.AuditEvent;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Details;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Page;
@@ -20,13 +18,14 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.audit.AuditEventParser;
 import io.escrowmq.tx.audit.AuditReader;
-import io.escrowmq.tx.audit.AuditTrail;
+import io.escrowmq.tx.audit.AuditedMessage;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Answers queries about open and decided transactions. Nothing is kept in memory: undecided
@@ -103,17 +102,21 @@ public final class TransactionQueryService {
   }
 
   /** Returns undecided transactions with the unique key, without scanning other transactions. */
-public List<TransactionEntry> undecided(String uniqueKey) {
-Optional<HoldId> after = Optional.of(KeyPrefix.of(uniqueKey).predecessor());
-return Stream.of(HoldKind.TRANSACTION, HoldKind.PARKED).flatMap(kind -> storage.escrow().scan(kind, after, KEY_PAGE).stream()).flatMap(hold -> TransactionEntryFactory.open(hold).stream()).filter(it -> sameKey(uniqueKey, it.key())).toList();
-}
+  public List<TransactionEntry> undecided(String uniqueKey) {
+    Optional<HoldId> after = Optional.of(KeyPrefix.of(uniqueKey).predecessor());
+    return Stream.of(HoldKind.TRANSACTION, HoldKind.PARKED)
+        .flatMap(kind -> storage.escrow().scan(kind, after, KEY_PAGE).stream())
+        .flatMap(hold -> TransactionEntryFactory.open(hold).stream())
+        .filter(it -> sameKey(uniqueKey, it.key()))
+        .toList();
+  }
 
-/** Returns the transaction of a half message, or of a multi-message transaction's message. */
-public static Optional<TxHandle> transactionOf(HoldEntry hold) {
-return MultiMessageBatches.transactionOf(hold.attributes()).or(() -> TxHandle.of(hold.id()));
-}
+  /** Returns the transaction of a half message, or of a multi-message transaction's message. */
+  public static Optional<TxHandle> transactionOf(HoldEntry hold) {
+    return MultiMessageBatches.transactionOf(hold.attributes()).or(() -> TxHandle.of(hold.id()));
+  }
 
-private static void checkLimit(int limit) {
+  private static void checkLimit(int limit) {
     if (limit < 1 || limit > MAX_LIMIT) {
       throw new IllegalArgumentException("the limit must be 1 to " + MAX_LIMIT + ": " + limit);
     }
@@ -385,8 +388,10 @@ private static void checkLimit(int limit) {
 
   private static boolean isAbout(String key, AuditEvent record) {
     // A commit that left out the message with the key must not look like that message's commit.
-boolean committed = record.decision().orElseThrow() == TransactionEntry.Decision.COMMIT;
-return sameKey(key, record.key()) || AuditedMessage.of(record).stream().anyMatch(it -> it.committed() == committed && it.keys().contains(key));
+    boolean committed = record.decision().orElseThrow() == TransactionEntry.Decision.COMMIT;
+    return sameKey(key, record.key())
+        || AuditedMessage.of(record).stream()
+            .anyMatch(it -> it.committed() == committed && it.keys().contains(key));
   }
 
   private static boolean sameKey(String wanted, String stored) {

@@ -16,18 +16,20 @@ sealed interface TransactionState {
       implements TransactionState {
 
     private static final int MAX_CACHED_KEY_BYTES = 512;
-private static final int STRING_OVERHEAD_BYTES = 48;
+    private static final int STRING_OVERHEAD_BYTES = 48;
 
-Open(QueueId queue, HoldAttributes attributes) {
+    Open(QueueId queue, HoldAttributes attributes) {
       this(queue, attributes, List.of());
     }
 
-/** Whether the keys are small enough to stay in memory until the decision. */
-boolean isCacheable() {
-int bytes = 0;
-for (String key : keys) { bytes += STRING_OVERHEAD_BYTES + key.length(); }
-return bytes <= MAX_CACHED_KEY_BYTES;
-}
+    /** Whether the keys are small enough to stay in memory until the decision. */
+    boolean isCacheable() {
+      int bytes = 0;
+      for (String key : keys) {
+        bytes += STRING_OVERHEAD_BYTES + key.length();
+      }
+      return bytes <= MAX_CACHED_KEY_BYTES;
+    }
   }
 
   /** The transaction is decided, which is final. */

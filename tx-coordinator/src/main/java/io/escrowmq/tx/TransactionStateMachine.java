@@ -1,6 +1,5 @@
 package io.escrowmq.tx;
 
-import io.escrowmq.tx.audit.AuditedMessage;
 import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
@@ -14,6 +13,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.audit.AuditTrail;
+import io.escrowmq.tx.audit.AuditedMessage;
 import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.HalfMessage;
@@ -46,8 +46,6 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
 
   /** The table of committed messages that wait for their delivery time, keyed by hold id. */
   static final String DECIDED_TABLE = "tx-decided";
-
-  
 
   /** The result of a request to end a transaction. */
   sealed interface EndStep {
@@ -101,7 +99,8 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
                 HoldKind.TRANSACTION,
                 attributes.firstCheckAtMs(),
                 attributes.encode()));
-    return new Held(handle, new TransactionState.Open(half.queue(), attributes, message.keys()), batch);
+    return new Held(
+        handle, new TransactionState.Open(half.queue(), attributes, message.keys()), batch);
   }
 
   private HoldAttributes attributesFor(
@@ -324,8 +323,11 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
             "attempts", attributes.attempts(),
             "deliverAt", attributes.deliverAtMs());
     // After a rollback, only the audit record has the keys.
-List<String> keys = decision == Decision.ROLLBACK || request.decider().kind() == DecisionMaker.Kind.OPERATOR ? AuditedMessage.recordable(open.keys()) : List.of();
-if (keys.isEmpty()) {
+    List<String> keys =
+        decision == Decision.ROLLBACK || request.decider().kind() == DecisionMaker.Kind.OPERATOR
+            ? AuditedMessage.recordable(open.keys())
+            : List.of();
+    if (keys.isEmpty()) {
       return fields;
     }
     Map<String, Object> withKeys = new HashMap<>(fields);

@@ -1,6 +1,5 @@
 package io.escrowmq.broker;
 
-import io.escrowmq.broker.lookup.MessageFinder;
 import io.escrowmq.broker.admin.AddedQueueInitializer;
 import io.escrowmq.broker.admin.BrokerOperations;
 import io.escrowmq.broker.admin.ClusterConfiguration;
@@ -17,6 +16,7 @@ import io.escrowmq.broker.layouts.TopicLayouts;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
 import io.escrowmq.broker.letters.DeadLetterCopier;
+import io.escrowmq.broker.lookup.MessageFinder;
 import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.operating.AclCatalogTable;
 import io.escrowmq.broker.operating.BrokerGroupDirectory;
@@ -273,7 +273,13 @@ final class BrokerComponents {
         core.counters().flow,
         new UncheckedBrokerAdmin(
             directory.admin(),
-            core.history(), new MessageFinder(core.storage(), core.runtime().time(), core.topicManager(), core.coordinator()),
+            core.history(),
+            new MessageFinder(
+                core.storage(),
+                core.runtime().time(),
+                core.topicManager(),
+                core.coordinator(),
+                outboxes.service.admin()),
             messages.deadLetters(),
             core.recovery().events(),
             new ClusterConfiguration(

@@ -1,5 +1,8 @@
 package io.escrowmq.broker;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.lookup.LookupMatch;
 import io.escrowmq.broker.lookup.LookupQuery;
@@ -14,6 +17,8 @@ import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
@@ -30,141 +35,218 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Follows a payment through the places that a lookup searches. */
 final class MessageLookupTest {
-private static final QueueId QUEUE = new QueueId("payments", 0);
+  private static final QueueId QUEUE = new QueueId("payments", 0);
 
-@AutoClose private final RestorableBroker site = new RestorableBroker("bank", BrokerSettings.DEFAULT, "payments", "fees");
+  @AutoClose
+  private final RestorableBroker site =
+      new RestorableBroker("bank", BrokerSettings.DEFAULT, "payments", "fees");
 
-private static Requests payment(String id) { return Requests.to("payments").key(id).property("KEYS", "DE89 3704 pay-" + id).body("b"); }
+  private static Requests payment(String id) {
+    return Requests.to("payments").key(id).property("KEYS", "DE89 3704 pay-" + id).body("b");
+  }
 
-private MessageLookup.Result find(LookupQuery query) { return BrokerAdmin.of(site.broker).lookup().find(query); }
+  private MessageLookup.Result find(LookupQuery query) {
+    return BrokerAdmin.of(site.broker).lookup().find(query);
+  }
 
-private List<MatchState> states(String key) {
-MessageLookup.Result result = find(LookupQuery.of(key));
-assertThat(result.notSearched()).isEmpty();
-return result.matches().stream().map(LookupMatch::state).toList();
-}
+  private List<MatchState> states(String key) {
+    MessageLookup.Result result = find(LookupQuery.of(key));
+    assertThat(result.notSearched()).isEmpty();
+    return result.matches().stream().map(LookupMatch::state).toList();
+  }
 
-private LookupMatch.InTransaction transactionOf(String key) { return (LookupMatch.InTransaction) find(LookupQuery.of(key)).matches().getFirst().location(); }
+  private LookupMatch.InTransaction transactionOf(String key) {
+    return (LookupMatch.InTransaction) find(LookupQuery.of(key)).matches().getFirst().location();
+  }
 
-private void assertState(MatchState state, String... keys) {
-for (String key : keys) { assertThat(states(key)).as(key).containsExactly(state); }
-}
+  private void assertState(MatchState state, String... keys) {
+    for (String key : keys) {
+      assertThat(states(key)).as(key).containsExactly(state);
+    }
+  }
 
-private String add(String transactionKey, int sequence, Requests message) {
-return BrokerFixture.get(site.broker.sending().multiMessageTransactions().addByKey(new JointServices.KeyedAddRequest(transactionKey, "c", sequence, true, message.property(PropertyNames.ORDERING_KEY, "account").build()))).transactionId();
-}
+  private String add(String transactionKey, int sequence, Requests message) {
+    return BrokerFixture.get(
+            site.broker
+                .sending()
+                .multiMessageTransactions()
+                .addByKey(
+                    new JointServices.KeyedAddRequest(
+                        transactionKey,
+                        "c",
+                        sequence,
+                        true,
+                        message.property(PropertyNames.ORDERING_KEY, "account").build())))
+        .transactionId();
+  }
 
-private void end(String handle, Decision decision) {
-BrokerFixture.get(site.broker.sending().multiMessageTransactions().end(new JointServices.EndRequest(handle, "producers", "c", decision, Optional.of(new TreeSet<>(Set.of(0))), false)));
-}
+  private void end(String handle, Decision decision) {
+    BrokerFixture.get(
+        site.broker
+            .sending()
+            .multiMessageTransactions()
+            .end(
+                new JointServices.EndRequest(
+                    handle,
+                    "producers",
+                    "c",
+                    decision,
+                    Optional.of(new TreeSet<>(Set.of(0))),
+                    false)));
+  }
 
-@Test
-void aDelayedMessageIsFoundBeforeAndAfterItsTime() {
-site.send(payment("A").property("TIMER_DELAY_SEC", "5"));
-assertState(MatchState.DELAYED, "pay-A", "A", "DE89 3704");
-assertThat(states("3704 DE89")).isEmpty();
-site.scheduler.advance(Duration.ofSeconds(6));
-Message stored = site.messages("payments").getFirst();
-assertState(MatchState.STORED, "pay-A", "A", "DE89 3704", OffsetIds.of(stored.storeHost(), stored.position()));
-assertThat(states(OffsetIds.of(Requests.PRODUCER_HOST, stored.position()))).isEmpty();
-}
+  @Test
+  void aDelayedMessageIsFoundBeforeAndAfterItsTime() {
+    site.send(payment("A").property("TIMER_DELAY_SEC", "5"));
+    assertState(MatchState.DELAYED, "pay-A", "A", "DE89 3704");
+    assertThat(states("3704 DE89")).isEmpty();
+    site.scheduler.advance(Duration.ofSeconds(6));
+    Message stored = site.messages("payments").getFirst();
+    assertState(
+        MatchState.STORED,
+        "pay-A",
+        "A",
+        "DE89 3704",
+        OffsetIds.of(stored.storeHost(), stored.position()));
+    assertThat(states(OffsetIds.of(Requests.PRODUCER_HOST, stored.position()))).isEmpty();
+  }
 
-@ParameterizedTest
-@CsvSource({"COMMIT,STORED,false", "ROLLBACK,ROLLED_BACK,false", "ROLLBACK,ROLLED_BACK,true"})
-void aHalfMessageIsFoundBeforeAndAfterItsDecision(TransactionEntry.Decision decision, MatchState expected, boolean restart) {
-site.send(payment("A").property("TRAN_MSG", "true"));
-String handle = transactionOf("pay-A").handle();
-assertState(MatchState.OPEN, "pay-A", "A", "DE89 3704", handle);
-if (restart) { site.restart(); }
-site.broker.operations().transactionAdmin().pullChecks().answer(handle, "producers", decision, "c");
-assertState(expected, "pay-A", "A", "DE89 3704", handle);
-}
+  @ParameterizedTest
+  @CsvSource({"COMMIT,STORED,false", "ROLLBACK,ROLLED_BACK,false", "ROLLBACK,ROLLED_BACK,true"})
+  void aHalfMessageIsFoundBeforeAndAfterItsDecision(
+      TransactionEntry.Decision decision, MatchState expected, boolean restart) {
+    site.send(payment("A").property("TRAN_MSG", "true"));
+    String handle = transactionOf("pay-A").handle();
+    assertState(MatchState.OPEN, "pay-A", "A", "DE89 3704", handle);
+    if (restart) {
+      site.restart();
+    }
+    site.broker
+        .operations()
+        .transactionAdmin()
+        .pullChecks()
+        .answer(handle, "producers", decision, "c");
+    assertState(expected, "pay-A", "A", "DE89 3704", handle);
+  }
 
-@Test
-void aBlockedCommitNamesItsBlocker() {
-String first = add("first", 0, payment("A"));
-end(add("second", 0, payment("B")), Decision.COMMIT);
-assertState(MatchState.OPEN, "pay-A", "A", "first", first);
-assertState(MatchState.BLOCKED, "pay-B", "B", "second");
-assertThat(transactionOf("pay-B").blockedBy()).contains(first);
-end(first, Decision.ROLLBACK);
-assertState(MatchState.ROLLED_BACK, "pay-A", "first");
-await().untilAsserted(() -> assertState(MatchState.STORED, "pay-B"));
-assertState(MatchState.COMMITTED, "second");
-}
+  @Test
+  void aBlockedCommitNamesItsBlocker() {
+    String first = add("first", 0, payment("A"));
+    end(add("second", 0, payment("B")), Decision.COMMIT);
+    assertState(MatchState.OPEN, "pay-A", "A", "first", first);
+    assertState(MatchState.BLOCKED, "pay-B", "B", "second");
+    assertThat(transactionOf("pay-B").blockedBy()).contains(first);
+    end(first, Decision.ROLLBACK);
+    assertState(MatchState.ROLLED_BACK, "pay-A", "first");
+    await().untilAsserted(() -> assertState(MatchState.STORED, "pay-B"));
+    assertState(MatchState.COMMITTED, "second");
+  }
 
-@Test
-void aMessageThatACommitLeavesOutIsRolledBack() {
-add("both", 0, payment("A"));
-end(add("both", 1, payment("B")), Decision.COMMIT);
-assertState(MatchState.STORED, "pay-A");
-assertState(MatchState.ROLLED_BACK, "pay-B");
-}
+  @Test
+  void aMessageThatACommitLeavesOutIsRolledBack() {
+    add("both", 0, payment("A"));
+    end(add("both", 1, payment("B")), Decision.COMMIT);
+    assertState(MatchState.STORED, "pay-A");
+    assertState(MatchState.ROLLED_BACK, "pay-B");
+  }
 
-@Test
-void aLargeRollbackKeepsTheKeysOfItsFirstMessages() {
-String longKey = "\u20ac".repeat(250);
-for (int i = 0; i < 60; i++) { add("large", i, payment("M" + i).property("KEYS", longKey + i)); }
-end(transactionOf("large").handle(), Decision.ROLLBACK);
-assertState(MatchState.ROLLED_BACK, longKey + 0);
-}
+  @Test
+  void aLargeRollbackKeepsTheKeysOfItsFirstMessages() {
+    String longKey = "\u20ac".repeat(250);
+    for (int i = 0; i < 60; i++) {
+      add("large", i, payment("M" + i).property("KEYS", longKey + i));
+    }
+    end(transactionOf("large").handle(), Decision.ROLLBACK);
+    assertState(MatchState.ROLLED_BACK, longKey + 0);
+  }
 
-@Test
-void aCopyIsListedOnlyWithoutItsOriginal() {
-long position = site.send(payment("A")).positions().getFirst();
-Map.of("dead", -1, "retrying", 5).forEach((group, level) -> {
-site.broker.operations().groups().createOrUpdate(GroupConfig.of(group, 16));
-BrokerFixture.get(site.broker.sending().sendBack(new SendBackRequest(group, position, "", level, OptionalInt.empty())));
-});
-assertState(MatchState.STORED, "pay-A", "A");
-BrokerFixture.get(site.storage.write(WriteBatch.of(new Mutation.Trim(QUEUE, 1))));
-assertThat(states("pay-A")).containsExactlyInAnyOrder(MatchState.DEAD_LETTER, MatchState.RETRY);
-assertThat(find(new LookupQuery("A", Optional.of("payments"), 9, true)).matches()).hasSize(2);
-assertThat(find(new LookupQuery("A", Optional.of("fees"), 9, true)).matches()).isEmpty();
-}
+  @Test
+  void aCopyIsListedOnlyWithoutItsOriginal() {
+    long position = site.send(payment("A")).positions().getFirst();
+    Map.of("dead", -1, "retrying", 5)
+        .forEach((group, level) -> {
+          site.broker.operations().groups().createOrUpdate(GroupConfig.of(group, 16));
+          BrokerFixture.get(
+              site.broker
+                  .sending()
+                  .sendBack(new SendBackRequest(group, position, "", level, OptionalInt.empty())));
+        });
+    assertState(MatchState.STORED, "pay-A", "A");
+    BrokerFixture.get(site.storage.write(WriteBatch.of(new Mutation.Trim(QUEUE, 1))));
+    assertThat(states("pay-A")).containsExactlyInAnyOrder(MatchState.DEAD_LETTER, MatchState.RETRY);
+    assertThat(find(new LookupQuery("A", Optional.of("payments"), 9, true)).matches()).hasSize(2);
+    assertThat(find(new LookupQuery("A", Optional.of("fees"), 9, true)).matches()).isEmpty();
+  }
 
-@Test
-void anArchiveThatIsNotSearchedIsNamed() {
-FakeArchiveStorage archive = new FakeArchiveStorage(site.storage);
-site.startOn(archive);
-site.send(payment("A"));
-archive.archivedBelow.put("payments", 1L);
-assertState(MatchState.ARCHIVED, "pay-A", "A");
-assertThat(find(new LookupQuery("A", Optional.empty(), 9, false)).notSearched()).singleElement().asString().contains("ARCHIVE", "payments");
-archive.outage = true;
-site.send(payment("B"));
-MessageLookup.Result result = find(LookupQuery.of("DE89"));
-assertThat(result.matches()).map(LookupMatch::uniqueId).containsExactly("B");
-assertThat(result.notSearched()).singleElement().asString().contains("the bucket is away");
-}
+  @Test
+  void anArchiveThatIsNotSearchedIsNamed() {
+    FakeArchiveStorage archive = new FakeArchiveStorage(site.storage);
+    site.startOn(archive);
+    site.send(payment("A"));
+    archive.archivedBelow.put("payments", 1L);
+    assertState(MatchState.ARCHIVED, "pay-A", "A");
+    assertThat(find(new LookupQuery("A", Optional.empty(), 9, false)).notSearched())
+        .singleElement()
+        .asString()
+        .contains("ARCHIVE", "payments");
+    archive.outage = true;
+    site.send(payment("B"));
+    MessageLookup.Result result = find(LookupQuery.of("DE89"));
+    assertThat(result.matches()).map(LookupMatch::uniqueId).containsExactly("B");
+    assertThat(result.notSearched()).singleElement().asString().contains("the bucket is away");
+  }
 
-@Test
-void aMessageInABlockIsFound() {
-site.topic("rates", 1, Map.of("cleanup.policy", "COMPACTION"));
-site.send(Requests.to("rates").property("KEYS", "EUR").body("1"));
-site.scheduler.advance(Duration.ofMinutes(15));
-assertState(MatchState.STORED, "EUR");
-}
+  @Test
+  void aMessageInABlockIsFound() {
+    site.topic("rates", 1, Map.of("cleanup.policy", "COMPACTION"));
+    site.send(Requests.to("rates").property("KEYS", "EUR").body("1"));
+    site.scheduler.advance(Duration.ofMinutes(15));
+    assertState(MatchState.STORED, "EUR");
+  }
 
-@Test
-void theLimitKeepsTheNewestMatches() {
-for (int i = 0; i < 40; i++) { site.send(payment("M" + i)); site.time.advance(Duration.ofMillis(1)); }
-MessageLookup.Result result = find(new LookupQuery("DE89", Optional.empty(), 2, true));
-assertThat(result.matches()).map(LookupMatch::uniqueId).containsExactly("M39", "M38");
-assertThat(result.more()).isTrue();
-assertThat(find(new LookupQuery("DE89", Optional.empty(), 40, true)).more()).isFalse();
-assertThat(BrokerFixture.codeOf(() -> LookupQuery.of(" "))).isEqualTo(ErrorCode.INVALID_PARAMETER);
-}
+  @Test
+  void theLimitKeepsTheNewestMatches() {
+    for (int i = 0; i < 40; i++) {
+      site.send(payment("M" + i));
+      site.time.advance(Duration.ofMillis(1));
+    }
+    MessageLookup.Result result = find(new LookupQuery("DE89", Optional.empty(), 2, true));
+    assertThat(result.matches()).map(LookupMatch::uniqueId).containsExactly("M39", "M38");
+    assertThat(result.more()).isTrue();
+    assertThat(find(new LookupQuery("DE89", Optional.empty(), 40, true)).more()).isFalse();
+    assertThat(BrokerFixture.codeOf(() -> LookupQuery.of(" ")))
+        .isEqualTo(ErrorCode.INVALID_PARAMETER);
+  }
 
-@Test
-void manyDelayedMessagesAreSearchedOnlyByKey() {
-for (int i = 0; i <= 500; i++) { site.send(payment("M" + i).property("TIMER_DELAY_SEC", "5")); }
-assertState(MatchState.DELAYED, "pay-M7");
-assertThat(find(LookupQuery.of("M7")).notSearched()).map(SearchGap::place).containsExactly(SearchGap.Place.DELAYED);
-}
+  @Test
+  void manyDelayedMessagesAreSearchedOnlyByKey() {
+    for (int i = 0; i <= 500; i++) {
+      site.send(payment("M" + i).property("TIMER_DELAY_SEC", "5"));
+    }
+    assertState(MatchState.DELAYED, "pay-M7");
+    assertThat(find(LookupQuery.of("M7")).notSearched())
+        .map(SearchGap::place)
+        .containsExactly(SearchGap.Place.DELAYED);
+  }
+
+  @Test
+  void aRejectedOutboxRowIsFoundAndOtherRowsAreNamedAsNotSearched() {
+    OutboxLease lease = new OutboxLease("debits", 1, "relay");
+    List<OutboxReport.RejectedRow> rows =
+        List.of(new OutboxReport.RejectedRow("A", "paymnets", "DE89 3704", "", 1, "no such topic"));
+    BrokerFixture.get(site.broker.outboxes().claim(lease));
+    BrokerFixture.get(
+        site.broker.outboxes().report(lease, new OutboxReport("bank", 0, 0, 1, "", rows, 0)));
+    assertState(MatchState.REJECTED, "A", "DE89", "DE89 3704");
+    BrokerFixture.get(
+        site.broker.outboxes().report(lease, new OutboxReport("bank", 5, 9_000, 2, "", rows, 0)));
+    assertThat(find(LookupQuery.of("B")).notSearched())
+        .map(SearchGap::detail)
+        .satisfiesExactly(
+            it -> assertThat(it).contains("debits", "not listed"),
+            it -> assertThat(it).contains("debits", "wait"));
+  }
 }

@@ -1,8 +1,8 @@
 package io.escrowmq.spi.storage;
 
-import java.util.Set;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Finds visible messages by key or unique id. Thread-safe. Reads may block for I/O. */
 public interface MessageIndex {
@@ -15,12 +15,16 @@ public interface MessageIndex {
    */
   Answer find(Query query);
 
-/**
- * Returns those of the topics in which {@link #find} may have a result for the value. An engine whose lookups are network requests should override this method, so that a search of all topics needs no request for each topic.
- *
- * <p>Cost: at most a lookup for each topic in each partition of the index, without bodies.
- */
-default Set<String> candidateTopics(Set<String> topics, Field field, String value) { return topics; }
+  /**
+   * Returns those of the topics in which {@link #find} may have a result for the value. An engine
+   * whose lookups are network requests should override this method, so that a search of all topics
+   * needs no request for each topic.
+   *
+   * <p>Cost: at most a lookup for each topic in each partition of the index, without bodies.
+   */
+  default Set<String> candidateTopics(Set<String> topics, Field field, String value) {
+    return topics;
+  }
 
   /** Which property of the message is looked up. */
   enum Field {

@@ -1,12 +1,7 @@
 package io.escrowmq.storage.jdbc;
 
-import io.escrowmq.database.store.rows.IndexHash;
-import java.util.HashSet;
-import java.util.NavigableMap;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import io.escrowmq.database.store.HashedIndex;
+import io.escrowmq.database.store.rows.IndexHash;
 import io.escrowmq.database.store.rows.QueueHeadCache;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.storage.jdbc.database.ReaderPool;
@@ -14,7 +9,12 @@ import io.escrowmq.storage.jdbc.rows.ColumnType;
 import io.escrowmq.storage.jdbc.rows.MessageRowMapper;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,12 +37,12 @@ record JdbcIndex(ReaderPool readerPool, QueueHeadCache queueHeadCache) implement
           .formatted(MessageRowMapper.STAMPED);
 
   /** The order keeps the planner on the index, and the limit bounds the cost of a frequent key. */
-private static final String HASHES =
-"select k.key_hash from mq_message_key k /*! force index (mq_message_key_hash) */"
-+ " where <oneOf> order by k.key_hash fetch first 16 rows only";
+  private static final String HASHES =
+      "select k.key_hash from mq_message_key k /*! force index (mq_message_key_hash) */"
+          + " where <oneOf> order by k.key_hash fetch first 16 rows only";
 
-private static final int MAX_HASHES_PER_QUERY = 128;
-private static final int MAX_ENTRIES_PER_QUERY = 1_024;
+  private static final int MAX_HASHES_PER_QUERY = 128;
+  private static final int MAX_ENTRIES_PER_QUERY = 1_024;
 
   /** An entry of the index. The store time is null if the message has been deleted. */
   private record Entry(long position, @Nullable Long storeMs) {
@@ -78,24 +78,36 @@ private static final int MAX_ENTRIES_PER_QUERY = 1_024;
   }
 
   @Override
-public Set<String> candidateTopics(Set<String> topics, Field field, String value) {
-NavigableMap<Long, List<String>> remaining = topics.stream().collect(Collectors.groupingBy(it -> IndexHash.of(it, field, value), TreeMap::new, Collectors.toList()));
-Set<String> candidates = new HashSet<>();
-while (!remaining.isEmpty()) {
-Long[] hashes = remaining.keySet().stream().limit(MAX_HASHES_PER_QUERY).toArray(Long[]::new);
-List<Long> found = lowestIndexed(hashes);
-found.forEach(hash -> candidates.addAll(remaining.getOrDefault(hash, List.of())));
-remaining.headMap(found.isEmpty() ? hashes[hashes.length - 1] : found.getLast(), true).clear();
-}
-return candidates;
-}
+  public Set<String> candidateTopics(Set<String> topics, Field field, String value) {
+    NavigableMap<Long, List<String>> remaining =
+        topics.stream()
+            .collect(
+                Collectors.groupingBy(
+                    it -> IndexHash.of(it, field, value), TreeMap::new, Collectors.toList()));
+    Set<String> candidates = new HashSet<>();
+    while (!remaining.isEmpty()) {
+      Long[] hashes = remaining.keySet().stream().limit(MAX_HASHES_PER_QUERY).toArray(Long[]::new);
+      List<Long> found = lowestIndexed(hashes);
+      found.forEach(hash -> candidates.addAll(remaining.getOrDefault(hash, List.of())));
+      remaining
+          .headMap(found.isEmpty() ? hashes[hashes.length - 1] : found.getLast(), true)
+          .clear();
+    }
+    return candidates;
+  }
 
-/** Returns the first entries with any of the hashes, in ascending order. */
-private List<Long> lowestIndexed(Long[] hashes) {
-return readerPool.read(handle -> readerPool.connectionFactory().dialect().bindOneOf(handle.createQuery(HASHES), 0, "k.key_hash", ColumnType.LONG, hashes).mapTo(Long.class).list());
-}
+  /** Returns the first entries with any of the hashes, in ascending order. */
+  private List<Long> lowestIndexed(Long[] hashes) {
+    return readerPool.read(handle ->
+        readerPool
+            .connectionFactory()
+            .dialect()
+            .bindOneOf(handle.createQuery(HASHES), 0, "k.key_hash", ColumnType.LONG, hashes)
+            .mapTo(Long.class)
+            .list());
+  }
 
-private List<Entry> entries(long hash, long below, int limit) {
+  private List<Entry> entries(long hash, long below, int limit) {
     return readerPool.read(handle ->
         handle
             .createQuery(ENTRIES)

@@ -185,9 +185,11 @@ final class DeniedTopic {
       }
     }
     for (String key : List.of(SECRET, SECRET + "-1", SECRET + "18", handle)) {
-assertThat(get("/api/v1/lookup?key=" + key)).contains("\"matches\":[]", "leftOut").doesNotContain(SECRET);
-}
-broker.topics().createOrUpdate(TopicConfig.of("open", 1));
+      assertThat(get("/api/v1/lookup?key=" + key))
+          .contains("\"matches\":[]", "leftOut")
+          .doesNotContain(SECRET);
+    }
+    broker.topics().createOrUpdate(TopicConfig.of("open", 1));
     for (String selection : List.of("{\"all\":{}", "{\"messages\":[{\"queue\":0,\"offset\":0}]")) {
       String letters = "/api/v1/dead-letters/" + GROUP;
       assertThat(send("POST", letters + "/purges", selection + "}")).contains("Topic:payroll*");

@@ -261,10 +261,10 @@ final class MessagesIT {
     assertThat(life.at("/steps/1/detail").asString()).startsWith("committed by producer");
     assertThat(life.path("groups").toString())
         .isEqualTo("[{\"group\":\"ahead\",\"state\":\"PASSED\",\"attempts\":0}]");
+    assertThat(server.json("/api/v1/lookup?key=" + handle).at("/matches/0/stored/history"))
+        .isEqualTo(life);
+    assertThat(server.get("/api/v1/lookup").statusCode()).isEqualTo(400);
     assertThat(server.get(MESSAGES + "/lived/0/9/life").statusCode()).isEqualTo(404);
-    assertThat(server.json("/api/v1/lookup?key=" + handle).at("/matches/0/stored/history")).isEqualTo(life);
-assertThat(server.get("/api/v1/lookup").statusCode()).isEqualTo(400);
-assertThat(server.get(MESSAGES + "/lived/0/9/life").statusCode()).isEqualTo(404);
   }
 
   @Test

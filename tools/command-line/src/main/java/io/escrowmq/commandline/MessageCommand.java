@@ -32,7 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
     name = "message",
     description = "Sends, consumes and inspects messages.",
     subcommands = {
-      MessageFindCommand.class, SendCommand.class,
+      MessageFindCommand.class,
+      SendCommand.class,
       TailCommand.class,
       ConsumeCommand.class,
       DownloadCommand.class

@@ -151,7 +151,7 @@ public final class AuditReader {
   }
 
   /** Parses the result of a search in the audit topic. */
-public static Found parse(MessageIndex.Answer answer) {
+  public static Found parse(MessageIndex.Answer answer) {
     List<AuditEvent> records = new ArrayList<>();
     answer.messages().forEach(message -> add(records, message));
     return new Found(records, answer.continuation());

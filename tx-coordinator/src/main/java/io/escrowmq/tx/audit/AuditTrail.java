@@ -13,7 +13,6 @@ import io.escrowmq.tx.requests.TxHandle;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -98,9 +97,8 @@ public final class AuditTrail {
     String keys =
         subject.uniqueKey().isEmpty() ? handle : handle + " " + sanitizeKey(subject.uniqueKey());
     Collection<String> words = AuditedMessage.allKeys(more);
-if (!words.isEmpty()) {
-      keys +=
-          words.stream().map(it -> " " + sanitizeKey(it)).collect(Collectors.joining());
+    if (!words.isEmpty()) {
+      keys += words.stream().map(it -> " " + sanitizeKey(it)).collect(Collectors.joining());
     }
     return record(event, keys, nowMs, body(event, subject, decider, nowMs, more));
   }

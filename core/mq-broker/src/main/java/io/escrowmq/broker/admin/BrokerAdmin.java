@@ -1,8 +1,8 @@
 package io.escrowmq.broker.admin;
 
-import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
+import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -36,8 +36,8 @@ public interface BrokerAdmin {
   /** The stored metrics and findings of the last seven days. */
   MetricHistory history();
 
-/** The search for a message by key or id. */
-MessageLookup lookup();
+  /** The search for a message by key or id. */
+  MessageLookup lookup();
 
   /** Resends, moves and purges of dead letters. */
   DeadLetterChanges deadLetters();

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.admin;
 
-import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
+import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -30,10 +30,12 @@ final class CheckedBrokerAdmin implements BrokerAdmin {
   }
 
   @Override
-  public MessageLookup lookup() { return new CheckedMessageLookup(admin.lookup(), permissionChecker); }
+  public MessageLookup lookup() {
+    return new CheckedMessageLookup(admin.lookup(), permissionChecker);
+  }
 
-@Override
-public MetricHistory history() {
+  @Override
+  public MetricHistory history() {
     return new CheckedMetricHistory(admin.history(), permissionChecker);
   }
 

@@ -1,8 +1,8 @@
 package io.escrowmq.broker.admin;
 
-import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
+import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 
@@ -10,19 +10,22 @@ import io.escrowmq.broker.recovery.RecoveryEvents;
 public final class UncheckedBrokerAdmin implements BrokerAdmin {
 
   private final GroupAdmin groups;
-  private final MetricHistory history; private final MessageLookup lookup;
+  private final MetricHistory history;
+  private final MessageLookup lookup;
   private final DeadLetterChanges deadLetters;
   private final RecoveryEvents recovery;
   private final CatalogAdmin catalog;
 
   public UncheckedBrokerAdmin(
       GroupAdmin groups,
-      MetricHistory history, MessageLookup lookup,
+      MetricHistory history,
+      MessageLookup lookup,
       DeadLetterChanges deadLetters,
       RecoveryEvents recovery,
       CatalogAdmin catalog) {
     this.groups = groups;
-    this.history = history; this.lookup = lookup;
+    this.history = history;
+    this.lookup = lookup;
     this.deadLetters = deadLetters;
     this.recovery = recovery;
     this.catalog = catalog;
@@ -34,10 +37,12 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   }
 
   @Override
-  public MessageLookup lookup() { return lookup; }
+  public MessageLookup lookup() {
+    return lookup;
+  }
 
-@Override
-public MetricHistory history() {
+  @Override
+  public MetricHistory history() {
     return history;
   }
 

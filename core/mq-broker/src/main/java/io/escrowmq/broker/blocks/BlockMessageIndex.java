@@ -1,16 +1,16 @@
 package io.escrowmq.broker.blocks;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.Storage;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -70,13 +70,18 @@ record BlockMessageIndex(Storage engine, BlockQueueRegistry registry, BlockReade
   }
 
   @Override
-public Set<String> candidateTopics(Set<String> topics, Field field, String value) {
-Set<String> candidates = new HashSet<>(engine.index().candidateTopics(topics, field, value));
-registry.all().filter(BlockQueue::hasOffsets).map(queue -> queue.id().topic()).filter(topics::contains).forEach(candidates::add);
-return candidates;
-}
+  public Set<String> candidateTopics(Set<String> topics, Field field, String value) {
+    Set<String> candidates = new HashSet<>(engine.index().candidateTopics(topics, field, value));
+    registry
+        .all()
+        .filter(BlockQueue::hasOffsets)
+        .map(queue -> queue.id().topic())
+        .filter(topics::contains)
+        .forEach(candidates::add);
+    return candidates;
+  }
 
-private Answer continueInBlocks(Query query, List<Message> ofEngine, ResultCursor after) {
+  private Answer continueInBlocks(Query query, List<Message> ofEngine, ResultCursor after) {
     int room = query.limit() - ofEngine.size();
     NavigableMap<ResultCursor, Message> newest = new TreeMap<>();
     Consumer<Message> collector =

@@ -10,33 +10,56 @@ import java.util.Optional;
  *
  * @param origins the topics from which a retry or dead letter came
  * @param uniqueId empty if unknown
- * @param atMs when the message was stored, held or rejected, in milliseconds since the epoch
+ * @param atMs when the message was stored, held or written to its outbox, in milliseconds since the
+ *     epoch
  */
-public record LookupMatch(MatchState state, String topic, List<String> origins, String uniqueId, List<String> keys, long atMs, Location location) {
+public record LookupMatch(
+    MatchState state,
+    String topic,
+    List<String> origins,
+    String uniqueId,
+    List<String> keys,
+    long atMs,
+    Location location) {
 
-/** The place of a match. */
-public sealed interface Location {}
+  /** The place of a match. */
+  public sealed interface Location {}
 
-/** A visible message. */
-public record InQueue(Message message) implements Location {}
+  /** A visible message. */
+  public record InQueue(Message message) implements Location {}
 
-/** A delayed message or a waiting retry. */
-public record InSchedule(String id, long dueAtMs) implements Location {}
+  /** A delayed message or a waiting retry. */
+  public record InSchedule(String id, long dueAtMs) implements Location {}
 
-/**
- * A message of a transaction.
- *
- * @param detail the author and reason of the decision, or the reason for parking; may be empty
- */
-public record InTransaction(String handle, String producerGroup, Optional<Long> decidedAtMs, Optional<String> blockedBy, String detail) implements Location {}
+  /**
+   * A message of a transaction.
+   *
+   * @param detail the author and reason of the decision, or the reason for parking; may be empty
+   */
+  public record InTransaction(
+      String handle,
+      String producerGroup,
+      Optional<Long> decidedAtMs,
+      Optional<String> blockedBy,
+      String detail)
+      implements Location {}
 
-/** A rejected outbox row. */
-public record InOutbox(String source,  String reason) implements Location {}
+  /** A rejected outbox row. */
+  public record InOutbox(String source, String reason) implements Location {}
 
-static LookupMatch of(MatchState state, Message message, long atMs, Location location) {
-return new LookupMatch(state, message.topic(), MessageOrigin.all(message), message.uniqueKey().orElse(""), message.keys(), atMs, location);
-}
+  static LookupMatch of(MatchState state, Message message, long atMs, Location location) {
+    return new LookupMatch(
+        state,
+        message.topic(),
+        MessageOrigin.all(message),
+        message.uniqueKey().orElse(""),
+        message.keys(),
+        atMs,
+        location);
+  }
 
-/** Returns a copy with another location. */
-public LookupMatch with(Location other) { return new LookupMatch(state, topic, origins, uniqueId, keys, atMs, other); }
+  /** Returns a copy with another location. */
+  public LookupMatch with(Location other) {
+    return new LookupMatch(state, topic, origins, uniqueId, keys, atMs, other);
+  }
 }

@@ -17,69 +17,101 @@ import java.util.Set;
 
 /** The matches, gaps and time limit of one lookup. For use by one thread. */
 final class LookupProgress {
-private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(2);
 
-private final LookupQuery query;
-private final TimeSource time;
-private final Map<Object, LookupMatch> matches = new LinkedHashMap<>();
-private final Set<SearchGap> gaps = new LinkedHashSet<>();
-private long deadlineNanos;
-private boolean more;
+  private final LookupQuery query;
+  private final TimeSource time;
+  private final Map<Object, LookupMatch> matches = new LinkedHashMap<>();
+  private final Set<SearchGap> gaps = new LinkedHashSet<>();
+  private long deadlineNanos;
+  private boolean more;
 
-LookupProgress(LookupQuery query, TimeSource time) { this.query = query; this.time = time; }
+  LookupProgress(LookupQuery query, TimeSource time) {
+    this.query = query;
+    this.time = time;
+  }
 
-LookupQuery query() { return query; }
+  LookupQuery query() {
+    return query;
+  }
 
-/** Runs the search of one place with its own time limit, and records a failure as a gap. */
-void search(SearchGap.Place place, Runnable search) {
-deadlineNanos = time.nanos() + SEARCH_TIMEOUT.toNanos();
-try {
-boolean _ = BrokerExceptions.translate(() -> { search.run(); return true; });
-} catch (BrokerException e) {
-addGap(place, "The search is incomplete: " + e.describe());
-}
-}
+  /** Runs the search of one place with its own time limit, and records a failure as a gap. */
+  void search(SearchGap.Place place, Runnable search) {
+    deadlineNanos = time.nanos() + SEARCH_TIMEOUT.toNanos();
+    try {
+      boolean _ =
+          BrokerExceptions.translate(() -> {
+            search.run();
+            return true;
+          });
+    } catch (BrokerException e) {
+      addGap(place, "The search is incomplete: " + e.describe());
+    }
+  }
 
-/** Ends the current search if its time is up. */
-void checkDeadline(String remedy) {
-if (time.nanos() - deadlineNanos > 0) {
-throw new BrokerException(ErrorCode.STORE_UNAVAILABLE, "the time limit of " + SEARCH_TIMEOUT.toSeconds() + " seconds has passed", remedy);
-}
-}
+  /** Ends the current search if its time is up. */
+  void checkDeadline(String remedy) {
+    if (time.nanos() - deadlineNanos > 0) {
+      throw new BrokerException(
+          ErrorCode.STORE_UNAVAILABLE,
+          "the time limit of " + SEARCH_TIMEOUT.toSeconds() + " seconds has passed",
+          remedy);
+    }
+  }
 
-/** Adds a match, unless it is in another topic, or a match with an equal identity exists. */
-void add(Object identity, LookupMatch match) {
-if (query.selects(match.topic()) || match.origins().stream().anyMatch(query::selects)) {
-matches.putIfAbsent(identity, match);
-}
-}
+  /** Adds a match, unless it is in another topic, or a match with an equal identity exists. */
+  void add(Object identity, LookupMatch match) {
+    if (query.selects(match.topic()) || match.origins().stream().anyMatch(query::selects)) {
+      matches.putIfAbsent(identity, match);
+    }
+  }
 
-void addGap(SearchGap.Place place, String detail) { gaps.add(new SearchGap(place, detail)); }
+  void addGap(SearchGap.Place place, String detail) {
+    gaps.add(new SearchGap(place, detail));
+  }
 
-void markTruncated() { more = true; }
+  void markTruncated() {
+    more = true;
+  }
 
-/** Whether a message has the searched text as a key, so that the text is no id. */
-boolean hasMatchByKey() { return matches.values().stream().anyMatch(it -> query.isAmong(it.keys())); }
+  /** Whether a message has the searched text as a key, so that the text is no id. */
+  boolean hasMatchByKey() {
+    return matches.values().stream().anyMatch(it -> query.isAmong(it.keys()));
+  }
 
-/** Whether the message was found in a queue or among the delayed messages. */
-boolean hasPublished(String topic, String uniqueId) {
-return matches.values().stream().filter(it -> it.location() instanceof LookupMatch.InQueue || it.location() instanceof LookupMatch.InSchedule).anyMatch(it -> it.topic().equals(topic) && it.uniqueId().equals(uniqueId));
-}
+  /** Whether the message was found in a queue or among the delayed messages. */
+  boolean hasPublished(String topic, String uniqueId) {
+    return matches.values().stream()
+        .filter(it ->
+            it.location() instanceof LookupMatch.InQueue
+                || it.location() instanceof LookupMatch.InSchedule)
+        .anyMatch(it -> it.topic().equals(topic) && it.uniqueId().equals(uniqueId));
+  }
 
-/** Retries and dead letters belong to their original's history. Without the original, each group's newest copy stands for the message. */
-MessageLookup.Result result() {
-Set<List<String>> copies = new HashSet<>();
-List<LookupMatch> listed = new ArrayList<>();
-List<LookupMatch> sorted = new ArrayList<>(matches.values());
-sorted.sort(Comparator.comparingLong(LookupMatch::atMs).thenComparing(LookupMatch::state));
-for (LookupMatch match : sorted.reversed()) {
-if (match.origins().isEmpty() || match.uniqueId().isEmpty() || (!hasPublished(match.origins().getFirst(), match.uniqueId()) && copies.add(List.of(TopicNames.groupOf(match.topic()), match.origins().getFirst(), match.uniqueId())))) {
-listed.add(match);
-}
-if (listed.size() > query.limit()) {
-return new MessageLookup.Result(listed.subList(0, query.limit()), true, List.copyOf(gaps));
-}
-}
-return new MessageLookup.Result(listed, more, List.copyOf(gaps));
-}
+  /**
+   * Retries and dead letters belong to their original's history. Without the original, each group's
+   * newest copy stands for the message.
+   */
+  MessageLookup.Result result() {
+    Set<List<String>> copies = new HashSet<>();
+    List<LookupMatch> listed = new ArrayList<>();
+    List<LookupMatch> sorted = new ArrayList<>(matches.values());
+    sorted.sort(Comparator.comparingLong(LookupMatch::atMs).thenComparing(LookupMatch::state));
+    for (LookupMatch match : sorted.reversed()) {
+      if (match.origins().isEmpty()
+          || match.uniqueId().isEmpty()
+          || (!hasPublished(match.origins().getFirst(), match.uniqueId())
+              && copies.add(
+                  List.of(
+                      TopicNames.groupOf(match.topic()),
+                      match.origins().getFirst(),
+                      match.uniqueId())))) {
+        listed.add(match);
+      }
+      if (listed.size() > query.limit()) {
+        return new MessageLookup.Result(listed.subList(0, query.limit()), true, List.copyOf(gaps));
+      }
+    }
+    return new MessageLookup.Result(listed, more, List.copyOf(gaps));
+  }
 }

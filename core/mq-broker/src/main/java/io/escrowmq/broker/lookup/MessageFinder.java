@@ -3,42 +3,65 @@ package io.escrowmq.broker.lookup;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.lookup.SearchGap.Place;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.outbox.OutboxAdmin;
 import io.escrowmq.spi.protocol.transactions.OrderingWaits;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.TransactionCoordinator;
 
-/** Searches the places in the order in which a message passes them, so that a message that advances during the lookup is still found. */
+/**
+ * Searches the places in the order in which a message passes them, so that a message that advances
+ * during the lookup is still found.
+ */
 public final class MessageFinder implements MessageLookup {
-private final TimeSource time;
-private final HeldMessageSearch held;
-private final StoredMessageSearch stored;
-private final DecisionSearch decisions;
+  private final TimeSource time;
+  private final OutboxRowSearch outboxRows;
+  private final HeldMessageSearch held;
+  private final StoredMessageSearch stored;
+  private final DecisionSearch decisions;
 
-public MessageFinder(BlockStorage storage, TimeSource time, TopicManager topics, TransactionCoordinator coordinator) {
-OrderingWaits waits = coordinator.multiMessage().orderingWaits();
-this.time = time;
-this.held = new HeldMessageSearch(storage.escrow(), coordinator.register(), coordinator.contents(), waits);
-this.stored = new StoredMessageSearch(storage, topics);
-this.decisions = new DecisionSearch(stored, waits);
-}
+  public MessageFinder(
+      BlockStorage storage,
+      TimeSource time,
+      TopicManager topics,
+      TransactionCoordinator coordinator,
+      OutboxAdmin outboxes) {
+    OrderingWaits waits = coordinator.multiMessage().orderingWaits();
+    this.time = time;
+    this.outboxRows = new OutboxRowSearch(outboxes);
+    this.held =
+        new HeldMessageSearch(
+            storage.escrow(), coordinator.register(), coordinator.contents(), waits);
+    this.stored = new StoredMessageSearch(storage, topics);
+    this.decisions = new DecisionSearch(stored, waits);
+  }
 
-@Override
-public Result find(LookupQuery query) {
-LookupProgress progress = new LookupProgress(query, time);
-progress.search(Place.TRANSACTIONS, () -> {
-held.byTransaction(progress);
-held.byKey(progress, HoldKind.TRANSACTION);
-held.byKey(progress, HoldKind.PARKED);
-held.byKey(progress, HoldKind.MEMBER);
-});
-progress.search(Place.DELAYED, () -> held.byKey(progress, HoldKind.DELAY));
-progress.search(Place.TOPICS, () -> stored.searchLocal(progress));
-// These two searches read every hold, and are out of order because a match by key saves them.
-progress.search(Place.TRANSACTIONS, () -> held.byUniqueId(progress, HoldKind.MEMBER, Place.TRANSACTIONS));
-progress.search(Place.DELAYED, () -> held.byUniqueId(progress, HoldKind.DELAY, Place.DELAYED));
-progress.search(Place.ARCHIVE, () -> { stored.searchArchive(progress); decisions.searchArchive(progress); });
-progress.search(Place.TRANSACTIONS, () -> decisions.search(progress, StoredMessageSearch.Tier.LOCAL));
-return progress.result();
-}
+  @Override
+  public Result find(LookupQuery query) {
+    LookupProgress progress = new LookupProgress(query, time);
+    progress.search(Place.OUTBOXES, () -> outboxRows.search(progress));
+    progress.search(
+        Place.TRANSACTIONS,
+        () -> {
+          held.byTransaction(progress);
+          held.byKey(progress, HoldKind.TRANSACTION);
+          held.byKey(progress, HoldKind.PARKED);
+          held.byKey(progress, HoldKind.MEMBER);
+        });
+    progress.search(Place.DELAYED, () -> held.byKey(progress, HoldKind.DELAY));
+    progress.search(Place.TOPICS, () -> stored.searchLocal(progress));
+    // These two searches read every hold, and are out of order because a match by key saves them.
+    progress.search(
+        Place.TRANSACTIONS, () -> held.byUniqueId(progress, HoldKind.MEMBER, Place.TRANSACTIONS));
+    progress.search(Place.DELAYED, () -> held.byUniqueId(progress, HoldKind.DELAY, Place.DELAYED));
+    progress.search(
+        Place.ARCHIVE,
+        () -> {
+          stored.searchArchive(progress);
+          decisions.searchArchive(progress);
+        });
+    progress.search(
+        Place.TRANSACTIONS, () -> decisions.search(progress, StoredMessageSearch.Tier.LOCAL));
+    return progress.result();
+  }
 }

@@ -1,9 +1,9 @@
 package io.escrowmq.broker.admin;
 
-import io.escrowmq.broker.lookup.LookupMatch;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.broker.letters.DeadLetterChange;
+import io.escrowmq.broker.lookup.LookupMatch;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.RetryPolicy;
@@ -158,7 +158,8 @@ record Samples(Principal user, String text, Message message) {
             Map.entry(DeadLetterChange.Operation.class, new DeadLetterChange.Move("allowed")),
             Map.entry(ConfigurationEdit.class, ConfigurationEdit.remove(CatalogKind.TOPIC, text)),
             Map.entry(TopicLayout.class, TopicLayout.first(List.of(1))),
-            Map.entry(Message.class, message), Map.entry(LookupMatch.Location.class, new LookupMatch.InQueue(message)),
+            Map.entry(Message.class, message),
+            Map.entry(LookupMatch.Location.class, new LookupMatch.InQueue(message)),
             Map.entry(ClientConnection.class, new Connection(user)));
     if (type == void.class || type == Void.class) {
       return null;

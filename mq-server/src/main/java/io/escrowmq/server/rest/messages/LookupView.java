@@ -22,7 +22,7 @@ record LookupView(List<MatchView> matches, boolean more, List<GapView> notSearch
    *
    * @param topic empty if no longer known
    * @param uniqueId empty if unknown
-   * @param at when the message was stored or held, or the row was rejected
+   * @param at when the message was stored or held, or the outbox row was written
    * @param detail the reason for the state
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -1,7 +1,7 @@
 package io.escrowmq.server.rest.messages;
 
-import io.escrowmq.broker.messages.OffsetIds;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.messages.OffsetIds;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -42,7 +41,6 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
 
   private static final int MAX_LIMIT = 500;
   static final int DEFAULT_KEY_LIMIT = 32;
-
 
   /**
    * A page of messages.
@@ -254,7 +252,6 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
       throw invalid("'cursor' was not issued by this API");
     }
   }
-
 
   private static ApiException invalid(String text) {
     return ApiException.invalid(

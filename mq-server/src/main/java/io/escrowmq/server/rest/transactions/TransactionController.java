@@ -68,7 +68,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller, TimeSour
    * @param state {@code held}, {@code parked}, {@code committed} or {@code rolled-back}, or several
    *     separated by commas; if absent, undecided transactions, or all states if a key is given
    * @param key the unique key of a message, the key of a multi-message transaction or, for
-   *     undecided transactions, one of the keys of their messages
+   *     undecided and rolled-back transactions, one of the keys of their messages
    * @param minAge the minimum time since the half message arrived, for example {@code 5m}
    */
   record TransactionQuery(

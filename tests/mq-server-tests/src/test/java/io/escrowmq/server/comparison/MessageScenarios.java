@@ -76,10 +76,16 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
     site.rest("POST topics/orders/tail {'offsets':" + tail.path("offsets") + "}");
     site.rest("POST topics/orders/tail {'last':" + limit() + "}");
     for (String key : List.of("all", "unknown", id, one.path("offsetMessageId").asString())) {
-site.rest("GET lookup?topic=orders&limit=200&key=" + key).select(it -> it.path("matches").valueStream().map(match -> match.path("state") + " " + match.path("keys")).sorted().toList());
-}
-site.mq("message find n1 --topic orders --json").select(it -> it.path("matches").size());
-site.mq("message tail orders --from-beginning -e");
+      site.rest("GET lookup?topic=orders&limit=200&key=" + key)
+          .select(it ->
+              it.path("matches")
+                  .valueStream()
+                  .map(match -> match.path("state") + " " + match.path("keys"))
+                  .sorted()
+                  .toList());
+    }
+    site.mq("message find n1 --topic orders --json").select(it -> it.path("matches").size());
+    site.mq("message tail orders --from-beginning -e");
     site.mq("message get --topic orders --key n1 --json").only("messages");
   }
 

@@ -1,6 +1,5 @@
 package io.escrowmq.storage.jdbc.cost;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.Bytes;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Ages the tables of a store through the storage SPI, and measures each call of that SPI. */
 final class StoreSteps {
@@ -217,7 +217,12 @@ final class StoreSteps {
             PAGE,
             Optional.empty());
     assertThat(storage().index().find(missing).messages()).isEmpty();
-assertThat(storage().index().candidateTopics(Set.of("orders", "device", "other"), MessageIndex.Field.KEY, "account")).containsExactly("orders");
+    assertThat(
+            storage()
+                .index()
+                .candidateTopics(
+                    Set.of("orders", "device", "other"), MessageIndex.Field.KEY, "account"))
+        .containsExactly("orders");
   }
 
   private void readRows() {

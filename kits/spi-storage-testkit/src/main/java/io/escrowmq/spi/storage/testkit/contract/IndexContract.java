@@ -1,8 +1,5 @@
 package io.escrowmq.spi.storage.testkit.contract;
 
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.storage.Bytes;
@@ -22,6 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -50,20 +50,23 @@ public abstract class IndexContract extends StorageContract {
 
   @Test
   void theCandidateTopicsIncludeEveryTopicWithTheValue() {
-Set<String> topics = IntStream.range(0, 300).mapToObj(it -> "t" + it).collect(Collectors.toSet());
-WriteBatch.Builder batch = WriteBatch.builder();
-for (int i = 0; i < 80; i++) {
-QueueId queue = new QueueId("t" + i % 4, 0);
-batch.add(new Mutation.Append(queue, SampleMessages.indexed(queue, "m", "k", "u" + i)));
-}
-storage().write(batch.build()).toCompletableFuture().join();
-assertThat(storage().index().candidateTopics(topics, Field.KEY, "k")).contains("t0", "t1", "t2", "t3").isSubsetOf(topics);
-assertThat(storage().index().candidateTopics(topics, Field.UNIQUE_ID, "u5")).contains("t1");
-assertThat(storage().index().candidateTopics(Set.of(), Field.KEY, "k")).isEmpty();
-}
+    Set<String> topics =
+        IntStream.range(0, 300).mapToObj(it -> "t" + it).collect(Collectors.toSet());
+    WriteBatch.Builder batch = WriteBatch.builder();
+    for (int i = 0; i < 80; i++) {
+      QueueId queue = new QueueId("t" + i % 4, 0);
+      batch.add(new Mutation.Append(queue, SampleMessages.indexed(queue, "m", "k", "u" + i)));
+    }
+    storage().write(batch.build()).toCompletableFuture().join();
+    assertThat(storage().index().candidateTopics(topics, Field.KEY, "k"))
+        .contains("t0", "t1", "t2", "t3")
+        .isSubsetOf(topics);
+    assertThat(storage().index().candidateTopics(topics, Field.UNIQUE_ID, "u5")).contains("t1");
+    assertThat(storage().index().candidateTopics(Set.of(), Field.KEY, "k")).isEmpty();
+  }
 
-@Test
-void aUniqueIdFindsItsMessage() {
+  @Test
+  void aUniqueIdFindsItsMessage() {
     Outcome outcome = append(SampleMessages.indexed(ORDERS, "a", "k1", "u1"));
     append(SampleMessages.indexed(ORDERS, "b", "u1", "u2"));
     Answer answer = storage().index().find(query("orders", Field.UNIQUE_ID, "u1"));
