@@ -1,5 +1,5 @@
 // @ts-check
-import {broker, request} from '../app/api.js';
+import {ALL_BROKERS, broker, request} from '../app/api.js';
 import {command} from '../app/commands.js';
 import {t} from '../app/i18n.js';
 import {html, useState} from '../app/preact.js';
@@ -23,9 +23,10 @@ const MAX_PER_REQUEST = 1000;
 export function DecideTogether({which, close}) {
   const [decision, setDecision] = useState('rollback');
   const {state, group, topic, key, proposed} = which;
-  const query = {key}; // a key covers all brokers, as in the list
+  const query = {broker: key && ALL_BROKERS}; // a key covers all brokers, as in the list
+  const all = Object.fromEntries(Object.entries(which).filter(([, value]) => value !== ''));
   const preview = /** @type {Foreseen<ManyTransactions>} */ (
-    usePreview('POST', DECISIONS, {query, body: {decision, all: which}}));
+    usePreview('POST', DECISIONS, {query, body: {decision, all}}));
   const {data} = preview;
   const why = useReason(({reason, operator}) => command(['tx', decision], [], {
     all: '', state, group, topic, key, proposed: proposed ? '' : undefined, reason, as: operator,

@@ -2,6 +2,7 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.members.RebalanceNotifier;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -28,6 +29,23 @@ final class GroupsTest {
   @AfterEach
   void close() {
     fixture.close();
+  }
+
+  @Test
+  void aRequestKeepsAGroupInUseUnlessItsMemberHasLeft() {
+    fixture.topic("t", 1);
+    PopFixture consumer = new PopFixture(fixture, "g", "t");
+    var groups = BrokerAdmin.of(fixture.broker).groups();
+    beat(one, "client");
+    consumer.pop(1, 1_000);
+    fixture.broker.groups().connectionClosed(one);
+    assertThat(groups.previewDeletion("g").inUseForMs()).isZero();
+
+    consumer.pop(1, 1_000);
+    fixture.pass(Duration.ofSeconds(44));
+    assertThat(groups.previewDeletion("g").inUseForMs()).isEqualTo(1_000);
+    fixture.pass(Duration.ofSeconds(1));
+    assertThat(groups.previewDeletion("g").inUseForMs()).isZero();
   }
 
   /** Four that start one after the other: the first shares its queues at once, not after them. */

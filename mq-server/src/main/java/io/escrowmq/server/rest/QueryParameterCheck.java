@@ -30,7 +30,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 /**
  * Checks the query parameters that a route would ignore. A parameter that resembles a known one, or
  * asks for a safeguard, is refused. Any other is named in a response header, because existing
- * programs may send it.
+ * programs may send it, unless {@link DestructiveRequestCheck} has refused the request.
  */
 @Component
 public final class QueryParameterCheck implements HandlerInterceptor, WebMvcConfigurer {
@@ -96,12 +96,16 @@ public final class QueryParameterCheck implements HandlerInterceptor, WebMvcConf
     }
   }
 
+  /** Returns the safeguard for which a name, perhaps misspelt, asks. */
+  static Optional<String> safeguardOf(String name) {
+    return PreviewParameters.matches(name)
+        ? Optional.of("preview")
+        : SpellingSuggestions.misspelt(name, List.of("expected"));
+  }
+
   private static void refuseIgnoredSafeguard(Parameter parameter, Set<String> known) {
     String name = parameter.name();
-    Optional<String> safeguard =
-        PreviewParameters.matches(name)
-            ? Optional.of("preview")
-            : SpellingSuggestions.misspelt(name, List.of("expected"));
+    Optional<String> safeguard = safeguardOf(name);
     if (safeguard.isEmpty() || parameter.value().equals("false")) {
       return;
     }
@@ -122,7 +126,7 @@ public final class QueryParameterCheck implements HandlerInterceptor, WebMvcConf
     }
   }
 
-  private static void refuseMisspelling(String name, Set<String> known) {
+  static void refuseMisspelling(String name, Set<String> known) {
     if (!known.contains(name)) {
       Optional<String> intended = SpellingSuggestions.misspelt(name, known);
       if (intended.isPresent()) {

@@ -140,7 +140,9 @@ final class RestRightsTableIT {
             .replace("{group}", GROUP)
             .replaceAll("\\{.*?}|\\*\\*", TOPIC);
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(server.url() + path + "?group=" + GROUP))
+        HttpRequest.newBuilder(
+                URI.create(
+                    server.url() + path + (route.startsWith("GET") ? "?group=" + GROUP : "")))
             .header("Content-Type", "application/json")
             .method(
                 route.substring(0, route.indexOf(' ')),

@@ -66,6 +66,10 @@ final class BulkDecision {
    * handles, for {@code --all} and for {@code --preview}.
    */
   @Nullable String single() {
+    if (!all && (proposed || !filterOptions.query().isEmpty())) {
+      throw CliException.usage(
+          "filters apply only to --all", "Pass either transaction handles, or --all with filters.");
+    }
     return !all && !preview && handles != null && handles.size() == 1 ? handles.getFirst() : null;
   }
 

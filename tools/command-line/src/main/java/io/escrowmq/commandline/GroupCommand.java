@@ -5,6 +5,8 @@ import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.GroupReport;
 import io.escrowmq.commandline.text.RestFields;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -251,8 +253,29 @@ final class GroupCommand extends ParentCommand {
       changeOptions.confirmation.require("delete " + what + "?", group + " was not deleted");
       query.put("expected", loss.path("messages").asLong());
     }
+    awaitUnused(api, group, loss.path("inUseForMs").asLong(0));
     api.send("DELETE", path(group) + AdminApiClient.queryString(query), null);
     return api.done("deleted " + what);
+  }
+
+  /**
+   * Waits until the last request of a stopped consumer has expired, or a further request arrives.
+   */
+  private static void awaitUnused(AdminApiClient api, String group, long inUseForMs) {
+    if (inUseForMs > 0) {
+      api.err()
+          .println(
+              "mq: waiting up to %s s to see whether the group's consumers have stopped"
+                  .formatted(Math.ceilDiv(inUseForMs, 1_000)));
+      api.err().flush();
+    }
+    long beforeMs = Long.MAX_VALUE;
+    long leftMs = inUseForMs;
+    while (leftMs > 0 && leftMs < beforeMs) {
+      TimeSource.system().sleep(Duration.ofSeconds(1));
+      beforeMs = leftMs;
+      leftMs = api.send("DELETE", path(group) + "?preview=true", null).path("inUseForMs").asLong(0);
+    }
   }
 
   private static String path(String group) {

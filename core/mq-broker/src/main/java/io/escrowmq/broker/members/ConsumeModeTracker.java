@@ -74,6 +74,25 @@ public final class ConsumeModeTracker {
         .toList();
   }
 
+  /** Records that a consumer, after a request, still waits for the topic's messages. */
+  public void recordWait(String group, String topic) {
+    TopicUse use = groups.getOrDefault(group, Map.of()).get(topic);
+    if (use != null) {
+      use.renew(time.steadyMs());
+    }
+  }
+
+  void onLastMemberLeft(String group) {
+    groups.getOrDefault(group, Map.of()).values().forEach(TopicUse::end);
+  }
+
+  long inUseForMs(String group) {
+    long nowMs = time.steadyMs();
+    return groups.getOrDefault(group, Map.of()).values().stream()
+        .mapToLong(it -> it.remainingMs(nowMs))
+        .reduce(0, Math::max);
+  }
+
   /** Forgets the topics that their groups no longer read. */
   public void expire() {
     long nowMs = time.steadyMs();
@@ -90,6 +109,7 @@ public final class ConsumeModeTracker {
     private long lastRequestMs;
     private long lastChangeMs;
     private int recentChanges;
+    private boolean ended;
 
     TopicUse(Mode mode, long nowMs) {
       this.lastMode = mode;
@@ -97,7 +117,7 @@ public final class ConsumeModeTracker {
     }
 
     synchronized boolean becomesMixed(Mode mode, long nowMs) {
-      lastRequestMs = nowMs;
+      renew(nowMs);
       if (mode == lastMode) {
         return false;
       }
@@ -106,6 +126,19 @@ public final class ConsumeModeTracker {
       lastChangeMs = nowMs;
       lastMode = mode;
       return !wasMixed && isMixed(nowMs);
+    }
+
+    synchronized void renew(long nowMs) {
+      lastRequestMs = nowMs;
+      ended = false;
+    }
+
+    synchronized void end() {
+      ended = true;
+    }
+
+    synchronized long remainingMs(long nowMs) {
+      return ended ? 0 : MODE_TIMEOUT_MS - (nowMs - lastRequestMs);
     }
 
     synchronized Mode lastMode() {

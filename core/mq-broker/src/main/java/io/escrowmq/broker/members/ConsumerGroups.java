@@ -134,6 +134,7 @@ public final class ConsumerGroups {
         gone = sharedIds.left(group, member);
         if (members.isEmpty()) {
           groups.remove(group);
+          modes.onLastMemberLeft(group);
         }
       }
     }
@@ -184,6 +185,15 @@ public final class ConsumerGroups {
    */
   public boolean isActive(String group) {
     return online(group) || !modes.activeTopics(group).isEmpty();
+  }
+
+  /**
+   * Returns the time for which a recent request keeps a group without members in use, or 0.
+   * Requests from before the last member left do not count, so that a stopped application's group
+   * is free at once.
+   */
+  public long inUseForMs(String group) {
+    return online(group) ? 0 : modes.inUseForMs(group);
   }
 
   public boolean online(String group) {

@@ -136,7 +136,11 @@ final class BrokerGroupAdmin implements GroupAdmin {
                 .mapToLong(queue -> storage.log().bounds(queue).size())
                 .sum());
     return new DeletionEffect(
-        deadLetters, status.lag() - unread, unread, registry.consumers().members(group));
+        deadLetters,
+        status.lag() - unread,
+        unread,
+        registry.consumers().members(group),
+        registry.consumers().inUseForMs(group));
   }
 
   private static boolean isRetryOf(String group, String topic) {

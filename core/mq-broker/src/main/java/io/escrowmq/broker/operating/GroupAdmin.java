@@ -55,8 +55,11 @@ public interface GroupAdmin {
    * @param retries the number of pending retries and resent dead letters, which are lost
    * @param unread the number of unconsumed messages that stay in their topics
    * @param members the clients that would create the group again
+   * @param inUseForMs the time for which a recent request keeps a group without members in use, or
+   *     0
    */
-  record DeletionEffect(long deadLetters, long retries, long unread, List<String> members) {}
+  record DeletionEffect(
+      long deadLetters, long retries, long unread, List<String> members, long inUseForMs) {}
 
   /**
    * The effect of a reset on one queue.

@@ -189,6 +189,7 @@ public final class PopService implements PopServices, PopLeases {
 
   @Override
   public CompletionStage<Boolean> hasMessages(PopRequest request) {
+    modesInUse.recordWait(request.consumerGroup(), request.topic());
     return translated(() ->
         start(request, Kind.CHECK_AVAILABLE)
             .thenApply(answer -> {

@@ -185,18 +185,25 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
   @Override
   public Operation<GroupConfig> planDeletion(CatalogObject<GroupConfig> stored) {
     String name = stored.name();
-    long lost = lossOfDeletion(name);
-    return Operation.deletion(
+    GroupWriteService groups = new GroupWriteService(scope);
+    GroupAdmin.DeletionEffect effect = groups.previewDeletion(name);
+    long lost = lossOfDeletion(effect);
+    String note =
+        "The group has not consumed %s messages, which stay in their topics."
+            .formatted(effect.unread());
+    return new Operation<>(
+        Map.of(),
+        true,
         TopicChanges.Loss.NONE.plus(lost, lost),
+        Optional.of(note).filter(_ -> effect.unread() > 0),
         maxUnread -> {
-          MessageLossGuard.requireUnread(maxUnread, lossOfDeletion(name));
+          MessageLossGuard.requireUnread(maxUnread, lossOfDeletion(groups.previewDeletion(name)));
           return ConfigurationEdit.remove(CatalogKind.GROUP, name);
         });
   }
 
-  private long lossOfDeletion(String name) {
-    GroupAdmin.DeletionEffect effect = new GroupWriteService(scope).previewDeletion(name);
-    MessageLossGuard.requireNoMembers(effect.members());
+  private static long lossOfDeletion(GroupAdmin.DeletionEffect effect) {
+    MessageLossGuard.requireUnused(effect.members(), effect.inUseForMs());
     return effect.deadLetters() + effect.retries();
   }
 }

@@ -74,6 +74,10 @@ record RouteResolver(ObjectProvider<RequestMappingHandlerMapping> mappings) {
 
   /** Returns the route of a request. Requests outside the REST API are handled by this server. */
   Route of(HttpServletRequest request) {
+    return handlerOf(request).map(Route::of).orElse(LOCAL_ROUTE);
+  }
+
+  Optional<HandlerMethod> handlerOf(HttpServletRequest request) {
     var _ =
         ServletRequestPathUtils.parseAndCache(
             request); // matching requires the parsed path in the request
@@ -82,8 +86,7 @@ record RouteResolver(ObjectProvider<RequestMappingHandlerMapping> mappings) {
         .filter(route -> route.getValue().getBeanType().isAnnotationPresent(RestController.class))
         .flatMap(route -> matching(route.getKey(), route.getValue(), request))
         .min((one, other) -> one.getKey().compareTo(other.getKey(), request))
-        .map(route -> Route.of(route.getValue()))
-        .orElse(LOCAL_ROUTE);
+        .map(Map.Entry::getValue);
   }
 
   private static Stream<Map.Entry<RequestMappingInfo, HandlerMethod>> matching(

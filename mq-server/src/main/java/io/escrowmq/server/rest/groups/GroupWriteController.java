@@ -143,6 +143,7 @@ record GroupWriteController(
 
   private ToLongBiFunction<QueueId, QueueBounds> target(Reset request) {
     String to = request.to() == null ? "" : request.to().toUpperCase(Locale.ROOT);
+    refuseIgnoredTime(request.at(), to);
     if (to.equals("OFFSET") || request.offset() != null) {
       return exactOffset(request);
     }
@@ -159,6 +160,12 @@ record GroupWriteController(
       default ->
           throw invalid("'to' must be EARLIEST, LATEST, TIME or OFFSET, not " + request.to());
     };
+  }
+
+  private static void refuseIgnoredTime(@Nullable String at, String to) {
+    if (at != null && !at.isBlank() && !to.equals("TIME")) {
+      throw invalid("'at' applies only when 'to' is TIME");
+    }
   }
 
   private static ToLongBiFunction<QueueId, QueueBounds> exactOffset(Reset request) {
@@ -278,9 +285,17 @@ record GroupWriteController(
    * @param unread the number of messages that the group has not received yet; they stay in their
    *     topics
    * @param members the members that must be stopped first
+   * @param inUseForMs the time for which the last receive request of a consumer that is no member
+   *     keeps the group in use; absent if there is no recent request
    */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
   record GroupLoss(
-      long messages, long deadLetters, long waitingForRetry, long unread, List<String> members) {
+      long messages,
+      long deadLetters,
+      long waitingForRetry,
+      long unread,
+      List<String> members,
+      @Nullable Long inUseForMs) {
 
     static GroupLoss ofAll(Collection<GroupLoss> parts) {
       return new GroupLoss(
@@ -288,18 +303,23 @@ record GroupWriteController(
           parts.stream().mapToLong(GroupLoss::deadLetters).sum(),
           parts.stream().mapToLong(GroupLoss::waitingForRetry).sum(),
           parts.stream().mapToLong(GroupLoss::unread).sum(),
-          parts.stream().flatMap(it -> it.members().stream()).distinct().sorted().toList());
+          parts.stream().flatMap(it -> it.members().stream()).distinct().sorted().toList(),
+          parts.stream()
+              .map(GroupLoss::inUseForMs)
+              .filter(Objects::nonNull)
+              .max(Long::compare)
+              .orElse(null));
     }
 
     void requireAccepted(@Nullable Long expected) {
-      MessageLossGuard.requireNoMembers(members);
+      MessageLossGuard.requireUnused(members, Objects.requireNonNullElse(inUseForMs, 0L));
       MessageLossGuard.require(expected, messages, "failed messages of the group");
     }
   }
 
   /**
-   * Deletes a group that has no members, together with its dead letters, its pending retries and
-   * its offsets.
+   * Deletes a group that is not in use, together with its dead letters, its pending retries and its
+   * offsets.
    */
   @DeleteMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
@@ -314,7 +334,8 @@ record GroupWriteController(
             effect.deadLetters(),
             effect.retries(),
             effect.unread(),
-            effect.members());
+            effect.members(),
+            effect.inUseForMs() > 0 ? (Long) effect.inUseForMs() : null);
     if (Boolean.TRUE.equals(request.preview())) {
       return ResponseEntity.ok(loss);
     }

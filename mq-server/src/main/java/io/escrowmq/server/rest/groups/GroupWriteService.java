@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -92,7 +93,8 @@ public final class GroupWriteService {
               Stream.concat(sum.members().stream(), part.members().stream())
                   .distinct()
                   .sorted()
-                  .toList());
+                  .toList(),
+              Math.max(sum.inUseForMs(), Objects.requireNonNullElse(part.inUseForMs(), 0L)));
     }
     return sum;
   }

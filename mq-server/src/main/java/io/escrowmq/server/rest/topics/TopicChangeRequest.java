@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The requested settings of a topic. An absent setting keeps its value or gets the default.
  *
  * @param queues the number of queues on each of the topic's brokers
+ * @param readQueues a minimum: a queue is readable while it is writable or has messages
  * @param brokers the brokers that take the topic's messages, or {@code ["all"]}. If absent, a new
  *     topic gets all brokers, and an existing topic keeps its brokers
  * @param type the attribute {@code message.type}, such as PRIORITY or FIFO

@@ -296,10 +296,10 @@ final class TopicController {
   }
 
   /**
-   * The messages that a change deletes or hides.
+   * The messages that a change deletes.
    *
-   * @param unread the number of these messages that some group has not received yet; all of them if
-   *     no group reads the topic
+   * @param unread the number of these messages that some group or device has not received yet; all
+   *     of them if no group reads the topic
    * @param delayed the number of these messages that wait for their delivery time or a retry
    * @param inTransactions the number of these messages that open transactions hold; the topic
    *     cannot be deleted while there are any

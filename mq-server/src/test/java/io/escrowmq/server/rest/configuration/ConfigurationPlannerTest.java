@@ -9,9 +9,12 @@ import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Role;
@@ -29,6 +32,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.mock.web.MockHttpServletRequest;
 
 final class ConfigurationPlannerTest {
 
@@ -291,6 +296,41 @@ final class ConfigurationPlannerTest {
     assertThat(apply(file).changes()).isEmpty();
     plan(file, true).apply(new ConfigurationRequest(null, null, true, null, null), time);
     assertThat(export()).doesNotContain("Topic:rates");
+  }
+
+  @Test
+  void aGroupIsNotPrunedWhileAConsumerWithoutMembershipUsesIt() {
+    apply("{topics: {orders: {queues: 1}}, groups: {booking: {}}}");
+    send("orders", 0);
+    broker
+        .consuming()
+        .popping()
+        .pop(
+            new PopRequest(
+                new RestCaller(new MockHttpServletRequest()).connection(),
+                "booking",
+                "orders",
+                PopRequest.ANY_QUEUE,
+                QueueStride.ALL,
+                1,
+                600_000,
+                0,
+                false,
+                Optional.empty(),
+                false,
+                ""))
+        .toCompletableFuture()
+        .join()
+        .close();
+    send("orders", 0);
+
+    assertThatThrownBy(() -> plan("groups: {}", true)).hasMessageContaining("would recreate");
+
+    time.advance(Duration.ofSeconds(45));
+    assertThat(plan("groups: {}", true).preview().notes())
+        .singleElement()
+        .asString()
+        .contains("2 messages");
   }
 
   @Test

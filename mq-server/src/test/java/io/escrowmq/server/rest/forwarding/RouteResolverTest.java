@@ -1,6 +1,8 @@
 package io.escrowmq.server.rest.forwarding;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.server.rest.AnsweredBy.RouteTarget;
 import io.escrowmq.server.rest.forwarding.RouteResolver.Route;
@@ -14,11 +16,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
 import org.springframework.core.type.filter.AnnotationTypeFilter;
+import org.springframework.mock.web.MockFilterChain;
 import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.mock.web.MockServletContext;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.support.GenericWebApplicationContext;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
+import org.springframework.web.util.UriComponentsBuilder;
 
 /** Checks for every route which server or broker answers it when servers share a store. */
 final class RouteResolverTest {
@@ -147,6 +152,64 @@ final class RouteResolverTest {
           }
         });
     assertThat(found).containsExactlyInAnyOrderElementsOf(ROUTES_WITHOUT_BROKER);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          DELETE | topics/t | | {"preview":true,"expected":0} | preview
+          DELETE | topics/t | | preview=true | no body
+          DELETE | topics/t | queue=1 | | queue
+          DELETE | topics/t | preview=false&preview=true | | several values
+          DELETE | groups/g | | {"expected":0} | expected
+          DELETE | delayed/1 | | {"dryRun":true} | dryRun
+          POST | links/topics/t/release | | {"preview":true} | preview
+          POST | groups/g/offset-resets | queue=1 | {"topic":"t"} | queue
+          POST | groups/g/offset-resets | | {"queue":""} | is empty
+          POST | dead-letters/g/purges | error=timeout | {"all":{}} | error
+          POST | dead-letters/g/purges | | {"all":{"error":" "}} | is empty
+          POST | transactions/decisions | | {"all":{"group":""}} | is empty
+          """)
+  void inputThatADestructiveRouteWouldIgnoreIsRefused(
+      String method, String path, String query, String body, String cause) {
+    assertThatThrownBy(() -> filter(method, path, query, body))
+        .hasMessageContainingAll(cause, "nothing was changed");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          DELETE | topics/t | expected=0&reason=&broker=b&dryRun=false&_=17 | ''
+          DELETE | topics/t | preview=true | {}
+          POST | groups/g/offset-resets | queue=1 | {"queue":1,"reason":""}
+          POST | dead-letters/g/purges | | {"all":{}}
+          POST | dead-letters/g/purges | | {"all"
+          POST | jobs/j/stop | t=17 | {"by":"ann"}
+          """)
+  void otherRequestsPassWithTheirBody(String method, String path, String query, String body)
+      throws Exception {
+    assertThat(filter(method, path, query, body)).isEqualTo(body);
+  }
+
+  /** Returns the body that reaches the controller. */
+  private static String filter(String method, String path, String query, String body)
+      throws Exception {
+    MockHttpServletRequest request = new MockHttpServletRequest(method, "/api/v1/" + path);
+    UriComponentsBuilder.newInstance()
+        .query(query)
+        .build()
+        .getQueryParams()
+        .forEach((name, values) -> request.addParameter(name, values.toArray(String[]::new)));
+    request.setContent(body == null ? null : body.getBytes(UTF_8));
+    MockFilterChain chain = new MockFilterChain();
+    new DestructiveRequestFilter(
+            new RouteResolver(CONTEXT.getBeanProvider(RequestMappingHandlerMapping.class)))
+        .doFilter(request, new MockHttpServletResponse(), chain);
+    return new String(chain.getRequest().getInputStream().readAllBytes(), UTF_8);
   }
 
   @Test

@@ -336,6 +336,7 @@ final class SessionTest extends WithServer {
       QueueReaders readers = (QueueReaders) own.broker.operations().retention();
 
       assertThat(readers.readUntil(Set.of(plant))).containsEntry(plant, 1L);
+      assertThat(own.broker.topics().changes().previewDeletion("plant").loss().unread()).isOne();
       QueueId letters = new QueueId("%DLQ%g", 0);
       own.broker.topics().createOrUpdate(TopicConfig.of(letters.topic(), 1));
       readers.forgotten(Map.of(live, new QueueBounds(0, 1), letters, new QueueBounds(0, 1)));
