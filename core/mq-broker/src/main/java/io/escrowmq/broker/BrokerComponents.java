@@ -234,6 +234,7 @@ final class BrokerComponents {
   }
 
   private Operations operations() {
+    DeadLetterAdmin deadLetters = deadLetterAdmin();
     BrokerGroupDirectory directory =
         new BrokerGroupDirectory(
             core.registry(),
@@ -246,6 +247,7 @@ final class BrokerComponents {
             reading.deliveries,
             sending.redelivery,
             reading.pullService,
+            deadLetters.resetter(sending.redelivery.cancelled()),
             streams.engine::requireNotStreamGroup);
     core.catalog().beforeJoining(core.authority().jobTable()::copyFrom);
     core.catalog().register(directory.catalogTables());
@@ -256,7 +258,7 @@ final class BrokerComponents {
                 new AclCatalogTable(core.authority()),
                 new QuotaCatalogTable(core.quotas()),
                 new CheckRulesCatalogTable(core.coordinator().rules(), core.runtime().time())));
-    BrokerMessageAdmin messages = messageAdmin(directory);
+    BrokerMessageAdmin messages = messageAdmin(directory, deadLetters);
     return new BrokerOperations(
         directory,
         new StoredValues(core.storage(), core.audit()),
@@ -292,22 +294,25 @@ final class BrokerComponents {
         core.runtime().time().nowMs());
   }
 
-  private BrokerMessageAdmin messageAdmin(BrokerGroupDirectory directory) {
+  private DeadLetterAdmin deadLetterAdmin() {
     DeadLetterCopier copier =
         new DeadLetterCopier(core.topicManager(), sending.admission, sending.encoder);
-    DeadLetterAdmin deadLetters =
-        new DeadLetterAdmin(
-            core.storage(),
-            core.runtime().time(),
-            core.admissionControl(),
-            core.topicManager(),
-            core.offsets(),
-            reading.checks,
-            core.counters(),
-            core.registry(),
-            sending.messageWriter,
-            core.audit(),
-            copier);
+    return new DeadLetterAdmin(
+        core.storage(),
+        core.runtime().time(),
+        core.admissionControl(),
+        core.topicManager(),
+        core.offsets(),
+        reading.checks,
+        core.counters(),
+        core.registry(),
+        sending.messageWriter,
+        core.audit(),
+        copier);
+  }
+
+  private BrokerMessageAdmin messageAdmin(
+      BrokerGroupDirectory directory, DeadLetterAdmin deadLetters) {
     return new BrokerMessageAdmin(
         core.storage(),
         core.runtime().time(),
@@ -377,7 +382,7 @@ final class BrokerComponents {
     periodicTaskRunner.every(
         settings.timings().retention().toMillis(),
         "removing old messages",
-        () -> core.applyRetention(cleaner, sagas));
+        () -> core.applyRetention(cleaner, sagas, sending.redelivery.cancelled()));
     periodicTaskRunner.nowAndEvery(
         UserTable.KEY_CHECK_INTERVAL_MS,
         "encrypting users' secrets",

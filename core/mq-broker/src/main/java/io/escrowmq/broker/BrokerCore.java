@@ -32,6 +32,7 @@ import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.SenderContentionDetector;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sagas.SagaReplies;
+import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.sending.SagaChecks;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TransactionRules;
@@ -286,7 +287,7 @@ public record BrokerCore(
   }
 
   /** Deletes data whose retention has expired. Blocks. */
-  void applyRetention(TopicCleaner topics, SagaEngine sagas) {
+  void applyRetention(TopicCleaner topics, SagaEngine sagas, CancelledRetries cancelledRetries) {
     if (storage.maintenance().clock().isEmpty()) {
       retentionClock.persist();
       if (!clock.isTrusted()) {
@@ -303,6 +304,7 @@ public record BrokerCore(
     rewinds.deleteBefore(retentionClock.storedBefore(StoreRewinds.RETENTION));
     sagas.deleteEndedBefore(retentionClock.storedBefore(SagaEngine.RETENTION));
     new ResendRetention(storage, topicManager).run();
+    cancelledRetries.deleteObsolete();
     recovery
         .events()
         .deleteSettledBefore(retentionClock.storedBefore(RecoveryEventService.RETENTION));

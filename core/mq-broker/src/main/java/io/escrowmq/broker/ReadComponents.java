@@ -7,6 +7,7 @@ import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.consuming.ResentMessageMover;
 import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.layouts.ResizeGate;
+import io.escrowmq.broker.letters.RetryFilterSource;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
@@ -57,7 +58,8 @@ public final class ReadComponents {
                 core.storage().tables(),
                 core.runtime(),
                 OffsetTable::storedIn),
-            replays);
+            new RetryFilterSource(
+                replays, core.storage(), time, core.topicManager(), redelivery.cancelled()));
     startOffsets =
         new StartOffsets(core.storage(), checks, core.offsets(), core.rewinds().guard(), time);
     deliveries = new DeliveryTracker(time);
@@ -75,7 +77,8 @@ public final class ReadComponents {
             core.runtime().time(),
             core.topicManager(),
             core.offsets(),
-            core.registry().consumers().modes());
+            core.registry().consumers().modes(),
+            redelivery.cancelled());
   }
 
   private PullService createPullService(RedeliveryService redelivery) {

@@ -5,6 +5,7 @@ import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.sending.DelayedMessageCanceller;
 import io.escrowmq.broker.sending.DelayedMessageWriter;
 import io.escrowmq.broker.sending.IdempotentMessageWriter;
@@ -54,7 +55,8 @@ public final class SendComponents {
             delayed,
             new SendBackDeduplicator(core.runtime().time()),
             DeliveryTimes.by(core.settings()),
-            core.counters());
+            core.counters(),
+            new CancelledRetries(core.storage()));
     canceller =
         new DelayedMessageCanceller(
             messageWriter, core.runtime().workers(), core.audit(), core.counters());

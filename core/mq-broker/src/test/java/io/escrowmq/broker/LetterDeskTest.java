@@ -132,7 +132,10 @@ final class LetterDeskTest {
     assertThat(again.reconsumeTimes()).isZero();
     assertThat(again.uniqueKey()).isEqualTo(original.uniqueKey());
     assertThat(again.property("RETRY_TOPIC")).contains("orders");
-    assertThat(again.propertiesText()).doesNotContain("DLQ_", "EMQ_");
+    assertThat(again.propertiesText())
+        .doesNotContain("DLQ_")
+        .containsOnlyOnce("EMQ_")
+        .contains("EMQ_ORIGINAL_PLACE");
   }
 
   @Test

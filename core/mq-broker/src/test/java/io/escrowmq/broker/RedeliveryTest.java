@@ -275,7 +275,8 @@ final class RedeliveryTest {
     fixture.broker.operations().groups().progress().move("g", Map.of(new QueueId("orders", 0), 0L));
     sendBack(first, 1, OptionalInt.empty());
     fixture.pass(Duration.ofSeconds(1));
-    assertThat(fixture.bodies("%RETRY%g", 0)).containsExactly("m", "m");
+    assertThat(fixture.bodies("%RETRY%g", 0)).containsExactly("m");
+    assertThat(fixture.broker.statistics()).containsEntry("retried-messages-total", 2L);
   }
 
   @Test

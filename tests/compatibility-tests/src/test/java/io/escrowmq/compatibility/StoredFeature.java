@@ -96,6 +96,7 @@ interface StoredFeature {
               new StoredBlocks(clients),
               new StoredArchive(clients),
               new StoredQuotas(clients),
+              new StoredCancelledRetries(clients),
               new StoredLinks(server, clients, folder),
               new StoredSagas(clients),
               new StoredBatch(clients),

@@ -1,40 +1,66 @@
 package io.escrowmq.broker.consuming;
 
 import io.escrowmq.broker.members.ConsumeModeTracker;
+import io.escrowmq.broker.messages.OriginalReference;
+import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
+import io.escrowmq.broker.pop.ResentMessages;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.QueueMessages;
 import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.codec.OriginalPlace;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.letters.AttemptHistory;
+import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 
 /**
- * Moves the resent dead letters of a group that has changed from POP to pulling into the retry
- * topic that the group pulls. A copy and the offset after its original are written together.
- * Blocks; one thread runs the passes.
+ * Moves the retries and resends of a group that has changed between POP and pulling into the retry
+ * topic that the group reads. A message leaves one topic and enters the other in one write. Blocks;
+ * one thread runs the passes.
  */
 public final class ResentMessageMover {
+  private static final List<String> RETRY_PROPERTIES =
+      List.of(
+          MessageProperties.ORIGIN_MESSAGE_ID,
+          MessageOrigin.MADE_OF,
+          OriginalPlace.PROPERTY,
+          OriginalReference.NEWEST_BEFORE,
+          AttemptHistory.PROPERTY);
+
   private final Storage storage;
   private final TimeSource time;
   private final TopicManager topics;
   private final OffsetTable offsets;
   private final ConsumeModeTracker modes;
+  private final CancelledRetries cancelled;
 
   public ResentMessageMover(
       Storage storage,
       TimeSource time,
       TopicManager topics,
       OffsetTable offsets,
-      ConsumeModeTracker modes) {
+      ConsumeModeTracker modes,
+      CancelledRetries cancelled) {
+    this.cancelled = cancelled;
     this.storage = storage;
     this.time = time;
     this.topics = topics;
@@ -43,11 +69,115 @@ public final class ResentMessageMover {
   }
 
   public void run() {
-    topics.list().stream()
-        .map(TopicConfig::name)
-        .filter(TopicNames::isPopRetry)
-        .filter(it -> pullsWithRetries(TopicNames.groupOf(it), TopicNames.poppedTopicOf(it)))
-        .forEach(it -> move(TopicNames.groupOf(it), new QueueId(it, 0)));
+    for (TopicConfig topic : topics.list()) {
+      String name = topic.name();
+      if (TopicNames.isPopRetry(name)) {
+        if (pullsWithRetries(TopicNames.groupOf(name), TopicNames.poppedTopicOf(name))) {
+          topics.readQueues(name).reversed().forEach(it -> move(TopicNames.groupOf(name), it));
+        }
+      } else if (TopicNames.isRetry(name)) {
+        Set<String> popped = poppedWithoutRetries(TopicNames.groupOf(name));
+        if (!popped.isEmpty()) {
+          topics.readQueues(name).forEach(it -> moveToPop(TopicNames.groupOf(name), it, popped));
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the topics that a group pops, unless it reads its retry topic as official push
+   * consumers do.
+   */
+  private Set<String> poppedWithoutRetries(String group) {
+    List<String> active = modes.activeTopics(group);
+    return active.contains(TopicNames.retryOf(group))
+        ? Set.of()
+        : active.stream()
+            .filter(it -> modes.lastPopped(group, it) && !modes.mixedTopics(group).contains(it))
+            .filter(it -> TopicNames.popRetryOf(group, it).length() <= QueueId.MAX_TOPIC_LENGTH)
+            .collect(Collectors.toSet());
+  }
+
+  /**
+   * Retries of other topics stay, so the offset passes only the messages before the first of them.
+   */
+  private void moveToPop(String group, QueueId source, Set<String> popped) {
+    QueueBounds bounds = storage.log().bounds(source);
+    List<Message> page = bounds.size() == 0 ? List.of() : nextPage(group, source);
+    if (page.isEmpty()) {
+      return;
+    }
+    LongPredicate unacknowledged = PopDeliveryStatus.unacknowledged(storage, time, group, source);
+    long firstRemaining = Long.MAX_VALUE;
+    long next = 0;
+    while (!page.isEmpty()) {
+      List<Mutation> batch = new ArrayList<>();
+      Set<QueueId> targets = new TreeSet<>();
+      for (Message retry : pending(group, page, unacknowledged)) {
+        Optional<Message> copy =
+            OriginalReference.topicOf(retry)
+                .filter(popped::contains)
+                .flatMap(_ -> originalOf(retry))
+                .map(it -> copyForPop(group, it, retry));
+        if (copy.isPresent()) {
+          targets.add(copy.get().queueId());
+          batch.add(new Mutation.Append(copy.get().queueId(), copy.get()));
+          batch.add(CancelledRetries.cancel(source, retry.queueOffset()));
+        } else {
+          firstRemaining = Math.min(firstRemaining, retry.queueOffset());
+        }
+      }
+      if (!batch.isEmpty()) {
+        targets.forEach(it -> ResentMessages.createQueue(storage, topics, offsets, it));
+        cancelled.write(batch);
+      }
+      next = page.getLast().queueOffset() + 1;
+      page = QueueMessages.page(storage.log(), source, next, bounds.max());
+    }
+    if (Math.min(firstRemaining, next) > offsets.find(group, source).orElse(0)) {
+      offsets.commit(group, source, Math.min(firstRemaining, next));
+    }
+  }
+
+  private Optional<Message> originalOf(Message retry) {
+    return OriginalReference.find(storage, retry)
+        .flatMap(it -> MessageLookups.at(storage.log(), it.queue(), it.offset()))
+        .filter(it -> it.uniqueKey().equals(retry.uniqueKey()) && it.body().equals(retry.body()));
+  }
+
+  /**
+   * Copies the original, because clients can write retries, and a pop presents the copy as a
+   * message of the topic.
+   */
+  private Message copyForPop(String group, Message original, Message retry) {
+    String topic = TopicNames.popRetryOf(group, original.topic());
+    String text =
+        MessageProperties.set(
+            original.propertiesText(), MessageProperties.RETRY_TOPIC, original.topic());
+    if (!MessageOrigin.isRetryOrDeadLetter(original.topic())) {
+      text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC);
+    }
+    for (String name : RETRY_PROPERTIES) {
+      Optional<String> value = retry.property(name);
+      text =
+          value.isPresent()
+              ? MessageProperties.set(text, name, value.get())
+              : MessageProperties.remove(text, name);
+    }
+    return original.toBuilder()
+        .queue(
+            new QueueId(
+                topic, ResentMessages.queueNumberOf(storage, topics, original.topic(), retry)))
+        .reconsumeTimes(retry.reconsumeTimes())
+        .preparedTransactionOffset(0)
+        .propertiesText(PropertyTrimmer.trim(text, topic))
+        .build();
+  }
+
+  private List<Message> pending(String group, List<Message> page, LongPredicate unacknowledged) {
+    return page.stream()
+        .filter(it -> unacknowledged.test(it.queueOffset()) && !cancelled.contains(group, it))
+        .toList();
   }
 
   private boolean pullsWithRetries(String group, String topic) {
@@ -64,8 +194,7 @@ public final class ResentMessageMover {
         !page.isEmpty();
         page = nextPage(group, source)) {
       WriteBatch.Builder batch = WriteBatch.builder();
-      page.stream()
-          .filter(it -> unacknowledged.test(it.queueOffset()))
+      pending(group, page, unacknowledged)
           .forEach(
               it -> batch.add(new Mutation.Append(target, it.toBuilder().queue(target).build())));
       long next = page.getLast().queueOffset() + 1;

@@ -5,7 +5,8 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.function.Predicate;
 
 /**
- * The filter of a group that reads messages again after its database was restored.
+ * The filter of a group that reads retries, or reads messages again after its database was
+ * restored.
  *
  * @param excluded may read the store, and throws if the store fails
  */
@@ -18,9 +19,15 @@ public record ReplayFilter(MessageFilter subscribed, Predicate<Message> excluded
     boolean isReplaying(String group, QueueId queue);
 
     /**
-     * Returns the filter for one read: the subscription's own, except during a replay. May block.
+     * Returns the filter for one read: the subscription's own, except for retries and during a
+     * replay. May block.
      */
     MessageFilter filter(String group, QueueId queue, MessageFilter subscribed);
+
+    /** Whether a message is a retry or resend that the group must no longer receive. May block. */
+    default boolean isObsoleteRetry(String group, Message message) {
+      return false;
+    }
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.broker.topics.TopicManager;
@@ -17,8 +18,10 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,15 +120,47 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
     RetryQueueSelector retryQueues =
         new RetryQueueSelector(
             storage, topics, offsetTable, checks, registry.consumers(), order.consumerGroup());
-    DeadLetterChangeWriter writer =
-        new DeadLetterChangeWriter(
-            change, storage, time, topics, counters, messageWriter, audit, copier, retryQueues);
     synchronized (changeLock) {
-      return BrokerExceptions.translate(() ->
-          change.preview()
-              ? writer.run()
-              : handled.track(order.consumerGroup(), order.letters(), writer::run));
+      return BrokerExceptions.translate(() -> {
+        DeadLetterChange newest = withNewestLetters(change);
+        DeadLetterChangeWriter writer =
+            new DeadLetterChangeWriter(
+                newest,
+                storage,
+                time,
+                topics,
+                counters,
+                messageWriter,
+                audit,
+                copier,
+                retryQueues,
+                handled);
+        return change.preview()
+            ? writer.run()
+            : handled.track(order.consumerGroup(), newest.order().letters(), writer::run);
+      });
     }
+  }
+
+  private DeadLetterChange withNewestLetters(DeadLetterChange change) {
+    Order order = change.order();
+    if (!change.named() || !order.again() || !(change.operation() instanceof ResendToGroup)) {
+      return change;
+    }
+    List<Letter> newest =
+        order.letters().stream()
+            .sorted(Comparator.comparingLong(Letter::offset))
+            .map(it -> handled.newestOf(order.consumerGroup(), it))
+            .toList();
+    return new DeadLetterChange(
+        new Order(order.consumerGroup(), newest, true, order.operator(), order.reason()),
+        change.operation(),
+        change.preview());
+  }
+
+  /** Returns the service that applies offset resets to failed messages. */
+  public FailedMessageResetter resetter(CancelledRetries cancelled) {
+    return new FailedMessageResetter(storage, time, topics, offsetTable, cancelled, handled);
   }
 
   @Override

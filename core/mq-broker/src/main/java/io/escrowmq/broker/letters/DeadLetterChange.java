@@ -8,8 +8,15 @@ import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
  * @param order the dead letters, the operator and the reason. A purge ignores {@link Order#again}
  *     and always includes dead letters that were resent
  * @param preview true to check the request and count its effect without changing anything
+ * @param named whether the operator has named each dead letter. In a resend with {@link
+ *     Order#again}, a named dead letter stands for the newest one of its message. A scan skips the
+ *     older ones instead
  */
-public record DeadLetterChange(Order order, Operation operation, boolean preview) {
+public record DeadLetterChange(Order order, Operation operation, boolean preview, boolean named) {
+  /** Creates a change of named dead letters. */
+  public DeadLetterChange(Order order, Operation operation, boolean preview) {
+    this(order, operation, preview, true);
+  }
 
   /** The operation that is applied to each dead letter. */
   public sealed interface Operation {}

@@ -6,10 +6,12 @@ import io.escrowmq.broker.letters.DeadLetterChange.Effect;
 import io.escrowmq.broker.letters.DeadLetterChange.Move;
 import io.escrowmq.broker.letters.DeadLetterChange.Purge;
 import io.escrowmq.broker.letters.DeadLetterChange.ResendToGroup;
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.TopicResendRows;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.MessageWriter;
 import io.escrowmq.broker.runtime.QueueMessages;
+import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -59,6 +61,7 @@ final class DeadLetterChangeWriter {
   private final StoredAuditLog audit;
   private final DeadLetterCopier copier;
   private final RetryQueueSelector retryQueues;
+  private final HandledDeadLetters handled;
 
   DeadLetterChangeWriter(
       DeadLetterChange change,
@@ -69,7 +72,9 @@ final class DeadLetterChangeWriter {
       MessageWriter messageWriter,
       StoredAuditLog audit,
       DeadLetterCopier copier,
-      RetryQueueSelector retryQueues) {
+      RetryQueueSelector retryQueues,
+      HandledDeadLetters handled) {
+    this.handled = handled;
     this.change = change;
     this.order = change.order();
     this.storage = storage;
@@ -103,11 +108,18 @@ final class DeadLetterChangeWriter {
             .keySet());
     Map<Long, TableRow> resends =
         ResendRows.find(storage.tables(), ResendRows.TABLE, queue, List.copyOf(remaining));
+    Set<Long> replaced = handled.replaced(queue, remaining);
+    if (!replaced.isEmpty()) {
+      handled.removed(queue).forEach(remaining::remove);
+    }
+    if (!change.preview()) {
+      handled.writeRemovals(queue);
+    }
     Effect effect = Effect.NONE;
     while (!remaining.isEmpty()) {
       List<Message> deadLetters = take(queue, remaining);
       gone -= deadLetters.size();
-      effect = effect.plus(apply(deadLetters, resends));
+      effect = effect.plus(apply(deadLetters, resends, replaced));
     }
     if (!change.preview()) {
       RemovedDeadLetters.truncate(storage, queue);
@@ -134,13 +146,17 @@ final class DeadLetterChangeWriter {
     return taken;
   }
 
-  private Effect apply(List<Message> deadLetters, Map<Long, TableRow> resends) {
-    boolean again = order.again() || change.operation() instanceof Purge;
+  private Effect apply(List<Message> deadLetters, Map<Long, TableRow> resends, Set<Long> replaced) {
     List<Message> open =
-        deadLetters.stream().filter(it -> again || !resends.containsKey(it.queueOffset())).toList();
+        deadLetters.stream()
+            .filter(it ->
+                !resends.containsKey(it.queueOffset())
+                    || includesResent(replaced.contains(it.queueOffset())))
+            .toList();
+    SupersededDeadLetters values = new SupersededDeadLetters(storage, topics);
     List<Message> chosen =
         change.operation() instanceof ResendToGroup(boolean superseded) && !superseded
-            ? new SupersededDeadLetters(storage, topics).excludeFrom(open)
+            ? values.excludeFrom(open)
             : open;
     WriteBatch.Builder batch = WriteBatch.builder();
     Set<Mutation> rows = new LinkedHashSet<>();
@@ -151,8 +167,13 @@ final class DeadLetterChangeWriter {
           new Mutation.Require(
               ResendRows.TABLE, key, resend == null ? Mutation.Require.ABSENT : resend.version()));
       batch.add(new Mutation.Require(RemovedDeadLetters.TABLE, key, Mutation.Require.ABSENT));
-      copyOf(deadLetter).ifPresent(copy -> batch.add(new Mutation.Append(copy.queueId(), copy)));
+      copyOf(deadLetter, values)
+          .ifPresent(copy -> batch.add(new Mutation.Append(copy.queueId(), copy)));
       rows.addAll(rowsOf(deadLetter, key));
+      OriginalReference.in(deadLetter)
+          .filter(_ -> change.operation() instanceof ResendToGroup)
+          .filter(_ -> resend != null)
+          .ifPresent(it -> rows.add(CancelledRetries.deleteRecord(order.consumerGroup(), it)));
       historyRow(deadLetter).filter(_ -> resend == null).ifPresent(rows::add);
     }
     rows.forEach(batch::add);
@@ -164,9 +185,16 @@ final class DeadLetterChangeWriter {
         chosen.size(), deadLetters.size() - open.size(), open.size() - chosen.size(), 0);
   }
 
-  private Optional<Message> copyOf(Message deadLetter) {
+  private boolean includesResent(boolean replaced) {
+    return change.operation() instanceof Purge || (order.again() && (change.named() || !replaced));
+  }
+
+  private Optional<Message> copyOf(Message deadLetter, SupersededDeadLetters values) {
     return switch (change.operation()) {
-      case ResendToGroup _ -> Optional.of(copier.retry(deadLetter, retryQueues.select(deadLetter)));
+      case ResendToGroup _ ->
+          Optional.of(
+              copier.retry(
+                  deadLetter, retryQueues.select(deadLetter), values.checkedEnd(deadLetter)));
       case Move(String topic) ->
           Optional.of(copier.moved(deadLetter, copier.requireMoveTarget(topic)));
       case Purge _ -> Optional.empty();
@@ -197,16 +225,14 @@ final class DeadLetterChangeWriter {
   private Mutation auditRecord(List<Message> deadLetters) {
     String group = order.consumerGroup();
     int count = deadLetters.size();
-    Map<String, ?> removed =
+    Map<String, ?> ids =
         Map.of("ids", deadLetters.stream().flatMap(it -> it.uniqueKey().stream()).toList());
     return switch (change.operation()) {
       case ResendToGroup _ ->
-          audit.record(
-              "dead-letter.resend", group, Map.of(), Map.of("messages", count, "to", "group"));
+          audit.record("dead-letter.resend", group, ids, Map.of("messages", count, "to", "group"));
       case Move(String topic) ->
-          audit.record(
-              "dead-letter.move", group, removed, Map.of("messages", count, "topic", topic));
-      case Purge _ -> audit.record("dead-letter.purge", group, removed, Map.of("messages", count));
+          audit.record("dead-letter.move", group, ids, Map.of("messages", count, "topic", topic));
+      case Purge _ -> audit.record("dead-letter.purge", group, ids, Map.of("messages", count));
     };
   }
 

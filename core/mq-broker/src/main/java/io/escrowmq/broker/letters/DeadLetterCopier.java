@@ -1,5 +1,6 @@
 package io.escrowmq.broker.letters;
 
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.sending.MessageAdmission;
@@ -22,6 +23,7 @@ import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Builds the messages of resent and moved dead letters, without their failure history. Thread-safe.
@@ -35,6 +37,7 @@ public final class DeadLetterCopier {
           MessageProperties.DEAD_LETTER_ORIGIN_MESSAGE_ID,
           MessageProperties.DELAY_LEVEL,
           AttemptHistory.PROPERTY,
+          OriginalReference.NEWEST_BEFORE,
           ConsumerFailure.CLASS_PROPERTY,
           ConsumerFailure.MESSAGE_PROPERTY,
           DeathReason.PROPERTY);
@@ -62,9 +65,18 @@ public final class DeadLetterCopier {
     this.encoder = encoder;
   }
 
-  /** Returns the copy for a retry queue, with its attempt count reset to zero. */
-  Message retry(Message deadLetter, QueueId queue) {
+  /**
+   * Returns the copy for a retry queue, with its attempt count reset to zero.
+   *
+   * @param newestBefore the value of {@link OriginalReference#NEWEST_BEFORE}
+   */
+  Message retry(Message deadLetter, QueueId queue, Optional<Long> newestBefore) {
     String text = without(deadLetter.propertiesText(), DEAD_LETTER_PROPERTIES);
+    if (newestBefore.isPresent()) {
+      text =
+          MessageProperties.set(
+              text, OriginalReference.NEWEST_BEFORE, newestBefore.get().toString());
+    }
     String own = MessageProperties.remove(deadLetter.propertiesText(), MessageOrigin.MADE_OF);
     List<String> origins = MessageOrigin.all(deadLetter.topic(), own);
     if (!origins.isEmpty()) {

@@ -10,6 +10,8 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -17,7 +19,8 @@ import java.util.stream.IntStream;
 
 /**
  * Keeps in memory which dead letters were resent or removed, as two bits each, so that counts and
- * lists scan no rows. A queue's rows are read at its first use. Thread-safe; blocks.
+ * lists scan no rows. A queue's rows are read at its first use. An open dead letter counts as
+ * removed once its message has a later one. Thread-safe; blocks.
  */
 final class HandledDeadLetters {
 
@@ -26,7 +29,11 @@ final class HandledDeadLetters {
    */
   private static final long MAX_EXPIRED_BITS = 1 << 20;
 
+  /** Bounds the work of one count. Later counts read the rest. */
+  private static final int MAX_READ_PER_COUNT = 2_048;
+
   private final Storage storage;
+  private final Map<QueueId, DeadLetterFingerprints> fingerprints = new HashMap<>();
   private final Map<QueueId, Marks> byQueue = new HashMap<>();
 
   /** Set when a failed change may have written rows. */
@@ -34,8 +41,9 @@ final class HandledDeadLetters {
 
   /**
    * The bits of one queue, from {@code firstOffset} on. Every removed dead letter is also handled.
+   * A removal is unwritten until the next change of the queue.
    */
-  private record Marks(long firstOffset, BitSet handled, BitSet removed) {
+  private record Marks(long firstOffset, BitSet handled, BitSet removed, BitSet unwritten) {
 
     int indexOf(long offset) {
       return Math.clamp(offset - firstOffset, 0, Integer.MAX_VALUE);
@@ -44,6 +52,7 @@ final class HandledDeadLetters {
     void add(String table, long offset) {
       if (offset >= firstOffset) {
         handled.set(indexOf(offset));
+        unwritten.clear(indexOf(offset));
         if (table.equals(RemovedDeadLetters.TABLE)) {
           removed.set(indexOf(offset));
         }
@@ -117,7 +126,75 @@ final class HandledDeadLetters {
     }
   }
 
+  /** Returns those of the offsets whose messages have a later dead letter. */
+  synchronized Set<Long> replaced(QueueId queue, NavigableSet<Long> offsets) {
+    return offsets.isEmpty()
+        ? Set.of()
+        : offsets.stream()
+            .filter(fingerprintsOf(queue, offsets.first(), Integer.MAX_VALUE)::isReplaced)
+            .collect(Collectors.toSet());
+  }
+
+  /** Returns the newest dead letter of the same message. */
+  synchronized Letter newestOf(String group, Letter letter) {
+    QueueId queue = new QueueId(TopicNames.deadLetterOf(group), letter.queue());
+    return new Letter(
+        letter.queue(),
+        fingerprintsOf(queue, letter.offset(), Integer.MAX_VALUE).newestOf(letter.offset()));
+  }
+
+  /** Stores the removal of the replaced open dead letters, so that retention sees it. */
+  synchronized void writeRemovals(QueueId queue) {
+    Marks marks = marksOf(queue);
+    StoreWrites.inChunks(
+        storage,
+        marks.unwritten().stream()
+            .mapToObj(
+                index -> RemovedDeadLetters.put(ResendRows.key(queue, marks.firstOffset() + index)))
+            .toList());
+    marks.unwritten().clear();
+  }
+
+  /** Reads the archive only if {@code fromOffset} is in the archive. */
+  private DeadLetterFingerprints fingerprintsOf(QueueId queue, long fromOffset, int maxRead) {
+    QueueBounds bounds = storage.log().bounds(queue);
+    long from =
+        Math.max(bounds.min(), Math.min(fromOffset, storage.archive().localStartOffset(queue)));
+    DeadLetterFingerprints known = fingerprints.get(queue);
+    if (known == null
+        || from < known.firstOffset()
+        || from > known.endOffset()
+        || bounds.min() - known.firstOffset() > MAX_EXPIRED_BITS) {
+      known = new DeadLetterFingerprints(storage.log(), queue, from);
+    }
+    known.readUntil(Math.min(bounds.max(), known.endOffset() + maxRead));
+    if (bounds.size() > 0) {
+      fingerprints.put(queue, known);
+    } else {
+      fingerprints.remove(queue);
+    }
+    return known;
+  }
+
   private Marks marksOf(QueueId queue) {
+    Marks marks = storedMarksOf(queue);
+    DeadLetterFingerprints known = fingerprintsOf(queue, Long.MAX_VALUE, MAX_READ_PER_COUNT);
+    known
+        .replaced()
+        .filter(
+            offset -> offset >= marks.firstOffset() && !marks.handled().get(marks.indexOf(offset)))
+        // With an earlier release, an operator may have purged the later one as a duplicate.
+        .filter(offset ->
+            marks.removed().length() <= marks.indexOf(offset)
+                || !marks.removed().get(marks.indexOf(known.newestOf(offset))))
+        .forEach(offset -> {
+          marks.add(RemovedDeadLetters.TABLE, offset);
+          marks.unwritten().set(marks.indexOf(offset));
+        });
+    return marks;
+  }
+
+  private Marks storedMarksOf(QueueId queue) {
     if (stale.getAndSet(false)) {
       byQueue.clear();
     }
@@ -126,7 +203,7 @@ final class HandledDeadLetters {
     if (known != null && bounds.min() - known.firstOffset() <= MAX_EXPIRED_BITS) {
       return known;
     }
-    Marks marks = new Marks(bounds.min(), new BitSet(), new BitSet());
+    Marks marks = new Marks(bounds.min(), new BitSet(), new BitSet(), new BitSet());
     for (String table : List.of(ResendRows.TABLE, RemovedDeadLetters.TABLE)) {
       ResendRows.offsets(storage.tables(), table, queue, bounds)
           .forEach(offset -> marks.add(table, offset));

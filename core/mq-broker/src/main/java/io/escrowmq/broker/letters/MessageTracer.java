@@ -4,11 +4,14 @@ import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
 import io.escrowmq.broker.runtime.DelayedMessageLookups;
 import io.escrowmq.broker.runtime.IdGenerator;
+import io.escrowmq.broker.runtime.MessageLookups;
+import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.sending.DelayedMessageWriter;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
@@ -110,10 +113,6 @@ final class MessageTracer {
   private record Copies(
       List<Message> retries, List<Message> deadLetters, Optional<HeldMessage> pendingRetry) {
 
-    Optional<Message> newest() {
-      return Stream.concat(retries.stream(), deadLetters.stream()).max(OLDEST_FIRST);
-    }
-
     Stream<Message> all() {
       return Stream.concat(
           Stream.concat(retries.stream(), deadLetters.stream()),
@@ -127,6 +126,11 @@ final class MessageTracer {
     if (!PAST.contains(course.state())) {
       return course;
     }
+    Optional<CancelledRetries.Cancellation> cancellation =
+        CancelledRetries.find(storage.tables(), group, message);
+    if (cancellation.isPresent()) {
+      return cancelled(course, cancellation.get());
+    }
     return RemovalHistory.find(storage.tables(), group, message)
         .map(dead ->
             new Course(
@@ -138,6 +142,21 @@ final class MessageTracer {
             search.isComplete()
                 ? course
                 : new Course(group, State.UNKNOWN, course.attempts(), course.steps()));
+  }
+
+  private static Course cancelled(Course course, CancelledRetries.Cancellation end) {
+    if (end.cause() == CancelledRetries.Cause.SUPERSEDED) {
+      return new Course(
+          course.consumerGroup(), State.SUPERSEDED, course.attempts(), course.steps());
+    }
+    Step skip = step(new RangeEvidence.Skipped(end.operator(), end.atMs(), end.reason()));
+    return new Course(
+        course.consumerGroup(),
+        State.SKIPPED,
+        course.attempts(),
+        Stream.concat(
+                course.steps().stream().filter(it -> it.event() != Event.SKIPPED), Stream.of(skip))
+            .toList());
   }
 
   private Course trace(String group, Message message, FailedCopySearch search) {
@@ -160,10 +179,35 @@ final class MessageTracer {
       int failures = copies.pendingRetry().get().message().reconsumeTimes();
       return new Course(group, State.RETRYING, failures, steps);
     }
-    return copies
-        .newest()
-        .map(last -> new Course(group, state(group, message, last), last.reconsumeTimes(), steps))
-        .orElseGet(() -> traceWithoutRetries(group, message));
+    List<Message> valid =
+        retries.stream().filter(it -> !CancelledRetries.isCancelled(storage.tables(), it)).toList();
+    Optional<Message> newest =
+        Stream.concat(valid.stream(), copies.deadLetters().stream())
+            .max(OLDEST_FIRST)
+            .filter(it -> !isClosedLetter(it, valid.size() < retries.size()));
+    if (newest.isPresent()) {
+      return new Course(
+          group, state(group, message, newest.get()), newest.get().reconsumeTimes(), steps);
+    }
+    Course own = traceWithoutRetries(group, originalOf(message));
+    return new Course(
+        group, own.state(), own.attempts(), copies.all().findAny().isEmpty() ? own.steps() : steps);
+  }
+
+  /** Whether a copy is a dead letter that a reset has replayed, or whose resend was cancelled. */
+  private boolean isClosedLetter(Message copy, boolean hasCancelledRetry) {
+    return TopicNames.isDeadLetter(copy.topic())
+        && deadLetterAdmin.resends(copy.queueId(), List.of(copy.queueOffset())).values().stream()
+            .anyMatch(
+                it -> hasCancelledRetry || it.reason().equals(FailedMessageResetter.RESEND_REASON));
+  }
+
+  private Message originalOf(Message message) {
+    return OriginalReference.find(storage, message)
+        .filter(it -> it.offset() >= storage.archive().localStartOffset(it.queue()))
+        .flatMap(it -> MessageLookups.at(storage.log(), it.queue(), it.offset()))
+        .filter(it -> it.uniqueKey().equals(message.uniqueKey()))
+        .orElse(message);
   }
 
   private State state(String group, Message original, Message last) {

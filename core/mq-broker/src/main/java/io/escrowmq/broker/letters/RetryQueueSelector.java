@@ -1,16 +1,15 @@
 package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
-import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.pop.ResentMessages;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
-import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -19,6 +18,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Selects the queue through which one group receives a resent dead letter. A resent dead letter is
@@ -36,6 +36,7 @@ final class RetryQueueSelector {
   private final String group;
   private final QueueId pulledRetries;
   private final Map<String, QueueId> byOrigin = new HashMap<>();
+  private final Set<QueueId> selected = new TreeSet<>();
 
   RetryQueueSelector(
       Storage storage,
@@ -56,22 +57,22 @@ final class RetryQueueSelector {
 
   QueueId select(Message deadLetter) {
     // A stream's event may contain data of all inputs, so a pop of one input must not receive it.
-    String origin =
-        deadLetter.property(MessageOrigin.MADE_OF).isPresent()
-            ? ""
-            : MessageOrigin.all(deadLetter).stream().findFirst().orElse("");
-    return byOrigin.computeIfAbsent(
-        origin, it -> pops(it) ? poppedRetries(it) : requirePulledRetries());
+    String origin = OriginalReference.topicOf(deadLetter).orElse("");
+    QueueId first =
+        byOrigin.computeIfAbsent(
+            origin, it -> pops(it) ? poppedRetries(it) : requirePulledRetries());
+    QueueId queue =
+        first.equals(pulledRetries)
+            ? first
+            : new QueueId(
+                first.topic(), ResentMessages.queueNumberOf(storage, topics, origin, deadLetter));
+    selected.add(queue);
+    return queue;
   }
 
   /** Creates the selected queues, and the group's offsets from which its lag is counted. */
   void createQueues() {
-    for (QueueId queue : byOrigin.values()) {
-      TopicConfig _ = BrokerExceptions.await(topics.ensureGroupTopic(queue.topic()));
-      if (offset(queue) < 0) {
-        offsets.commit(group, queue, storage.log().bounds(queue).min());
-      }
-    }
+    selected.forEach(queue -> ResentMessages.createQueue(storage, topics, offsets, queue));
   }
 
   private boolean pops(String topic) {

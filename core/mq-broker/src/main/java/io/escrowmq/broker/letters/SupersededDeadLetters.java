@@ -1,5 +1,6 @@
 package io.escrowmq.broker.letters;
 
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.QueueMessages;
 import io.escrowmq.broker.topics.TopicAttributes;
@@ -21,12 +22,14 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the dead letters of compacted topics whose key has a newer value or was deleted. Ordering
- * keys are not indexed, so each original's queue is read from the original on. Blocks. Thread-safe.
+ * keys are not indexed, so each original's queue is read from the original on. Blocks. For use by
+ * one request.
  */
 final class SupersededDeadLetters {
 
   private final Storage storage;
   private final TopicManager topics;
+  private final Map<Message, Long> checkedEnds = new HashMap<>();
 
   SupersededDeadLetters(Storage storage, TopicManager topics) {
     this.storage = storage;
@@ -62,11 +65,40 @@ final class SupersededDeadLetters {
         : deadLetters.stream().filter(it -> !superseded.contains(it)).toList();
   }
 
+  /** Returns the offset up to which {@link #excludeFrom} has searched for a newer value. */
+  Optional<Long> checkedEnd(Message deadLetter) {
+    return checkedEnds.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(checkedEnds.get(deadLetter));
+  }
+
+  /** Returns the original of a resend whose key has changed since the operator's request. */
+  Optional<OriginalReference> supersededOriginalOf(Message resend) {
+    return resend
+        .property(OriginalReference.NEWEST_BEFORE)
+        .filter(it -> it.matches("[0-9]{1,18}"))
+        .map(Long::parseLong)
+        .flatMap(from ->
+            OriginalReference.find(storage, resend).filter(it -> hasChanged(resend, it, from)));
+  }
+
+  private boolean hasChanged(Message resend, OriginalReference original, long fromOffset) {
+    QueueId queue = original.queue();
+    Optional<String> key = keyOf(queue.topic(), resend);
+    MessageLog log = storage.log();
+    return key.isPresent()
+        && (MessageLookups.at(log, queue, original.offset()).isEmpty()
+            || QueueMessages.between(log, queue, fromOffset, log.bounds(queue).max())
+                .anyMatch(it -> keyOf(queue.topic(), it).equals(key)));
+  }
+
   private List<Message> followedByNewer(QueueId queue, List<Original> originals) {
     Map<String, Long> newest =
         originals.stream().collect(Collectors.toMap(Original::key, Original::offset, Math::max));
     MessageLog log = storage.log();
-    QueueMessages.between(log, queue, Collections.min(newest.values()), log.bounds(queue).max())
+    long end = log.bounds(queue).max();
+    originals.forEach(it -> checkedEnds.put(it.deadLetter(), end));
+    QueueMessages.between(log, queue, Collections.min(newest.values()), end)
         .forEach(
             it -> keyOf(queue.topic(), it).ifPresent(key -> newest.replace(key, it.queueOffset())));
     return originals.stream()

@@ -17,6 +17,12 @@ import java.util.Optional;
  * @param queue the queue from which the group received the original
  */
 public record OriginalReference(QueueId queue, long offset, long storeMs) {
+  /**
+   * The property of a resend with the offset before which its original is known to be the newest
+   * value of its key.
+   */
+  public static final String NEWEST_BEFORE = "EMQ_NEWEST_BEFORE";
+
   private static final int MAX_CANDIDATES = 64;
 
   /** Returns the reference to a stored message. */

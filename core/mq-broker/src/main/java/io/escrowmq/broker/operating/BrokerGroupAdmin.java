@@ -2,6 +2,7 @@ package io.escrowmq.broker.operating;
 
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.PullService;
+import io.escrowmq.broker.letters.FailedMessageResetter;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -33,6 +35,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
   private final DeliveryTracker deliveries;
   private final MembershipService.Registry registry;
   private final PullService pulls;
+  private final FailedMessageResetter failed;
   private final GroupProgress progress;
   private final MessageSkipper skipper;
   private final Consumer<String> requireChangeable;
@@ -44,6 +47,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
       DeliveryTracker deliveries,
       MembershipService.Registry registry,
       PullService pulls,
+      FailedMessageResetter failed,
       GroupProgress progress,
       MessageSkipper skipper,
       Consumer<String> requireChangeable) {
@@ -53,6 +57,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
     this.deliveries = deliveries;
     this.registry = registry;
     this.pulls = pulls;
+    this.failed = failed;
     this.progress = progress;
     this.skipper = skipper;
     this.requireChangeable = requireChangeable;
@@ -91,9 +96,16 @@ final class BrokerGroupAdmin implements GroupAdmin {
       Map<QueueId, Long> current = progress.of(group);
       LagCalculator calculator = calculator(Optional.of(List.of(group)));
       offsets.forEach((queue, to) -> requireInQueue(queue, calculator.bounds(queue), to));
+      Map<QueueId, Set<Long>> retried = failed.preview(group, offsets);
       return new TreeMap<>(offsets)
           .entrySet().stream()
-              .map(it -> calculator.resetEffect(group, current, it.getKey(), it.getValue()))
+              .map(it ->
+                  calculator.resetEffect(
+                      group,
+                      current,
+                      it.getKey(),
+                      it.getValue(),
+                      retried.getOrDefault(it.getKey(), Set.of())))
               .toList();
     });
   }
@@ -189,6 +201,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
         deliveries,
         registry.consumers(),
         pulls.locks(),
+        failed.cancelled(),
         pulls.popping().snapshot(popGroups));
   }
 }

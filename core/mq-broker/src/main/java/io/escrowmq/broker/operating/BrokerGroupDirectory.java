@@ -3,6 +3,7 @@ package io.escrowmq.broker.operating;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.catalog.CatalogTable;
 import io.escrowmq.broker.consuming.PullService;
+import io.escrowmq.broker.letters.FailedMessageResetter;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
@@ -63,6 +64,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
   private final DeliveryTracker deliveries;
   private final RedeliveryService redelivery;
   private final PullService pulls;
+  private final FailedMessageResetter failed;
   private final java.util.function.Consumer<String> requireNotStream;
 
   /**
@@ -83,6 +85,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
       DeliveryTracker deliveries,
       RedeliveryService redelivery,
       PullService pulls,
+      FailedMessageResetter failed,
       java.util.function.Consumer<String> requireNotStream) {
     this.registry = registry;
     this.topics = topics;
@@ -94,6 +97,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
     this.deliveries = deliveries;
     this.redelivery = redelivery;
     this.pulls = pulls;
+    this.failed = failed;
     this.requireNotStream = requireNotStream;
   }
 
@@ -168,6 +172,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
         .forEach(deleteTopic);
     deleteTopic.accept(TopicNames.deadLetterOf(consumerGroup));
     BrokerExceptions.run(() -> new ResendRetention(storage, topics).onGroupDeleted(consumerGroup));
+    BrokerExceptions.run(() -> failed.cancelled().deleteGroup(consumerGroup));
     redelivery.sendBacks().forget(consumerGroup);
     if (withOffsets) {
       BrokerExceptions.run(() -> offsets.delete(consumerGroup));
@@ -198,6 +203,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
         deliveries,
         registry,
         pulls,
+        failed,
         progress(),
         new MessageSkipper(
             storage, time, offsets, redelivery, pulls, registry.consumers().modes(), progress()),
@@ -286,12 +292,14 @@ public final class BrokerGroupDirectory implements GroupDirectory {
       target.forEach(
           (queue, offset) -> BrokerOffsetService.check(topics, consumerGroup, queue, offset));
       requireNoLink(consumerGroup);
+      Runnable endRetries = BrokerExceptions.translate(() -> failed.prepare(consumerGroup, target));
       BrokerExceptions.run(() ->
           StoreWrites.thenFinish(
               () -> offsets.reset(consumerGroup, target),
               () -> {
                 redelivery.sendBacks().forget(consumerGroup);
                 pulls.changes().afterReset(consumerGroup, target);
+                endRetries.run();
               }));
     }
 

@@ -9,6 +9,7 @@ import io.escrowmq.broker.operating.QueueStatus.Blocker;
 import io.escrowmq.broker.pop.PopSnapshot;
 import io.escrowmq.broker.pop.PopSnapshot.Backlog;
 import io.escrowmq.broker.pop.PopSnapshot.Unacknowledged;
+import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.GroupDirectory;
@@ -24,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -52,6 +54,7 @@ final class LagCalculator {
   private final DeliveryTracker deliveries;
   private final ConsumerGroups consumers;
   private final QueueLocks locks;
+  private final CancelledRetries cancelled;
   private final PopSnapshot pops;
 
   LagCalculator(
@@ -61,6 +64,7 @@ final class LagCalculator {
       DeliveryTracker deliveries,
       ConsumerGroups consumers,
       QueueLocks locks,
+      CancelledRetries cancelled,
       PopSnapshot pops) {
     this.storage = storage;
     this.time = time;
@@ -68,6 +72,7 @@ final class LagCalculator {
     this.deliveries = deliveries;
     this.consumers = consumers;
     this.locks = locks;
+    this.cancelled = cancelled;
     this.pops = pops;
   }
 
@@ -100,16 +105,22 @@ final class LagCalculator {
   }
 
   GroupAdmin.ResetEffect resetEffect(
-      String group, Map<QueueId, Long> offsets, QueueId queue, long to) {
+      String group, Map<QueueId, Long> offsets, QueueId queue, long to, Set<Long> retried) {
     long offset = offsetIn(offsets, queue);
     Backlog backlog = backlog(group, queue, offset);
-    long remaining = lagFrom(queue, backlog, to);
+    // A message that waits in a retry topic is unconsumed, although the group has passed it.
+    List<Long> passed =
+        retried.stream()
+            .filter(it -> it < backlog.cursor() && !backlog.unacknowledged().containsKey(it))
+            .toList();
+    long remaining =
+        lagFrom(group, queue, backlog, to) + passed.stream().filter(it -> it >= to).count();
     return new GroupAdmin.ResetEffect(
         queue,
         Math.clamp(offset, bounds(queue).min(), bounds(queue).max()),
         to,
-        countFrom(queue, to) - remaining,
-        lagFrom(queue, backlog, offset) - remaining);
+        countFrom(queue, to) - cancelledFrom(group, queue, to) - remaining,
+        lagFrom(group, queue, backlog, offset) + passed.size() - remaining);
   }
 
   QueueBounds bounds(QueueId queue) {
@@ -128,7 +139,7 @@ final class LagCalculator {
     if (read.isPresent() || pops.of(group, queue).isPresent()) {
       return statusWithDeliveries(group, queue, offset, read, clientIds);
     }
-    long lag = storage.countFrom(queue, range, offset);
+    long lag = storage.countFrom(queue, range, offset) - cancelledFrom(group, queue, offset);
     return new QueueStatus(
         queue,
         range,
@@ -151,7 +162,7 @@ final class LagCalculator {
       Optional<LastRead> read,
       Map<String, String> clientIds) {
     Backlog backlog = backlog(group, queue, offset);
-    long lag = lagFrom(queue, backlog, offset);
+    long lag = lagFrom(group, queue, backlog, offset);
     if (!backlog.unacknowledged().isEmpty()) {
       Collection<Unacknowledged> leased = backlog.unacknowledged().values();
       return new QueueStatus(
@@ -170,7 +181,8 @@ final class LagCalculator {
             .filter(it ->
                 clientIds.containsKey(it.connectionId())
                     || (clientIds.isEmpty() && nowMs - it.readMs() < OWNER_TIMEOUT_MS));
-    long inFlight = pull.map(it -> lag - lagFrom(queue, backlog, it.pulledUntil())).orElse(0L);
+    long inFlight =
+        pull.map(it -> lag - lagFrom(group, queue, backlog, it.pulledUntil())).orElse(0L);
     Optional<String> holder = locks.holder(group, queue);
     return new QueueStatus(
         queue,
@@ -207,15 +219,28 @@ final class LagCalculator {
           NavigableMap<Long, Unacknowledged> stored =
               new TreeMap<>(it.unacknowledged().tailMap(first));
           storage.removeCompacted(queue, stored.navigableKeySet());
+          stored.keySet().removeIf(cancelled.offsetsIn(group, queue)::contains);
           return new Backlog(Math.max(first, it.cursor()), stored);
         })
         .orElseGet(() -> new Backlog(first, Collections.emptyNavigableMap()));
   }
 
   /** Returns the number of unconsumed messages at or after an offset. */
-  private long lagFrom(QueueId queue, Backlog backlog, long offset) {
+  private long lagFrom(String group, QueueId queue, Backlog backlog, long offset) {
+    long undelivered = Math.max(offset, backlog.cursor());
     return backlog.unacknowledged().tailMap(offset).size()
-        + countFrom(queue, Math.max(offset, backlog.cursor()));
+        + countFrom(queue, undelivered)
+        - cancelledFrom(group, queue, undelivered);
+  }
+
+  private long cancelledFrom(String group, QueueId queue, long offset) {
+    NavigableSet<Long> offsets = cancelled.offsetsIn(group, queue);
+    return offsets.isEmpty()
+        ? 0
+        : offsets
+            .subSet(
+                Math.clamp(offset, bounds(queue).min(), bounds(queue).max()), bounds(queue).max())
+            .size();
   }
 
   private long countFrom(QueueId queue, long offset) {

@@ -25,7 +25,7 @@ final class PopPlan {
   /** The dead letters to append, by the offset of the original message. */
   final Map<Long, Mutation.Append> deadLetters = new HashMap<>();
 
-  /** The offsets of messages that retention or compaction has deleted. */
+  /** The offsets of messages that retention or compaction has deleted, and of cancelled retries. */
   final List<Long> lost = new ArrayList<>();
 
   /** The exception that the dead letters name. */

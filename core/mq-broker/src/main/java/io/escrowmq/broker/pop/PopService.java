@@ -411,14 +411,12 @@ public final class PopService implements PopServices, PopLeases {
     PopRequest request = pop.request;
     long seen = waiters.events(request.topic());
     int readQueues = checks.readQueues(request.consumerGroup(), request.topic());
-    Optional<QueueId> resent =
-        ResentMessages.queueOf(checks.topics(), request.consumerGroup(), request.topic());
+    Stream<QueueId> ofTopic =
+        order.of(request, readQueues).mapToObj(it -> new QueueId(request.topic(), it));
     scan(
         pop,
         seen,
-        Stream.concat(
-            resent.stream(),
-            order.of(request, readQueues).mapToObj(it -> new QueueId(request.topic(), it))));
+        ResentMessages.addQueues(checks.topics(), request, ofTopic, order.hasPriorities(request)));
   }
 
   private void scan(PendingPop pop, long seenEvents, Stream<QueueId> toRead) {

@@ -226,7 +226,13 @@ final class QueueReader {
     if (plan.stopped && ordered) {
       return;
     }
-    if (attempt <= maxRetries) {
+    boolean obsolete =
+        attempt <= maxRetries
+            ? checks.replays().isObsoleteRetry(group, message)
+            : redelivery.cancelled().contains(group, message);
+    if (obsolete) {
+      plan.lost.add(message.queueOffset());
+    } else if (attempt <= maxRetries) {
       boolean _ = plan.addDelivery(message, attempt, maxBytes);
     } else if (!addDeadLetter(plan, message, attempt)) {
       plan.stopped |= ordered;
@@ -279,7 +285,7 @@ final class QueueReader {
     long stopNanos = time.nanos() + MAX_SCAN_NANOS;
     int left = room;
     for (int reads = 0; left > 0 && (reads == 0 || mayContinue(reads, stopNanos)); reads++) {
-      int wanted = filter.matchesAll() ? left : FILTERED_READ_MESSAGES;
+      int wanted = readSize(request, filter, reads, left);
       MessageBatch batch = storage.log().read(queue, plan.cursor, new ReadLimits(wanted, maxBytes));
       plan.sources.add(batch);
       QueueBounds bounds = batch.bounds();
@@ -301,6 +307,13 @@ final class QueueReader {
         return;
       }
     }
+  }
+
+  /**
+   * The first read is sized for the subscription, because other filters seldom exclude messages.
+   */
+  private static int readSize(QueuePopRequest request, MessageFilter filter, int reads, int left) {
+    return (reads == 0 ? request.filter() : filter).matchesAll() ? left : FILTERED_READ_MESSAGES;
   }
 
   private boolean mayContinue(int reads, long stopNanos) {

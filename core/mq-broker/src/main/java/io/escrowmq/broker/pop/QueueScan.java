@@ -76,13 +76,20 @@ final class QueueScan {
     boolean paused =
         pop.kind != PendingPop.Kind.PEEK && queues.isPaused(pop.request.consumerGroup());
     PopQueue queue = paused || hasEnough() ? null : nextQueue();
-    if (queue != null) {
+    if (queue != null && !wouldMixOffsets(queue)) {
       read(queue);
     } else if (firstFailure == null || hasFound()) {
       onFinished.accept(this);
     } else {
       pop.failed(firstFailure);
     }
+  }
+
+  /** Whether resent messages would share a queue of the response with the topic's own. */
+  private boolean wouldMixOffsets(PopQueue queue) {
+    return queue.hasResentMessages()
+        && progress.messages.stream()
+            .anyMatch(it -> it.queue() == ResentMessages.deliveredQueue(pop.request));
   }
 
   /** Returns the next queue that may have messages, or null if there is none. */

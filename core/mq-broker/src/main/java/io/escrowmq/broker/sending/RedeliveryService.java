@@ -2,6 +2,7 @@ package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.OffsetIds;
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.runtime.BrokerCounters;
@@ -57,6 +58,7 @@ public final class RedeliveryService {
   private final SendBackDeduplicator sendBacks;
   private final DeliveryTimes deliveryTimes;
   private final BrokerCounters counters;
+  private final CancelledRetries cancelled;
 
   public RedeliveryService(
       BrokerRuntime runtime,
@@ -67,7 +69,9 @@ public final class RedeliveryService {
       DelayedMessageWriter delayed,
       SendBackDeduplicator sendBacks,
       DeliveryTimes deliveryTimes,
-      BrokerCounters counters) {
+      BrokerCounters counters,
+      CancelledRetries cancelled) {
+    this.cancelled = cancelled;
     this.runtime = runtime;
     this.topics = topics;
     this.groups = groups;
@@ -77,6 +81,10 @@ public final class RedeliveryService {
     this.sendBacks = sendBacks;
     this.deliveryTimes = deliveryTimes;
     this.counters = counters;
+  }
+
+  public CancelledRetries cancelled() {
+    return cancelled;
   }
 
   public SendBackDeduplicator sendBacks() {
@@ -178,6 +186,9 @@ public final class RedeliveryService {
   }
 
   private CompletionStage<Void> sendBack(SendBackRequest request, Message original) {
+    if (cancelled.contains(request.consumerGroup(), original)) {
+      return CompletableFuture.completedFuture(null);
+    }
     int max =
         request.maxReconsumeTimes().orElseGet(() -> groups.maxRetries(request.consumerGroup()));
     String text = withOrigin(original);
@@ -293,6 +304,7 @@ public final class RedeliveryService {
       text = MessageProperties.remove(text, MessageOrigin.MADE_OF);
     }
     if (!again) {
+      text = MessageProperties.remove(text, OriginalReference.NEWEST_BEFORE);
       OriginalPlace place =
           new OriginalPlace(
               original.storeTimeMs(),

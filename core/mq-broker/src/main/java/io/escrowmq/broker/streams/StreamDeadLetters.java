@@ -60,7 +60,7 @@ final class StreamDeadLetters {
             .propertiesText(
                 PropertyTrimmer.trim(text, MessageOrigin.deadLettersOf(application.name())))
             .build()
-            .stamped(failed.queueOffset(), failed.position(), 0);
+            .stamped(failed.queueOffset(), failed.position(), failed.storeTimeMs());
     Mutation.Append dead =
         redelivery.deadLetterOf(application.name(), annotated, ConsumerFailure.UNKNOWN);
     return deadLetter.route().isEmpty() ? dead : withAllInputsAsOrigin(dead, application);

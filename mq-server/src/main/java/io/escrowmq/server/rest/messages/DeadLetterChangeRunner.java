@@ -185,7 +185,7 @@ final class DeadLetterChangeRunner {
             Objects.requireNonNullElse(request.reason(), ""));
     return BrokerAdmin.of(broker)
         .deadLetters()
-        .change(new DeadLetterChange(order, operation, preview));
+        .change(new DeadLetterChange(order, operation, preview, request.all() == null));
   }
 
   private DeadLetterChangeResult result(Effect effect, @Nullable String cursor) {

@@ -1,0 +1,249 @@
+package io.escrowmq.broker.letters;
+
+import io.escrowmq.broker.messages.OriginalReference;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.RangeEvidence;
+import io.escrowmq.broker.pop.PopDeliveryStatus;
+import io.escrowmq.broker.runtime.DelayedMessageLookups;
+import io.escrowmq.broker.runtime.MessageLookups;
+import io.escrowmq.broker.runtime.QueueMessages;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.sending.CancelledRetries;
+import io.escrowmq.broker.sending.CancelledRetries.Cancellation;
+import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Resend;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Target;
+import io.escrowmq.spi.storage.HoldId;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteReceipt;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies an offset reset to the copies of a group's failed messages. The reset ends their retries
+ * and resends: an original before the new offset is skipped, and a later one is read again, which
+ * also counts as the resend of its dead letter. Blocks. Thread-safe.
+ */
+public final class FailedMessageResetter {
+  /** The reason in the resend record of a dead letter whose original is read again. */
+  static final String RESEND_REASON = "offset reset";
+
+  private static final Logger LOG = LoggerFactory.getLogger(FailedMessageResetter.class);
+  private static final int RETRIES_PER_BATCH = 128;
+
+  private final Storage storage;
+  private final TimeSource time;
+  private final TopicManager topics;
+  private final OffsetTable offsets;
+  private final CancelledRetries cancelled;
+  private final HandledDeadLetters handled;
+
+  /** A copy that is either held, or stored at the offset. */
+  private record Retry(
+      OriginalReference original, QueueId queue, long offset, Optional<HoldId> hold) {}
+
+  FailedMessageResetter(
+      Storage storage,
+      TimeSource time,
+      TopicManager topics,
+      OffsetTable offsets,
+      CancelledRetries cancelled,
+      HandledDeadLetters handled) {
+    this.storage = storage;
+    this.time = time;
+    this.topics = topics;
+    this.offsets = offsets;
+    this.cancelled = cancelled;
+    this.handled = handled;
+  }
+
+  public CancelledRetries cancelled() {
+    return cancelled;
+  }
+
+  /** Returns, by queue, the offsets of the originals whose retries a reset would end. */
+  public Map<QueueId, Set<Long>> preview(String group, Map<QueueId, Long> targets) {
+    return retries(group, targets).stream()
+        .map(Retry::original)
+        .collect(
+            Collectors.groupingBy(
+                OriginalReference::queue,
+                Collectors.mapping(OriginalReference::offset, Collectors.toSet())));
+  }
+
+  /**
+   * Selects the copies before a reset, so that failures of the replay are not among them. Returns
+   * the idempotent step that ends the copies. That step must follow the write of the offsets, so
+   * that a crash in between loses no message.
+   */
+  public Runnable prepare(String group, Map<QueueId, Long> targets) {
+    List<Retry> retries = retries(group, targets);
+    List<Letter> letters = replayedLetters(group, targets);
+    RangeEvidence.Skipped by = RangeEvidence.Skipped.by(Author.current(), time.nowMs());
+    Cancellation skip =
+        new Cancellation(CancelledRetries.Cause.SKIPPED, by.atMs(), by.operator(), by.reason());
+    return () -> {
+      cancelled.deleteFrom(group, targets);
+      for (int from = 0; from < retries.size(); from += RETRIES_PER_BATCH) {
+        cancel(
+            group,
+            retries.subList(from, Math.min(retries.size(), from + RETRIES_PER_BATCH)),
+            targets,
+            skip);
+      }
+      markResent(
+          group, letters, new Resend(skip.atMs(), Target.GROUP, skip.operator(), RESEND_REASON));
+    };
+  }
+
+  private void cancel(
+      String group, List<Retry> retries, Map<QueueId, Long> targets, Cancellation skip) {
+    List<Mutation> batch = new ArrayList<>();
+    retries.forEach(it ->
+        batch.add(
+            it.hold()
+                .<Mutation>map(Mutation.Discard::new)
+                .orElseGet(() -> CancelledRetries.cancel(it.queue(), it.offset()))));
+    retries.stream()
+        .map(Retry::original)
+        .filter(it -> isSkipped(it, targets))
+        .map(it -> CancelledRetries.record(group, it, skip))
+        .distinct()
+        .forEach(batch::add);
+    WriteReceipt receipt = cancelled.write(batch);
+    List<Mutation> releasedMeanwhile =
+        IntStream.range(0, retries.size())
+            .filter(i -> receipt.outcome(i).result() == Outcome.Result.ALREADY_RELEASED)
+            .mapToObj(i ->
+                CancelledRetries.cancel(retries.get(i).queue(), receipt.outcome(i).queueOffset()))
+            .toList();
+    if (!releasedMeanwhile.isEmpty()) {
+      cancelled.write(releasedMeanwhile);
+    }
+  }
+
+  private void markResent(String group, List<Letter> letters, Resend resend) {
+    String topic = TopicNames.deadLetterOf(group);
+    List<Mutation> rows =
+        letters.stream()
+            .<Mutation>map(it ->
+                ResendRows.put(ResendRows.key(new QueueId(topic, it.queue()), it.offset()), resend))
+            .toList();
+    handled.track(
+        group,
+        letters,
+        () -> {
+          StoreWrites.inChunks(storage, rows);
+          return rows;
+        });
+  }
+
+  /** Reads the holds first, so that a retry that becomes due meanwhile is found in its queue. */
+  private List<Retry> retries(String group, Map<QueueId, Long> targets) {
+    List<Retry> retries = new ArrayList<>();
+    DelayedMessageLookups.dueBetween(storage.escrow(), TopicNames.retryOf(group), 0, Long.MAX_VALUE)
+        .forEach(held ->
+            affectedOriginal(held.message(), targets)
+                .ifPresent(it ->
+                    retries.add(
+                        new Retry(it, held.entry().queue(), -1, Optional.of(held.entry().id())))));
+    Stream.concat(
+            Stream.of(TopicNames.retryOf(group)),
+            targets.keySet().stream()
+                .map(it -> TopicNames.popRetryOf(group, it.topic()))
+                .distinct()
+                .sorted())
+        .flatMap(topic -> topics.readQueues(topic).stream())
+        .filter(queue -> storage.log().bounds(queue).size() > 0)
+        .flatMap(queue -> unconsumed(group, queue))
+        .forEach(copy ->
+            affectedOriginal(copy, targets)
+                .ifPresent(it ->
+                    retries.add(
+                        new Retry(it, copy.queueId(), copy.queueOffset(), Optional.empty()))));
+    return retries;
+  }
+
+  private Stream<Message> unconsumed(String group, QueueId queue) {
+    LongPredicate unacknowledged = PopDeliveryStatus.unacknowledged(storage, time, group, queue);
+    return messagesFrom(queue, offsets.find(group, queue).orElse(0))
+        .filter(it -> unacknowledged.test(it.queueOffset()) && !cancelled.contains(group, it));
+  }
+
+  private List<Letter> replayedLetters(String group, Map<QueueId, Long> targets) {
+    List<Letter> letters = new ArrayList<>();
+    for (QueueId queue : topics.readQueues(TopicNames.deadLetterOf(group))) {
+      List<Long> open =
+          handled.firstUnhandled(queue, storage.log().bounds(queue), Integer.MAX_VALUE);
+      if (!open.isEmpty()) {
+        messagesFrom(queue, open.getFirst())
+            .filter(it -> Collections.binarySearch(open, it.queueOffset()) >= 0)
+            .filter(it ->
+                affectedOriginal(it, targets)
+                    .filter(original -> !isSkipped(original, targets))
+                    .isPresent())
+            .forEach(it -> letters.add(new Letter(it.queue(), it.queueOffset())));
+      }
+    }
+    return letters;
+  }
+
+  /** An outage of the archive must not prevent a reset, which may be the way past that outage. */
+  private Stream<Message> messagesFrom(QueueId queue, long offset) {
+    long end = storage.log().bounds(queue).max();
+    try {
+      return QueueMessages.between(storage.log(), queue, offset, end);
+    } catch (StorageException e) {
+      long local = storage.archive().localStartOffset(queue);
+      if (offset >= local) {
+        throw e;
+      }
+      LOG.warn("a reset does not apply to the archived messages of {}: {}", queue, e.getMessage());
+      return QueueMessages.between(storage.log(), queue, local, end);
+    }
+  }
+
+  /**
+   * A copy whose original is gone is all that remains of its message, so no replay ends that copy.
+   */
+  private Optional<OriginalReference> affectedOriginal(Message copy, Map<QueueId, Long> targets) {
+    return OriginalReference.find(storage, copy)
+        .filter(it -> targets.containsKey(it.queue()))
+        .filter(it ->
+            isSkipped(it, targets)
+                ? targets.getOrDefault(it.queue(), 0L) > storage.log().bounds(it.queue()).min()
+                : isStored(it, copy));
+  }
+
+  private boolean isStored(OriginalReference original, Message copy) {
+    QueueId queue = original.queue();
+    return original.offset() >= storage.log().bounds(queue).min()
+        && (original.offset() < storage.archive().localStartOffset(queue)
+            || MessageLookups.at(storage.log(), queue, original.offset())
+                .filter(it -> it.uniqueKey().equals(copy.uniqueKey()))
+                .isPresent());
+  }
+
+  private static boolean isSkipped(OriginalReference original, Map<QueueId, Long> targets) {
+    return original.offset() < targets.getOrDefault(original.queue(), 0L);
+  }
+}

@@ -1,0 +1,369 @@
+package io.escrowmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.PopFixture.Got;
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.letters.DeadLetterChange;
+import io.escrowmq.broker.messages.OriginalReference;
+import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.codec.OriginalPlace;
+import io.escrowmq.spi.protocol.PullAnswer;
+import io.escrowmq.spi.protocol.SendBackRequest;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
+import io.escrowmq.spi.protocol.letters.MessageDesk;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TableRow;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A retry, a dead letter and a resend are states of one message. */
+final class FailedMessageStatesTest {
+  private static final QueueId ORDERS = new QueueId("orders", 0);
+  private static final QueueId LETTERS = new QueueId("%DLQ%g", 0);
+  private static final QueueId RETRIES = new QueueId("%RETRY%g", 0);
+
+  @AutoClose private final BrokerFixture fixture = BrokerFixture.withDefaults();
+  private final PopFixture member = new PopFixture(fixture, "g", "orders");
+
+  @BeforeEach
+  void create() {
+    fixture.topic("orders", 4);
+    groups().ensureExists("g");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMessageThatFailedTwiceIsResentOnce(boolean named) {
+    deadLetter("a", "b");
+    resend(0, 1);
+    member.pop(9, 1_000).forEach(this::giveUp);
+    fixture.restart();
+
+    assertThat(resend(true, named, 0, 1, 2, 3)).isEqualTo(2);
+
+    assertThat(popAll()).containsExactly("a", "b");
+    assertThat(openLetters()).isZero();
+  }
+
+  @Test
+  void aDuplicateDeliveryLeavesOneOpenLetter() {
+    deadLetter("a");
+    fixture.restart();
+    sendBack(first(), -1);
+
+    assertThat(openLetters()).isEqualTo(1);
+    assertThat(resend(0, 1)).isEqualTo(1);
+    assertThat(openLetters()).isZero();
+  }
+
+  @Test
+  void aLetterWhoseDuplicateWasPurgedByAnEarlierReleaseStaysOpen() {
+    deadLetter("a");
+    sendBack(first(), -1);
+    StoreWrites.atomic(
+        fixture.storage,
+        new Mutation.Put("dead-letter-removals", Bytes.utf8("g@0@0000000000000001"), Bytes.EMPTY));
+    fixture.restart();
+
+    assertThat(openLetters()).isEqualTo(1);
+    assertThat(resend(0)).isEqualTo(1);
+  }
+
+  @Test
+  void twoMessagesWithOneIdAndBodyKeepTheirLetters() {
+    deadLetter("a", "a");
+
+    assertThat(resend(0, 1)).isEqualTo(2);
+  }
+
+  @Test
+  void aReplayClosesTheLettersOfItsMessages() {
+    deadLetter("before", "consumed", "fails");
+
+    reset(1);
+    List<Got> replayed = member.pop(9, 1_000);
+    member.ackAll(replayed.subList(0, 1));
+    giveUp(replayed.get(1));
+
+    assertThat(openLetters()).isEqualTo(2);
+    assertThat(state(1)).isEqualTo(MessageDesk.State.CONSUMED);
+    assertThat(state(2)).isEqualTo(MessageDesk.State.DEAD);
+    resend(0, 1, 2, 3);
+    assertThat(popAll()).containsExactly("before", "fails");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aResetEndsTheRetriesOfItsQueue(boolean due) {
+    retry(ORDERS, "skipped");
+    retry(new QueueId("orders", 1), "other");
+    retry(ORDERS, "replayed");
+    fixture.pass(Duration.ofSeconds(due ? 1 : 0));
+
+    assertThat(reset(1)).isEqualTo(new GroupAdmin.ResetEffect(ORDERS, 2, 1, 0, 1));
+    fixture.restart();
+    fixture.pass(Duration.ofSeconds(1));
+
+    assertThat(groups().status("g").lag()).isEqualTo(2);
+    assertThat(pullRetries()).containsExactly("other");
+    assertThat(state(0)).isEqualTo(MessageDesk.State.SKIPPED);
+    reset(0);
+    assertThat(state(0)).isEqualTo(MessageDesk.State.WAITING);
+  }
+
+  @Test
+  void aResetEndsLeasedAndWaitingResends() {
+    deadLetter("leased", "waiting");
+    resend(0, 1);
+    member.pop(1, 1_000);
+
+    assertThat(reset(2).skipped()).isEqualTo(2);
+
+    assertThat(groups().status("g").lag()).isZero();
+    fixture.pass(Duration.ofSeconds(2));
+    assertThat(popAll()).isEmpty();
+  }
+
+  @Test
+  void aReplayKeepsARetryWhoseOriginalIsGone() {
+    retry(ORDERS, "a");
+    StoreWrites.atomic(fixture.storage, new Mutation.Trim(ORDERS, 1));
+
+    assertThat(reset(1).skipped()).isZero();
+    fixture.pass(Duration.ofSeconds(1));
+
+    assertThat(pullRetries()).containsExactly("a");
+  }
+
+  @Test
+  void theRowsOfACancelledRetryExpireWithTheirMessages() {
+    retry(ORDERS, "a");
+    fixture.pass(Duration.ofSeconds(1));
+    reset(1);
+
+    List<TableRow> rows = TableScan.all(fixture.storage.tables(), "cancelled-retries");
+    assertThat(rows)
+        .map(it -> it.key().asUtf8())
+        .containsExactly("c@g@%RETRY%g@0@0000000000000000", "o@g@orders@0@0000000000000000");
+    assertThat(HexFormat.of().formatHex(rows.getLast().value().toArray()))
+        .startsWith("0100%016x".formatted(fixture.time.nowMs()));
+
+    StoreWrites.atomic(
+        fixture.storage, new Mutation.Trim(ORDERS, 1), new Mutation.Trim(RETRIES, 1));
+    fixture.pass(Duration.ofHours(1));
+    assertThat(TableScan.all(fixture.storage.tables(), "cancelled-retries")).isEmpty();
+  }
+
+  @Test
+  void aCopyWithoutAReferenceFindsItsOriginalById() {
+    deadLetter("a");
+    Message letter = member.deadLetters().getFirst();
+    Message old =
+        letter.toBuilder()
+            .propertiesText(
+                MessageProperties.remove(letter.propertiesText(), OriginalPlace.PROPERTY))
+            .build();
+
+    assertThat(OriginalReference.in(letter)).contains(OriginalReference.to(first()));
+    assertThat(OriginalReference.find(fixture.storage, old))
+        .contains(OriginalReference.to(first()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aResendIsNotDeliveredAfterANewerValue(boolean failsAgain) {
+    configure("cleanup.policy", "COMPACTION");
+    deadLetter("a");
+    resend(0);
+    if (failsAgain) {
+      member.pop(1, 1_000);
+    }
+
+    fixture.send(Requests.to("orders").queue(0).property("KEYS", "a").body("newer"));
+    fixture.pass(Duration.ofSeconds(2));
+
+    assertThat(popAll()).containsExactly("newer");
+    assertThat(state(0)).isEqualTo(MessageDesk.State.SUPERSEDED);
+  }
+
+  @Test
+  void aResendKeepsItsPriority() {
+    configure("message.type", "PRIORITY");
+    for (int priority : List.of(0, 2)) {
+      sendWithPriority(priority);
+      giveUp(member.pop(1, 1_000).getFirst());
+    }
+    resend(0, 1);
+    sendWithPriority(1);
+    sendWithPriority(3);
+    fixture.restart();
+
+    assertThat(popAll()).containsExactly("3", "2", "1", "0");
+    assertThat(groups().status("g").lag()).isZero();
+  }
+
+  @Test
+  void retriesFollowAGroupThatChangesToPop() {
+    fixture.topic("pulled", 1);
+    retry(new QueueId("pulled", 0), "stays");
+    fixture.pass(Duration.ofSeconds(1));
+    retry(ORDERS, "follows");
+
+    assertThat(popAll()).isEmpty();
+    fixture.pass(Duration.ofSeconds(30));
+    fixture.restart();
+
+    assertThat(popAll()).containsExactly("follows");
+    fixture.pass(Duration.ofSeconds(30));
+    assertThat(popAll()).isEmpty();
+    assertThat(pullRetries()).containsExactly("stays");
+  }
+
+  @Test
+  void aRetryThatDiffersFromItsOriginalIsNotPresentedAsAMessageOfTheTopic() {
+    deadLetter("a");
+    fixture.send(
+        Requests.to(RETRIES.topic())
+            .key("a")
+            .property("RETRY_TOPIC", "orders")
+            .property(OriginalPlace.PROPERTY, "0 0 0 0")
+            .body("other"));
+
+    fixture.pass(Duration.ofSeconds(30));
+
+    assertThat(popAll()).isEmpty();
+    assertThat(pullRetries()).containsExactly("a");
+  }
+
+  private void configure(String attribute, String value) {
+    fixture
+        .broker
+        .topics()
+        .createOrUpdate(new TopicConfig("orders", 4, 4, 6, 0, false, Map.of(attribute, value)));
+  }
+
+  private void sendWithPriority(int priority) {
+    String text = Integer.toString(priority);
+    fixture.send(Requests.to("orders").property(PropertyNames.PRIORITY, text).body(text));
+  }
+
+  private void deadLetter(String... bodies) {
+    for (String body : bodies) {
+      fixture.send(Requests.to("orders").queue(0).key(body).property("KEYS", body).body(body));
+      giveUp(member.pop(1, 1_000).getFirst());
+    }
+  }
+
+  private void giveUp(Got got) {
+    BrokerFixture.get(member.door().leases().giveUp("g", got.delivery()));
+  }
+
+  private void retry(QueueId queue, String id) {
+    fixture.send(Requests.to(queue.topic()).queue(queue.queue()).key(id).body(id));
+    Message message = fixture.messages(queue.topic(), queue.queue()).getLast();
+    sendBack(message, 1);
+    fixture.broker.offsets().commit("g", queue, message.queueOffset() + 1);
+  }
+
+  private void sendBack(Message message, int level) {
+    BrokerFixture.get(
+        fixture
+            .broker
+            .sending()
+            .sendBack(
+                new SendBackRequest("g", message.position(), "", level, OptionalInt.empty())));
+  }
+
+  private List<String> popAll() {
+    List<String> bodies = new ArrayList<>();
+    for (List<Got> got = member.pop(9, 1_000); !got.isEmpty(); got = member.pop(9, 1_000)) {
+      bodies.addAll(PopFixture.bodies(got));
+      member.ackAll(got);
+    }
+    return bodies;
+  }
+
+  private List<String> pullRetries() {
+    try (PullAnswer answer =
+        BrokerFixture.get(
+            fixture.pull(BrokerFixture.pull(new FakeConnection("c"), RETRIES, 0, 0, "*", "g")))) {
+      return answer.messages().stream().map(it -> it.uniqueKey().orElseThrow()).toList();
+    }
+  }
+
+  /** Resets the first queue, and returns the preview. */
+  private GroupAdmin.ResetEffect reset(long offset) {
+    GroupAdmin.ResetEffect effect = groups().previewReset("g", Map.of(ORDERS, offset)).getFirst();
+    fixture.broker.operations().groups().progress().move("g", Map.of(ORDERS, offset));
+    return effect;
+  }
+
+  private long resend(long... offsets) {
+    return resend(false, false, offsets);
+  }
+
+  private long resend(boolean again, boolean named, long... offsets) {
+    Order order =
+        new Order(
+            "g",
+            LongStream.of(offsets).mapToObj(it -> new Letter(0, it)).toList(),
+            again,
+            "ann",
+            "");
+    return BrokerAdmin.of(fixture.broker)
+        .deadLetters()
+        .change(
+            new DeadLetterChange(order, new DeadLetterChange.ResendToGroup(false), false, named))
+        .count();
+  }
+
+  private long openLetters() {
+    QueueBounds bounds = fixture.broker.offsets().bounds(LETTERS);
+    return fixture
+        .broker
+        .operations()
+        .messageAdmin()
+        .deadLetters()
+        .open(LETTERS, bounds.min(), bounds.max())
+        .count();
+  }
+
+  private MessageDesk.State state(int offset) {
+    return fixture
+        .broker
+        .operations()
+        .messageAdmin()
+        .courses(fixture.messages("orders", 0).get(offset))
+        .getFirst()
+        .state();
+  }
+
+  private Message first() {
+    return fixture.messages("orders", 0).getFirst();
+  }
+
+  private GroupAdmin groups() {
+    return BrokerAdmin.of(fixture.broker).groups();
+  }
+}
