@@ -59,6 +59,8 @@ public final class Bench {
                  through several retention passes; exits with 1 if a send is refused or the ratio is below 0.9
         history  10,000 topics and 1,000 groups: the size of seven days of history, the console's requests, and sends with and
                  without the history for --minutes N (default 1); Linux only; exits with 1 if a target is missed
+        lookup   finds a key among --messages N (default 10000000) and --pending N delayed messages (10000) in --topics N (1000),
+                 with --storage commitlog, rocksdb or postgresql; exits with 1 if a lookup takes a second
         start    server start to first accepted message, fresh and after SIGKILL with a filled log
         all      engine, client and start
 
@@ -190,6 +192,7 @@ public final class Bench {
     all.put("light", () -> new GrpcBenchmark(setup).run());
     all.put("delay", () -> new DelayBenchmark(setup).run());
     all.put("history", () -> new HistoryBenchmark(setup).run());
+    all.put("lookup", () -> configured(() -> new LookupBenchmark(setup)).run());
     all.put("growth", () -> growth(setup));
     all.put("aged", () -> configured(() -> new AgedStoreBenchmark(setup)).run());
     all.put("start", () -> new StartBenchmark(setup).run());

@@ -2,6 +2,8 @@ package io.escrowmq.server.rest;
 
 import io.escrowmq.spi.protocol.messages.EpochTimes;
 import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * age such as {@code 12h}.
  */
 public final class TimeParameters {
+
+  private static final long DAY_MS = Duration.ofDays(1).toMillis();
+  private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
 
   private TimeParameters() {}
 
@@ -20,5 +25,20 @@ public final class TimeParameters {
     return text == null || text.isBlank()
         ? defaultMs
         : EpochTimes.parseQueryMs(name, text, time.nowMs());
+  }
+
+  /** Parses the exclusive end of a range. The same date at both ends selects that whole day. */
+  public static long endMs(
+      TimeSource time, @Nullable String from, @Nullable String to, long defaultMs) {
+    return ms(time, "to", to, defaultMs) + (isOneDay(from, to) ? DAY_MS : 0);
+  }
+
+  /** Like {@link #endMs}, for an inclusive end that is open by default. */
+  public static long lastMs(TimeSource time, @Nullable String from, @Nullable String to) {
+    return endMs(time, from, to, Long.MAX_VALUE) - (isOneDay(from, to) ? 1 : 0);
+  }
+
+  private static boolean isOneDay(@Nullable String from, @Nullable String to) {
+    return to != null && to.equals(from) && DATE.matcher(to).matches();
   }
 }

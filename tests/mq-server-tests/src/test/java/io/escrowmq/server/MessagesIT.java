@@ -240,8 +240,29 @@ final class MessagesIT {
     assertThat(delayed.at("/messages/0/dueAt").asString())
         .isEqualTo(at.replaceAll("(\\.\\d{3})\\d*Z", "$1Z"));
     assertThat(server.json("/api/v1/delayed").path("total").asLong()).isEqualTo(1);
+    assertThat(server.json("/api/v1/delayed?search=LATE").path("messages")).hasSize(1);
+    assertThat(server.json("/api/v1/delayed?search=sooner").path("messages")).isEmpty();
     assertThat(server.get("/api/v1/delayed?cursor=x").statusCode()).isEqualTo(400);
     assertThat(server.get("/api/v1/delayed?limit=9999").statusCode()).isEqualTo(400);
+  }
+
+  @Test
+  void aSearchSelectsAWholeDayAndNamesAnAbsentField() throws Exception {
+    topic("daily", 1);
+    SampleSend.send(broker(), "daily", "k", "{\"payer\":{\"iban\":1}}").join();
+    String daily = MESSAGES + "?topic=daily";
+    assertThat(server.json(daily + "&where=$.payer.iban%3D1").path("messages")).hasSize(1);
+    assertThat(server.json(daily + "&where=iban%3D1").path("note").asString())
+        .contains("no field iban");
+    assertThat(server.json(daily + "&where=payer.iban%3D2").has("note")).isFalse();
+    assertThat(server.json("/api/v1/audit?search=nowhere").path("entries")).isEmpty();
+    for (String list : List.of(daily, daily + "&key=k")) {
+      String day = server.json(list).at("/messages/0/storedAt").asString().substring(0, 10);
+      assertThat(server.json(list + "&from=" + day + "&to=" + day).path("messages")).hasSize(1);
+    }
+    String audit = "/api/v1/audit?search=DAILY";
+    String day = server.json(audit).at("/entries/0/at").asString().substring(0, 10);
+    assertThat(server.json(audit + "&from=" + day + "&to=" + day).path("entries")).hasSize(1);
   }
 
   @Test
@@ -263,6 +284,12 @@ final class MessagesIT {
         .isEqualTo("[{\"group\":\"ahead\",\"state\":\"PASSED\",\"attempts\":0}]");
     assertThat(server.json("/api/v1/lookup?key=" + handle).at("/matches/0/stored/history"))
         .isEqualTo(life);
+    assertThat(
+            server.json("/api/v1/transactions?state=committed&search=LIVED").path("transactions"))
+        .hasSize(1);
+    assertThat(
+            server.json("/api/v1/transactions?state=committed&search=unlived").path("transactions"))
+        .isEmpty();
     assertThat(server.get("/api/v1/lookup").statusCode()).isEqualTo(400);
     assertThat(server.get(MESSAGES + "/lived/0/9/life").statusCode()).isEqualTo(404);
   }

@@ -5,6 +5,7 @@ import io.escrowmq.server.overview.FieldChange;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.CsvFormat;
 import io.escrowmq.server.rest.JsonFigures;
+import io.escrowmq.server.rest.ListSearch;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
@@ -50,8 +51,10 @@ record AuditController(BrokerResolver brokers, RestCaller caller, TimeSource tim
    * @param action for example {@code topic.delete}, or {@code topic.} for all actions on topics
    * @param subject a substring of the subject's name
    * @param bom true to begin the CSV with a byte-order mark, from which Excel detects UTF-8
+   * @param search a case-insensitive substring of any column
    */
   record AuditQuery(
+      @Nullable String search,
       @Nullable String from,
       @Nullable String to,
       @Nullable String user,
@@ -61,10 +64,19 @@ record AuditController(BrokerResolver brokers, RestCaller caller, TimeSource tim
       @Nullable String cursor,
       @Nullable Boolean bom) {
 
+    List<EntryView> matching(AuditLog.Page page) {
+      return page.entries().stream()
+          .map(EntryView::of)
+          .filter(it ->
+              ListSearch.matches(
+                  search, it.cells().map(cell -> Objects.toString(cell, "")).toList()))
+          .toList();
+    }
+
     AuditLog.Query query(TimeSource time, int entries, Optional<String> at) {
       return new AuditLog.Query(
           TimeParameters.ms(time, "from", from, 0),
-          TimeParameters.ms(time, "to", to, Long.MAX_VALUE),
+          TimeParameters.endMs(time, from, to, Long.MAX_VALUE),
           Objects.requireNonNullElse(user, ""),
           Objects.requireNonNullElse(action, ""),
           Objects.requireNonNullElse(subject, ""),
@@ -141,8 +153,7 @@ record AuditController(BrokerResolver brokers, RestCaller caller, TimeSource tim
                     time,
                     query.limit() == null ? DEFAULT_LIMIT : query.limit(),
                     Optional.ofNullable(query.cursor())));
-    return new Entries(
-        page.entries().stream().map(EntryView::of).toList(), page.cursor().orElse(null));
+    return new Entries(query.matching(page), page.cursor().orElse(null));
   }
 
   /**
@@ -159,8 +170,8 @@ record AuditController(BrokerResolver brokers, RestCaller caller, TimeSource tim
     out.write(CsvFormat.row(COLUMNS.stream()));
     try {
       while (true) {
-        for (AuditEntry entry : page.entries()) {
-          out.write(CsvFormat.row(EntryView.of(entry).cells().map(CsvFormat::quoted)));
+        for (EntryView entry : query.matching(page)) {
+          out.write(CsvFormat.row(entry.cells().map(CsvFormat::quoted)));
         }
         if (page.cursor().isEmpty()) {
           break;

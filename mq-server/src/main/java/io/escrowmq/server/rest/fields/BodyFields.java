@@ -91,7 +91,12 @@ final class BodyFields {
         return false;
       }
     }
-    return unmatched == 0;
+    return unmatched <= rootMarks(path);
+  }
+
+  /** Returns 1 if the path begins with {@code $}, the root in JSONPath, and otherwise 0. */
+  private static int rootMarks(List<String> path) {
+    return path.size() > 1 && path.getFirst().equals("$") ? 1 : 0;
   }
 
   private void readXml(byte[] body) throws XMLStreamException {
@@ -128,7 +133,8 @@ final class BodyFields {
    */
   private void closeXmlNode(List<String> open, @Nullable String value) {
     for (List<String> path : paths) {
-      if (open.subList(Math.max(0, open.size() - path.size()), open.size()).equals(path)) {
+      List<String> names = path.subList(rootMarks(path), path.size());
+      if (open.subList(Math.max(0, open.size() - names.size()), open.size()).equals(names)) {
         add(path, value);
       }
     }

@@ -1,7 +1,9 @@
 package io.escrowmq.server.rest.fields;
 
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,9 +26,17 @@ public final class BodyFilter {
    * Returns whether the condition is true for the body; empty if the body is neither JSON nor XML.
    */
   public Optional<Boolean> matches(ByteBuffer body) {
+    return matches(body, new HashMap<>());
+  }
+
+  /** Like {@link #matches(ByteBuffer)}, and records for each field whether any body had it. */
+  public Optional<Boolean> matches(ByteBuffer body, Map<String, Boolean> fieldsSeen) {
     byte[] bytes = new byte[body.remaining()];
     body.duplicate().get(bytes);
-    return BodyFields.read(bytes, paths)
-        .map(it -> condition.evaluate(it) == FieldCondition.Truth.TRUE);
+    Optional<BodyFields> fields = BodyFields.read(bytes, paths);
+    fields.ifPresent(it ->
+        paths.forEach(
+            path -> fieldsSeen.merge(String.join(".", path), it.has(path), Boolean::logicalOr)));
+    return fields.map(it -> condition.evaluate(it) == FieldCondition.Truth.TRUE);
   }
 }

@@ -111,7 +111,7 @@ final class HistoryController {
 
   private Range range(@Nullable String from, @Nullable String to) {
     long nowMs = time.nowMs();
-    long toMs = Math.min(nowMs, TimeParameters.ms(time, "to", to, nowMs));
+    long toMs = Math.min(nowMs, TimeParameters.endMs(time, from, to, nowMs));
     long fromMs = TimeParameters.ms(time, "from", from, toMs - DEFAULT_RANGE_MS);
     if (fromMs >= toMs) {
       throw ApiException.invalid(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.JsonFigures;
+import io.escrowmq.server.rest.ListSearch;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
@@ -39,13 +40,22 @@ record DelayedController(BrokerResolver brokers) {
    * @param topic absent for all topics except retry topics, whose messages wait for redelivery
    * @param key one of the message's keys, or its unique id. A page may then be empty without being
    *     the last
+   * @param search a case-insensitive substring of the topic, the keys or the unique id
    */
   record DelayedQuery(
+      @Nullable String search,
       @Nullable String topic,
       @Nullable String key,
       @Nullable Integer limit,
       @Nullable String cursor) {
     boolean matches(MessageDesk.DelayedMessage message) {
+      return hasKey(message)
+          && ListSearch.matches(
+              search,
+              List.of(message.topic(), message.uniqueKey(), String.join(" ", message.keys())));
+    }
+
+    private boolean hasKey(MessageDesk.DelayedMessage message) {
       return key == null
           || key.isBlank()
           || message.keys().contains(key)
@@ -93,7 +103,11 @@ record DelayedController(BrokerResolver brokers) {
   Delayed list(DelayedQuery query) {
     int limit = MessageRequestValidator.limit(query.limit());
     MessageDesk.DelayedPage page =
-        read(query, query.key() == null ? limit : MessageRequestValidator.MAX_LIMIT);
+        read(
+            query,
+            query.key() == null && query.search() == null
+                ? limit
+                : MessageRequestValidator.MAX_LIMIT);
     if (page.messages().stream().filter(query::matches).count() > limit) {
       page = read(query, limit);
     }

@@ -238,7 +238,7 @@ record MessageController(BrokerResolver brokers, TimeSource time) {
         MessageIndex.Field.KEY,
         Objects.requireNonNullElse(request.key(), ""),
         TimeParameters.ms(time, "from", request.from(), 0),
-        TimeParameters.ms(time, "to", request.to(), Long.MAX_VALUE),
+        TimeParameters.lastMs(time, request.from(), request.to()),
         limit,
         Optional.ofNullable(request.cursor())
             .filter(it -> !it.isEmpty())

@@ -4,8 +4,11 @@ import io.escrowmq.server.rest.bodies.DecompressedBody;
 import io.escrowmq.server.rest.fields.BodyFilter;
 import io.escrowmq.spi.protocol.messages.MaskedCopy;
 import io.escrowmq.spi.storage.Message;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,7 @@ final class MessageSelector implements Predicate<Message> {
   private final Optional<SearchText> search;
   private final Optional<BodyFilter> where;
   private final Set<String> notes = new TreeSet<>();
+  private final Map<String, Boolean> fieldsSeen = new TreeMap<>();
 
   MessageSelector(@Nullable String search, @Nullable String where) {
     this.search = SearchText.of(search);
@@ -50,7 +54,8 @@ final class MessageSelector implements Predicate<Message> {
 
   private boolean matches(BodyFilter filter, Message message) {
     DecompressedBody body = DecompressedBody.of(message, MAX_BODY_BYTES);
-    Optional<Boolean> result = body.truncated() ? Optional.empty() : filter.matches(body.bytes());
+    Optional<Boolean> result =
+        body.truncated() ? Optional.empty() : filter.matches(body.bytes(), fieldsSeen);
     if (result.isEmpty() && message.bodyLength() > 0) {
       notes.add("Some bodies were skipped, because they cannot be read as JSON or XML.");
     }
@@ -59,5 +64,16 @@ final class MessageSelector implements Predicate<Message> {
 
   Set<String> notes() {
     return notes;
+  }
+
+  /** Returns a note for each field of the condition that none of the examined bodies had. */
+  List<String> notesOnAbsentFields() {
+    return fieldsSeen.entrySet().stream()
+        .filter(it -> !it.getValue())
+        .map(it ->
+            "The newest bodies have no field "
+                + it.getKey()
+                + ". A JSON path is case-sensitive and starts at the root, as in payer.iban.")
+        .toList();
   }
 }

@@ -17,7 +17,6 @@ record TimeRange(long fromMs, long toMs) {
   /** Parses the parameters of a request. An absent bound is open. */
   static TimeRange of(TimeSource time, @Nullable String from, @Nullable String to) {
     return new TimeRange(
-        TimeParameters.ms(time, "from", from, 0),
-        TimeParameters.ms(time, "to", to, Long.MAX_VALUE));
+        TimeParameters.ms(time, "from", from, 0), TimeParameters.lastMs(time, from, to));
   }
 }

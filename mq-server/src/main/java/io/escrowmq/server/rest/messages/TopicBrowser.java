@@ -42,6 +42,9 @@ record TopicBrowser(BrokerServices broker, TimeSource time) {
                 limit);
     String next = page.next().map(BrowseCursor::text).orElse(null);
     List<String> notes = new ArrayList<>(selector.notes());
+    if (page.found().isEmpty() && BrowseCursor.parse(query.cursor()).isEmpty()) {
+      notes.addAll(selector.notesOnAbsentFields());
+    }
     if (!unreadable.isEmpty()) {
       BrokerException failure = unreadable.firstEntry().getValue();
       if (page.scanned() == 0) {

@@ -8,6 +8,7 @@ import io.escrowmq.http.api.TransactionView.EventView;
 import io.escrowmq.http.api.TransactionView.ProposalView;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.ListSearch;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.NotFoundErrors;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -70,8 +72,10 @@ record TransactionController(BrokerResolver brokers, RestCaller caller, TimeSour
    * @param key the unique key of a message, the key of a multi-message transaction or, for
    *     undecided and rolled-back transactions, one of the keys of their messages
    * @param minAge the minimum time since the half message arrived, for example {@code 5m}
+   * @param search a case-insensitive substring of the listed handle, group, topics or keys
    */
   record TransactionQuery(
+      @Nullable String search,
       @Nullable String state,
       @Nullable String group,
       @Nullable String topic,
@@ -79,6 +83,18 @@ record TransactionController(BrokerResolver brokers, RestCaller caller, TimeSour
       @Nullable String minAge,
       @Nullable Integer limit,
       @Nullable String cursor) {
+
+    boolean matches(TransactionView view) {
+      return ListSearch.matches(
+          search,
+          List.of(
+              view.handle(),
+              view.producerGroup(),
+              view.key(),
+              view.topic(),
+              String.join(" ", Objects.requireNonNullElse(view.keys(), List.<String>of())),
+              String.join(" ", Objects.requireNonNullElse(view.topics(), List.<String>of()))));
+    }
 
     TransactionFilter filter() {
       return new TransactionFilter(state, group, topic, key, minAge);
@@ -203,7 +219,11 @@ record TransactionController(BrokerResolver brokers, RestCaller caller, TimeSour
     int limit = query.limit() == null ? DEFAULT_LIMIT : query.limit();
     TransactionDesk.Page page = desk().list(filter.query(filter.states(), limit, query.cursor()));
     return new TransactionPage(
-        page.entries().stream().sorted(OLDEST_UNDECIDED_FIRST).map(this::listed).toList(),
+        page.entries().stream()
+            .sorted(OLDEST_UNDECIDED_FIRST)
+            .map(this::listed)
+            .filter(query::matches)
+            .toList(),
         page.cursor().isEmpty(),
         page.cursor().orElse(null));
   }
@@ -303,7 +323,7 @@ record TransactionController(BrokerResolver brokers, RestCaller caller, TimeSour
                 new TransactionDesk.TrailQuery(
                     Set.of("CONFLICT"),
                     TimeParameters.ms(time, "from", range.from(), 0),
-                    TimeParameters.ms(time, "to", range.to(), Long.MAX_VALUE),
+                    TimeParameters.endMs(time, range.from(), range.to(), Long.MAX_VALUE),
                     true,
                     range.limit() == null ? DEFAULT_LIMIT : range.limit(),
                     Optional.ofNullable(range.cursor()).filter(it -> !it.isBlank())));

@@ -180,7 +180,7 @@ record TransactionExportController(BrokerResolver brokers, RestCaller caller, Ti
       }
       return new Span(
           TimeParameters.ms(time, "from", query.from(), 0),
-          TimeParameters.ms(time, "to", query.to(), Long.MAX_VALUE));
+          TimeParameters.endMs(time, query.from(), query.to(), Long.MAX_VALUE));
     }
     if (query.from() != null || query.to() != null) {
       throw TransactionController.invalid("'day' cannot be combined with 'from' or 'to'");

@@ -41,6 +41,7 @@ final class BodyFilterTest {
         "amount = 9007199254740993.1",
         "fee = 0.3 and fee > 0 and fee != -1",
         "items.n = 9",
+        "$.payer.iban = 'DE89' AND $.iban IS NULL",
         "tags IN ('x', 'b')",
         "note IS NULL AND other IS NULL AND payer IS NOT NULL",
         "ok = TRUE",
