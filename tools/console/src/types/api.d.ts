@@ -300,6 +300,8 @@ interface GroupAnswer extends Group {
 interface GroupSettings {
   maxRetries: number;
   retryDelaysMs: number[];
+  keepUnfinished?: boolean;
+  deadLetterRetention?: string;
   ordered: boolean;
 }
 

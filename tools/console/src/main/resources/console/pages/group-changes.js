@@ -5,7 +5,7 @@ import {t} from '../app/i18n.js';
 import {html, useState} from '../app/preact.js';
 import {go} from '../app/router.js';
 import {usePreview} from '../app/use-api.js';
-import {Change, Field} from '../parts/dialog.js';
+import {Change, Check, Field} from '../parts/dialog.js';
 import {Problem} from '../parts/problem.js';
 import {figure, table} from '../parts/table.js';
 import {queueName} from './group-queues.js';
@@ -114,15 +114,21 @@ export function EditRetries({name, settings, close}) {
   const [before] = useState(settings.retryDelaysMs.map(delayText).join(', '));
   const [retries, setRetries] = useState(String(settings.maxRetries));
   const [delays, setDelays] = useState(before);
+  const [keepUnfinished, setKeepUnfinished] = useState(/** @type {boolean | undefined} */ (undefined));
+  const [retention, setRetention] = useState(/** @type {string | undefined} */ (undefined));
+  const deadLetterRetention = retention === '' ? 'default' : retention;
   const [reason, setReason] = useState('');
   const retryDelays = delays === before ? undefined : delays.split(',').map((it) => it.trim()).filter(Boolean);
   const options = {
     'max-retries': retries || 'N',
     'retry-delays': retryDelays && (retryDelays.join(',') || 'default'),
+    'keep-unfinished': keepUnfinished?.toString(),
+    'dead-letter-retention': deadLetterRetention,
     reason: reason || undefined,
   };
   const run = async () => {
-    await request('PUT', path('groups', name), {body: {maxRetries: Number(retries), retryDelays, reason: options.reason}});
+    const body = {maxRetries: Number(retries), retryDelays, keepUnfinished, deadLetterRetention, reason: options.reason};
+    await request('PUT', path('groups', name), {body});
     return t('group.edit.done', {name});
   };
   return html`<${Change} title=${t('group.edit.title', {name})} action=${t('group.edit.save')}
@@ -132,6 +138,11 @@ export function EditRetries({name, settings, close}) {
     <${Field} label=${t('group.delays')} name="retry-delays" value=${delays} onChange=${setDelays}
       placeholder="10s, 1m, 1h" hint=${t('group.delays.hint')} />
     <p>${t('group.edit.clients')}</p>
+    <${Check} label=${t('group.keep')} name="keep-unfinished" checked=${keepUnfinished ?? settings.keepUnfinished}
+      onChange=${setKeepUnfinished} />
+    ${settings.keepUnfinished && keepUnfinished === false && html`<p class="callout">${t('group.keep.off')}</p>`}
+    <${Field} label=${t('group.keep.letters')} name="dead-letter-retention" placeholder="90d"
+      value=${retention ?? settings.deadLetterRetention ?? ''} onChange=${setRetention} />
     <${Field} label=${t('reason')} name="reason" value=${reason} onChange=${setReason} />
   <//>`;
 }

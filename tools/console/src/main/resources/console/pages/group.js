@@ -44,6 +44,7 @@ export function GroupDetails({name, changed}) {
     ${data.settings && !data.streamApplication && html`<p class="facts">
       <span>${t('group.retries.count', {count: data.settings.maxRetries})}</span>
       <span>${t('group.delays')}: ${data.settings.retryDelaysMs.map((ms) => duration(ms)).join(', ') || t('group.delays.default')}</span>
+      ${data.settings.keepUnfinished && html`<span>${t('group.keeps')}</span>`}
     </p>`}
     ${data.pausedAt && html`<p class="callout">${t('group.paused.since', {time: absolute(data.pausedAt)})}</p>`}
     ${data.resizeWaits?.map((it) => html`<p class="callout">

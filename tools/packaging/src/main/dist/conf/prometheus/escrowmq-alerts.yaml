@@ -249,6 +249,14 @@ groups:
         annotations:
           summary: "recovery event {{ $labels.event }} is open: {{ $labels.kind }}"
           runbook: docs/operating/alerts.md#escrowmqrecoveryevent
+      - alert: EscrowMQKeptBacklog
+        expr: sum without (instance) (escrowmq_consumer_kept_backlog_messages) > 0
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "group {{ $labels.consumer_group }} keeps an old backlog of {{ $value }} messages"
+          runbook: docs/operating/alerts.md#escrowmqkeptbacklog
       - alert: EscrowMQUnreadDeleted
         expr: increase(escrowmq_broker_unread_deleted_messages_total[15m]) > 0
         for: 0m

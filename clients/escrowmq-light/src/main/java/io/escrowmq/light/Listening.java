@@ -110,7 +110,11 @@ public final class Listening {
   private Listening with(
       ConsumerGroupSpec.ConsumeMode consumeMode, List<SubscriptionFilter> subscriptionFilters) {
     return new Listening(
-        new ConsumerGroupSpec(consumerGroupSpec.name(), consumeMode, subscriptionFilters),
+        new ConsumerGroupSpec(
+            consumerGroupSpec.name(),
+            consumeMode,
+            subscriptionFilters,
+            consumerGroupSpec.keepsUnfinished()),
         ordered,
         threads,
         lease,

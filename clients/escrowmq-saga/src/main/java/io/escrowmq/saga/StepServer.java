@@ -7,7 +7,9 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.DaemonThreads;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -73,7 +75,7 @@ final class StepServer {
   Subscription serve(Saga<?> saga) {
     String topic = saga.composeTopic();
     return listen(
-        Listening.to(topic, topic),
+        commandsIn(topic),
         new CommandProcessor(
             attempt -> compose(saga, attempt.command()),
             StepRetryPolicy.DEFAULT,
@@ -96,10 +98,20 @@ final class StepServer {
     StepParticipant participant = new StepParticipant(step, database, payloadCodec);
     participants.put(step.name(), participant);
     return listen(
-        Listening.to(step.name(), step.name()).concurrency(step.threads()),
+        commandsIn(step.name()).concurrency(step.threads()),
         new CommandProcessor(participant::answer, step.retryPolicy(), interceptors, this::schedule),
         Optional.of(new ServiceIdentity(database)),
         database);
+  }
+
+  /** Reads by queue, in a group that has the topic's name and keeps its unfinished commands. */
+  private static Listening commandsIn(String topic) {
+    return Wire.listening(
+        new ConsumerGroupSpec(
+            topic,
+            ConsumerGroupSpec.ConsumeMode.PULL,
+            List.of(SubscriptionFilter.all(topic)),
+            true));
   }
 
   private Subscription listen(
@@ -107,7 +119,7 @@ final class StepServer {
       CommandProcessor processor,
       Optional<ServiceIdentity> identity,
       Optional<LocalTransactions> database) {
-    Listening byQueue = listening.byQueue().retryAfter(RETRY_DELAYS);
+    Listening byQueue = listening.retryAfter(RETRY_DELAYS);
     if (database.orElse(null) instanceof CheckpointedTransactions checkpointed) {
       return checkpointed.listen(
           client,

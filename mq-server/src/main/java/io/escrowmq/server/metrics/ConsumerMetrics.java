@@ -37,6 +37,10 @@ final class ConsumerMetrics {
         .filter(it -> lags.isAbandoned(it.getKey(), nowMs))
         .forEach(it -> gauges.max("escrowmq_consumer_lag_abandoned", labels(it.getKey()), 1));
     for (String group : GroupLags.names(broker)) {
+      long kept = lags.keptBacklog(group, nowMs);
+      if (kept > 0) {
+        gauges.add("escrowmq_consumer_kept_backlog_messages", Labels.of(GROUP, group), kept);
+      }
       int shared = broker.groups().sharedClientIds(group).size();
       if (shared > 0) {
         // Every broker of this server sees the same clients, so take the maximum, not the sum.

@@ -298,7 +298,8 @@ public final class BrokerInspection {
   private long groups(Set<String> streamGroups) {
     GroupLags lags = GroupLags.ofAll(broker);
     List<LaggingGroup> laggingGroups = new ArrayList<>();
-    for (String group : VisibleGroups.names(broker)) {
+    List<String> groups = VisibleGroups.names(broker);
+    for (String group : groups) {
       sharedClientIds(group);
       mixedModes(group);
       Cause cause = streamGroups.contains(group) ? Cause.NONE : lags.cause(group, nowMs);
@@ -311,6 +312,7 @@ public final class BrokerInspection {
       worst(laggingGroups.stream().filter(it -> it.cause() == cause), LaggingGroup::messages)
           .forEach(it -> reportLag(it, lags));
     }
+    new GroupRetentionInspection(broker, this).inspect(groups, lags, nowMs);
     return laggingGroups.size();
   }
 
@@ -419,7 +421,7 @@ public final class BrokerInspection {
     return count + " " + noun + (count == 1 ? "" : "s");
   }
 
-  private void addCounted(
+  void addCounted(
       Code code, long count, @Nullable String subject, @Nullable Long sinceMs, DetailsLink link) {
     add(
         code,

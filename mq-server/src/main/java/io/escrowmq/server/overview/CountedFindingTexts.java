@@ -37,6 +37,9 @@ public final class CountedFindingTexts {
           case GROUP_ABANDONED ->
               "%s has %s to consume and has had no consumer for days: delete the group if it is no longer needed"
                   .formatted(subject, messages);
+          case GROUP_KEEPS_BACKLOG ->
+              "%s keeps an old backlog of %s, which the store cannot delete: start or repair its consumers, or delete the group"
+                  .formatted(subject, messages);
           case GROUP_WITHOUT_MEMBER -> subject + " has " + messages + " to consume and no consumer";
           case DEAD_LETTERS -> subject + " dead-lettered " + messages + " in the last 24 hours";
           case OVERLOADED ->

@@ -48,7 +48,7 @@ record DetailsLink(String page, String command) {
    */
   String commandFor(String broker) {
     return command.matches(
-            "(?s)(cluster differences|doctor|device|link|outbox|recovery|streams|user keys)\\b.*")
+            "(?s)(cluster differences|doctor|device|group update|link|outbox|recovery|streams|user keys)\\b.*")
         ? command
         : command + " --broker " + broker;
   }

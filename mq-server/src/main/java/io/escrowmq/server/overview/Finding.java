@@ -195,6 +195,12 @@ public record Finding(
     UNREAD_DELETED(Severity.ACT),
     /** Retention will soon delete messages that a group has not read. */
     UNREAD_EXPIRING(Severity.ACT),
+    /** A group keeps old unfinished messages, which fill the store. */
+    GROUP_KEEPS_BACKLOG(Severity.ACT),
+    /**
+     * The group of a listener with an inbox, or of a saga step, does not keep unfinished messages.
+     */
+    GROUP_NOT_KEEPING(Severity.LOOK),
     /** A compacted topic has a key in more than one queue, and keeps the key's old value. */
     COMPACTION_KEYS_SPLIT(Severity.ACT),
     /**

@@ -5,6 +5,7 @@ import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.broker.operating.QueueStatus;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.Subscription;
@@ -42,6 +43,9 @@ public final class GroupLags {
   private static final long ABANDONED_AFTER_MS = Duration.ofDays(7).toMillis();
 
   private static final long ABANDONED_WITH_LOSS_MS = Duration.ofDays(2).toMillis();
+
+  /** A keeping group is reported at this age of its backlog, unless the retention is shorter. */
+  private static final long MAX_UNREPORTED_KEEPING_MS = Duration.ofDays(1).toMillis();
 
   private final BrokerServices broker;
   private final Function<String, GroupStatus> reader;
@@ -207,6 +211,28 @@ public final class GroupLags {
         && lagging(groupTopic.group())
             .filter(it -> it.queue().topic().equals(groupTopic.topic()))
             .anyMatch(it -> isOld(it, nowMs));
+  }
+
+  /**
+   * Returns the lag of a group that keeps its unfinished messages, in the queues whose oldest such
+   * message is a day old or has outlasted the retention; 0 for any other group.
+   */
+  public long keptBacklog(String group, long nowMs) {
+    if (lag(group) == 0
+        || !GroupRetentionPolicy.of(broker.operations().groups().find(group).orElse(null))
+            .keepsUnfinished()) {
+      return 0;
+    }
+    return lagging(group)
+        .filter(it -> nowMs - oldestMs(it).orElse(nowMs) > unreportedKeepingMs(it.queue().topic()))
+        .mapToLong(QueueStatus::lag)
+        .sum();
+  }
+
+  private long unreportedKeepingMs(String topic) {
+    return broker.operations().retention().keptFor(topic).stream()
+        .mapToLong(Duration::toMillis)
+        .reduce(MAX_UNREPORTED_KEEPING_MS, Math::min);
   }
 
   private boolean isOld(QueueStatus queue, long nowMs) {

@@ -77,7 +77,7 @@ public record RetentionChange(
     return changed;
   }
 
-  private static void set(
+  static void set(
       Map<String, String> attributes,
       String attribute,
       String label,
@@ -99,7 +99,7 @@ public record RetentionChange(
     }
   }
 
-  private static Optional<String> hours(String text) {
+  static Optional<String> hours(String text) {
     if (text.equals("-1")) {
       throw new IllegalArgumentException(
           "Use forever for no limit, or default for the store's retention");

@@ -163,6 +163,19 @@ final class MessageCommandsIT {
   }
 
   @Test
+  void aGroupKeepsItsRetentionUntilAnOptionChangesIt() {
+    succeed("", "group create --keep-unfinished keeping");
+    assertThat(succeed("", "group update keeping --dead-letter-retention 2d"))
+        .contains("keep.unfinished=true", "reserve.time=48");
+    assertThat(succeed("", "group update keeping --keep-unfinished false"))
+        .contains("keep.unfinished=false", "reserve.time=48");
+    assertThat(succeed("", "group update keeping --keep-unfinished"))
+        .contains("keep.unfinished=true");
+    assertThat(mq("", "group update keeping --dead-letter-retention 5m").err())
+        .contains("whole hours");
+  }
+
+  @Test
   void anOrderedGroupGetsNothingBehindAnUnsettledMessage() throws Exception {
     topic("fifo", 1);
     succeed("a\nb\n", "message send fifo");

@@ -178,6 +178,19 @@ final class OperatorApiIT {
                 && it.command().equals("./mq group delete leavers --broker b"));
   }
 
+  @Test
+  void aKeepingGroupIsReportedAfterADay() throws Exception {
+    send("kept", 3);
+    group("keepers", "kept", 1);
+    server.request("PUT", "/api/v1/groups/keepers", "{\"keepUnfinished\":true}");
+    assertThat(inDays(0).findings()).noneMatch(it -> it.code() == Code.GROUP_KEEPS_BACKLOG);
+    assertThat(inDays(2).findings())
+        .filteredOn(it -> it.code() == Code.GROUP_KEEPS_BACKLOG)
+        .singleElement()
+        .satisfies(it -> assertThat(it.subject()).isEqualTo("keepers"));
+    server.request("DELETE", "/api/v1/groups/keepers", "");
+  }
+
   private static Overview inDays(int days) {
     long then = Instant.now().plus(Duration.ofDays(days)).toEpochMilli();
     return BrokerInspection.of(broker, server.node().health(), List.of(), then, Optional.of("b"));

@@ -31,8 +31,13 @@ final class GroupCommand extends ParentCommand {
   }
 
   @Command(name = "create", description = "Creates a group; exit code 4 if it exists.")
-  int create(@Mixin AdminApiClient api, @Parameters(paramLabel = "GROUP") String group) {
-    JsonNode answer = api.send("POST", "/api/v1/groups", RestFields.of("name", group));
+  int create(
+      @Mixin AdminApiClient api,
+      @Mixin Retention retention,
+      @Parameters(paramLabel = "GROUP") String group) {
+    Map<String, Object> body = RestFields.of("name", group);
+    body.putAll(retention.fields());
+    JsonNode answer = api.send("POST", "/api/v1/groups", body);
     return api.print(answer, "created " + group);
   }
 
@@ -46,7 +51,30 @@ final class GroupCommand extends ParentCommand {
     return api.print(answer, out -> GroupReport.printDetails(answer, out));
   }
 
-  static final class Settings {
+  static class Retention {
+    @Option(
+        names = "--keep-unfinished",
+        arity = "0..1",
+        fallbackValue = "true",
+        paramLabel = "true|false",
+        description =
+            "Keep messages, retries and dead letters until the group has finished them. false deletes the expired ones")
+    @Nullable Boolean keepUnfinished;
+
+    @Option(
+        names = "--dead-letter-retention",
+        paramLabel = "TIME",
+        description =
+            "Keep dead letters at least this long: hours or days such as 90d, 'forever' or 'default'")
+    @Nullable String deadLetterRetention;
+
+    Map<String, Object> fields() {
+      return RestFields.of(
+          "keepUnfinished", keepUnfinished, "deadLetterRetention", deadLetterRetention);
+    }
+  }
+
+  static final class Settings extends Retention {
     @Option(
         names = "--max-retries",
         paramLabel = "N",
@@ -105,6 +133,7 @@ final class GroupCommand extends ParentCommand {
             settings.priorityFactor,
             "reason",
             reason.text);
+    body.putAll(settings.fields());
     JsonNode answer = api.send("PUT", path(group), body);
     return api.print(
         answer,

@@ -10,9 +10,13 @@ import java.util.stream.Stream;
  * the request headers of Apache RocketMQ 5.x).
  *
  * @param subscriptionFilters one filter per topic
+ * @param keepsUnfinished whether a broker that creates the group lets it keep unfinished messages
  */
 public record ConsumerGroupSpec(
-    String name, ConsumeMode mode, List<SubscriptionFilter> subscriptionFilters) {
+    String name,
+    ConsumeMode mode,
+    List<SubscriptionFilter> subscriptionFilters,
+    boolean keepsUnfinished) {
 
   /** How long a broker suspends a pull or a notification while no message is available. */
   public static final long LONG_POLL_MS = 10_000;
@@ -55,6 +59,11 @@ public record ConsumerGroupSpec(
     subscriptionFilters = List.copyOf(subscriptionFilters);
   }
 
+  public ConsumerGroupSpec(
+      String name, ConsumeMode mode, List<SubscriptionFilter> subscriptionFilters) {
+    this(name, mode, subscriptionFilters, false);
+  }
+
   /** Returns the topic in which brokers store the messages that members have sent back. */
   public String retryTopic() {
     return "%RETRY%" + name;
@@ -67,7 +76,8 @@ public record ConsumerGroupSpec(
         mode,
         Stream.concat(subscriptionFilters.stream(), Stream.of(filterFor(retryTopic())))
             .distinct()
-            .toList());
+            .toList(),
+        keepsUnfinished);
   }
 
   /** Returns the group's filter for a topic. The default accepts all messages. */
@@ -94,7 +104,7 @@ public record ConsumerGroupSpec(
         .withBody(
             """
             {"clientID":%s,"producerDataSet":[],"consumerDataSet":[{"groupName":%s,"consumeType":"%s",\
-            "messageModel":"%s","consumeFromWhere":"%s","subscriptionDataSet":%s}]}\
+            "messageModel":"%s","consumeFromWhere":"%s","subscriptionDataSet":%s%s}]}\
             """
                 .formatted(
                     JsonElement.quote(clientId),
@@ -102,7 +112,8 @@ public record ConsumerGroupSpec(
                     type,
                     broadcast ? "BROADCASTING" : "CLUSTERING",
                     broadcast ? "CONSUME_FROM_LAST_OFFSET" : "CONSUME_FROM_FIRST_OFFSET",
-                    subscriptionFilters.stream().map(SubscriptionFilter::json).toList()));
+                    subscriptionFilters.stream().map(SubscriptionFilter::json).toList(),
+                    keepsUnfinished && !broadcast ? ",\"keepUnfinished\":true" : ""));
   }
 
   /** Builds the request that unregisters a member. */

@@ -6,12 +6,15 @@ import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.MessageLossGuard;
 import io.escrowmq.server.rest.groups.GroupWriteService;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.server.retention.RetentionView;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.LinkServices;
@@ -30,12 +33,17 @@ import java.util.stream.Collectors;
 /** The consumer groups, except those of links, stream applications and SQL jobs. */
 final class GroupSection implements ConfigurationSection<GroupConfig> {
 
+  private static final String KEEP_UNFINISHED = "keep-unfinished";
+  private static final String DEAD_LETTER_RETENTION = "dead-letter-retention";
+
   private static final List<String> KEYS =
       List.of(
           "max-retries",
           "retry-delays",
           "retry-backoff",
           "retry-queues",
+          KEEP_UNFINISHED,
+          DEAD_LETTER_RETENTION,
           "ordered",
           "consume",
           "broadcast",
@@ -111,7 +119,14 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
     putUnless(description, "consume", group.consumes(), true);
     putUnless(description, "broadcast", group.broadcasts(), true);
     putUnless(description, "notify", group.notifies(), true);
-    putUnless(description, "attributes", new TreeMap<>(group.attributes()), Map.of());
+    if (group.attributes().containsKey(GroupRetentionPolicy.KEEP_UNFINISHED)) {
+      description.put(KEEP_UNFINISHED, GroupRetentionPolicy.of(group).keepsUnfinished());
+    }
+    GroupRetentionChange.deadLetterRetentionOf(group)
+        .ifPresent(it -> description.put(DEAD_LETTER_RETENTION, it));
+    Map<String, String> attributes = new TreeMap<>(group.attributes());
+    GroupRetentionPolicy.ATTRIBUTES.forEach(attributes::remove);
+    putUnless(description, "attributes", attributes, Map.of());
     return description;
   }
 
@@ -126,17 +141,34 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
   @Override
   public GroupConfig parse(String name, YamlValue value, Optional<GroupConfig> stored) {
     value.allowOnly(KEYS);
-    return new GroupConfig(
-        name,
-        value.flagOr("consume", true),
-        value.flagOr("broadcast", true),
-        value.flagOr("ordered", false),
-        value.flagOr("notify", true),
-        value.intOr("retry-queues", 1),
-        value.intOr("max-retries", defaultRetries),
-        value.textsByName("attributes"),
-        stored.map(GroupConfig::others).orElse(Map.of()),
-        retryPolicy(value));
+    GroupConfig listed =
+        new GroupConfig(
+            name,
+            value.flagOr("consume", true),
+            value.flagOr("broadcast", true),
+            value.flagOr("ordered", false),
+            value.flagOr("notify", true),
+            value.intOr("retry-queues", 1),
+            value.intOr("max-retries", defaultRetries),
+            value.textsByName("attributes"),
+            stored.map(GroupConfig::others).orElse(Map.of()),
+            retryPolicy(value));
+    var retention =
+        new GroupRetentionChange(
+            value.find(KEEP_UNFINISHED).map(_ -> value.flagOr(KEEP_UNFINISHED, false)).orElse(null),
+            value.find(DEAD_LETTER_RETENTION).map(YamlValue::text).orElse(null));
+    GroupConfig group;
+    try {
+      group = retention.applyTo(GroupRetentionPolicy.inherit(listed, stored.orElse(null)));
+    } catch (BrokerException e) {
+      throw value.get(DEAD_LETTER_RETENTION).cannotBe(e.remedy());
+    }
+    if (!group.attributes().entrySet().containsAll(listed.attributes().entrySet())) {
+      throw value
+          .get("attributes")
+          .invalid("another key of the group contradicts an attribute", "Remove the attribute.");
+    }
+    return group;
   }
 
   private static RetryPolicy retryPolicy(YamlValue group) {

@@ -15,6 +15,7 @@ import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.ResultPage;
 import io.escrowmq.server.rest.groups.ClientView.ConsumerView;
 import io.escrowmq.server.rest.scope.ScopeResolver;
+import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.TimeSource;
@@ -211,10 +212,21 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
       @Nullable GroupSettingsView settings,
       @Nullable List<String> missingBrokers) {}
 
-  /** A group to create, or the group that was created. */
-  record NewGroup(@Nullable String name) {}
+  /**
+   * A group to create, or the group that was created.
+   *
+   * @param keepUnfinished whether messages, retries and open dead letters outlast the store's
+   *     retention until the group has finished them
+   * @param deadLetterRetention the minimum time for which dead letters stay: whole hours or days
+   *     such as {@code 90d}, {@code forever} or {@code default}
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record NewGroup(
+      @Nullable String name,
+      @Nullable Boolean keepUnfinished,
+      @Nullable String deadLetterRetention) {}
 
-  /** Creates a group with the default settings. */
+  /** Creates a group. Absent settings have their defaults. */
   @RequiresRole(Role.OPERATE)
   @PostMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
@@ -225,7 +237,10 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
           "'name' is required",
           "Send a JSON object with 'name', for example {\"name\":\"billing\"}.");
     }
-    new GroupWriteService(scopes.current()).create(name);
+    new GroupWriteService(scopes.current())
+        .create(
+            name,
+            new GroupRetentionChange(request.keepUnfinished(), request.deadLetterRetention()));
     return ResponseEntity.status(HttpStatus.CREATED).body(request);
   }
 

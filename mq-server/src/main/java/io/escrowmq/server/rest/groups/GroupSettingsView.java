@@ -1,5 +1,7 @@
 package io.escrowmq.server.rest.groups;
 
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
+import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import java.util.ArrayList;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a consumer group.
@@ -16,9 +19,16 @@ import java.util.stream.IntStream;
  *     repeats. Empty for the broker's defaults
  * @param ordered whether gRPC and HTTP consumers receive each queue in order
  * @param attributes for example {@code priority.factor} and {@code consume.max.tps}
+ * @param keepUnfinished whether the group's unfinished messages outlast the store's retention
+ * @param deadLetterRetention the minimum time for which dead letters stay, or {@code default}
  */
 record GroupSettingsView(
-    int maxRetries, List<Long> retryDelaysMs, boolean ordered, Map<String, String> attributes) {
+    int maxRetries,
+    List<Long> retryDelaysMs,
+    boolean ordered,
+    Map<String, String> attributes,
+    @Nullable Boolean keepUnfinished,
+    @Nullable String deadLetterRetention) {
 
   /** An exponential policy reaches its maximum within this number of retries. */
   private static final int MAX_DOUBLINGS = 64;
@@ -33,6 +43,11 @@ record GroupSettingsView(
       delays.removeLast();
     }
     return new GroupSettingsView(
-        group.maxRetries(), delays, group.ordered(), new TreeMap<>(group.attributes()));
+        group.maxRetries(),
+        delays,
+        group.ordered(),
+        new TreeMap<>(group.attributes()),
+        GroupRetentionPolicy.of(group).keepsUnfinished(),
+        GroupRetentionChange.deadLetterRetentionOf(group).orElse("default"));
   }
 }

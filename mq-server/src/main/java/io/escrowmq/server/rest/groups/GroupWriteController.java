@@ -17,6 +17,7 @@ import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.rest.scope.ScopeResolver;
+import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.RetryPolicy;
@@ -185,6 +186,10 @@ record GroupWriteController(
    * @param retryDelays durations such as {@code 10s}, of which the last repeats; empty for the
    *     broker's defaults
    * @param priorityFactor the percentage of pops that read a priority topic by priority
+   * @param keepUnfinished whether messages, retries and open dead letters outlast the store's
+   *     retention until the group has finished them
+   * @param deadLetterRetention the minimum time for which dead letters stay: whole hours or days
+   *     such as {@code 90d}, {@code forever} or {@code default}
    * @param reason the reason, which is kept in the audit log
    */
   record GroupUpdate(
@@ -192,6 +197,8 @@ record GroupWriteController(
       @Nullable List<String> retryDelays,
       @Nullable Boolean ordered,
       @Nullable Integer priorityFactor,
+      @Nullable Boolean keepUnfinished,
+      @Nullable String deadLetterRetention,
       @Nullable String reason) {}
 
   /** Changes a group's settings. A retry limit or delay that a client sends takes precedence. */
@@ -202,8 +209,11 @@ record GroupWriteController(
       @PathVariable String name, GroupCreation options, @RequestBody GroupUpdate request) {
     requireGroup(name, options);
     caller.recordReason(request.reason());
+    var retention =
+        new GroupRetentionChange(request.keepUnfinished(), request.deadLetterRetention());
     return GroupSettingsView.of(
-        new GroupWriteService(scopes.current()).update(name, old -> changed(old, request)));
+        new GroupWriteService(scopes.current())
+            .update(name, old -> retention.applyTo(changed(old, request))));
   }
 
   private static GroupConfig changed(GroupConfig old, GroupUpdate request) {

@@ -8,6 +8,7 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.spi.protocol.GroupConfig;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,10 +32,14 @@ public final class GroupWriteService {
   }
 
   /** Creates a group on the brokers that lack it. */
-  void create(String name) {
+  void create(String name, GroupRetentionChange retention) {
     Map<Integer, GroupConfig> stored = scope.byShard(CatalogKind.GROUP, name);
     if (!stored.isEmpty() && !stored.keySet().containsAll(scope.admin().shards())) {
-      scope.change(ConfigurationEdit.createIfAbsent(stored.values().iterator().next()));
+      GroupConfig existing = stored.values().iterator().next();
+      if (!retention.applyTo(existing).equals(existing)) {
+        throw exists(name);
+      }
+      scope.change(ConfigurationEdit.createIfAbsent(existing));
       return;
     }
     scope.update(
@@ -42,13 +47,17 @@ public final class GroupWriteService {
         name,
         current -> {
           if (current.isPresent()) {
-            throw ApiException.conflict(
-                "GROUP_EXISTS",
-                "Group " + name + " already exists",
-                "Show it with './mq group show " + name + "'.");
+            throw exists(name);
           }
-          return Optional.of(defaults(name));
+          return Optional.of(retention.applyTo(defaults(name)));
         });
+  }
+
+  private static ApiException exists(String name) {
+    return ApiException.conflict(
+        "GROUP_EXISTS",
+        "Group " + name + " already exists",
+        "Show it with './mq group show " + name + "'.");
   }
 
   /** Changes a group, and creates it on the shards that lack it. */

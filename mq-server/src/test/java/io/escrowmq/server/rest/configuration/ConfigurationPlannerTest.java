@@ -413,6 +413,23 @@ final class ConfigurationPlannerTest {
   }
 
   @Test
+  void theRetentionOfAGroupIsExportedAndNotClearedByOmission() {
+    apply("groups: {g: {keep-unfinished: true, dead-letter-retention: 90d}}");
+    assertThat(apply("groups: {g: {}}").changes()).isEmpty();
+    assertThat(apply("groups: {g: {attributes: {keep.unfinished: true}}}").changes()).isEmpty();
+    apply("groups: {g: {max-retries: 1}}");
+    assertThat(export()).contains("keep-unfinished: true", "dead-letter-retention: 90d");
+
+    apply("groups: {g: {keep-unfinished: false, dead-letter-retention: default}}");
+    assertThat(export()).contains("keep-unfinished: false").doesNotContain("letter");
+    assertThat(apply(export()).changes()).isEmpty();
+    assertThat(isValid("groups: {g: {dead-letter-retention: 5m}}")).isFalse();
+    assertThat(
+            isValid("groups: {g: {keep-unfinished: true, attributes: {keep.unfinished: false}}}"))
+        .isFalse();
+  }
+
+  @Test
   void aRandomlyEditedFileIsRefusedOrConverges() {
     Random random = new Random(Long.getLong(Seeds.PROPERTY, 1));
     String alphabet = " \n\t:-[]{}#&*!'\"%?,019ad";

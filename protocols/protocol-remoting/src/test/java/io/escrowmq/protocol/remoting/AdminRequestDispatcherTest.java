@@ -111,6 +111,14 @@ final class AdminRequestDispatcherTest {
   }
 
   @Test
+  void deletingARetentionAttributeSetsItsDefault() throws IOException {
+    String config = "{\"groupName\":\"g\",\"attributes\":{\"-keep.unfinished\":\"\",\"-a\":\"\"}}";
+    assertThat(tool.call(200, Map.of(), config.getBytes(UTF_8)).code()).isZero();
+    assertThat(fixture.broker.operations.configs.get("g").attributes())
+        .containsExactly(Map.entry("keep.unfinished", "false"));
+  }
+
+  @Test
   void groupsAreCreatedShownAndDeleted() throws IOException {
     String config =
         "{\"groupName\":\"g\",\"consumeEnable\":false,\"retryMaxTimes\":3,\"retryQueueNums\":2,"

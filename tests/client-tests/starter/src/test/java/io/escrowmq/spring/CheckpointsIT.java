@@ -55,6 +55,7 @@ final class CheckpointsIT {
 
   private static final List<String> TABLES =
       List.of("ledger", "escrow_inbox", "escrow_inbox_checkpoint", "escrow_step");
+  private static final String KEEPS = "\"keepUnfinished\":true";
   private static final AtomicInteger NUMBERS = new AtomicInteger();
 
   private final String name = "restored" + NUMBERS.incrementAndGet();
@@ -142,6 +143,13 @@ final class CheckpointsIT {
         throw new IllegalStateException("a deadlock");
       }
       ledger.credit(text);
+    }
+  }
+
+  record IdleStep(Ledger ledger) {
+    @SagaStep(value = "kept-step", undo = SagaStep.Undoing.NOTHING)
+    void credit(String text) {
+      ledger.book(text);
     }
   }
 
@@ -243,7 +251,7 @@ final class CheckpointsIT {
   }
 
   private AnnotationConfigApplicationContext start(
-      Database database, Class<?> listener, String mode) {
+      Database database, Class<?> listener, String mode, String... settings) {
     AnnotationConfigApplicationContext context =
         closeLater(new AnnotationConfigApplicationContext());
     TestPropertyValues.of(
@@ -253,6 +261,7 @@ final class CheckpointsIT {
             "escrowmq.client.create-tables=always",
             "escrowmq.client.transactions=" + mode,
             "escrowmq.client.recovery.checkpoints=true")
+        .and(settings)
         .applyTo(context);
     context.getBeanFactory().registerSingleton("database", database);
     context.registerBean(JdbcTemplate.class, () -> new JdbcTemplate(database));
@@ -285,6 +294,7 @@ final class CheckpointsIT {
     var backup = database.backUp();
     send(5, 10);
     until(() -> forwarded.stream().map(Received::text).distinct().count() == 10);
+    assertThat(running.server().get("/api/v1/groups/" + name)).contains(KEEPS);
     awaitAcknowledged(name);
     database.restore(backup);
     send(10, 15);
@@ -421,6 +431,23 @@ final class CheckpointsIT {
     context.getBean(SagaServices.class).start();
 
     until(() -> database.entries().equals(List.of("done")));
+  }
+
+  @Test
+  void withoutCheckpointsANewGroupKeepsAndAnExistingGroupIsReported() throws SQLException {
+    String off = "escrowmq.client.recovery.checkpoints=false";
+    Database database = postgres("keeping");
+    running.server().request("POST", "/api/v1/groups", "{\"name\":\"" + name + "\"}");
+    start(database, InOrder.class, "outbox", off);
+    String command = "group update " + name + " --keep-unfinished\"";
+    until(() -> running.server().get("/api/v1/overview").contains(command));
+    running.server().request("PUT", "/api/v1/groups/" + name, "{\"keepUnfinished\":false}");
+    assertThat(running.server().get("/api/v1/overview")).doesNotContain(command);
+
+    running.server().request("POST", "/api/v1/topics", "{\"name\":\"kept-step\",\"queues\":1}");
+    start(database, IdleStep.class, "outbox", off);
+    until(() -> running.server().get("/api/v1/groups").contains("kept-step"));
+    assertThat(running.server().get("/api/v1/groups/kept-step")).contains(KEEPS);
   }
 
   @Test

@@ -21,6 +21,7 @@ public interface Drill {
         new PasswordDrill(),
         new CertificateDrill(),
         new SnapshotDrill(),
+        new StoppedConsumerDrill(),
         new GrowthDrill(),
         new ResizeDrill(),
         new LostSiteDrill(),

@@ -25,6 +25,10 @@ public final class BankDatabase {
     database.sql("update branch set starts_sagas = ?").param(starts).update();
   }
 
+  public void renameColumn(String table, String from, String to) {
+    database.sql("alter table %s rename column %s to %s".formatted(table, from, to)).update();
+  }
+
   public long rows(String table) {
     return database.sql("select count(*) from " + table).query(Long.class).single();
   }

@@ -48,7 +48,7 @@ public final class BankLauncher {
   }
 
   /** Starts a service without waiting. The machine determines the brokers' addresses. */
-  public BankApplication start(BankService service, Machine machine, String url)
+  public BankApplication start(BankService service, Machine machine, String url, String... options)
       throws IOException {
     Map<String, String> settings = new HashMap<>(machine.properties("spring-settings"));
     if (service != BankService.GENERAL_LEDGER) {
@@ -57,7 +57,7 @@ public final class BankLauncher {
     if (!repairs) {
       settings.keySet().removeIf(key -> key.startsWith("escrowmq.client.recovery."));
     }
-    List<String> arguments = new ArrayList<>();
+    List<String> arguments = new ArrayList<>(List.of(options));
     settings.forEach((key, value) -> arguments.add("--" + key + "=" + value));
     // The logback.xml of dev-postgres would hide the line that reports the start.
     arguments.add("--logging.level.root=info");

@@ -44,6 +44,29 @@ public final class BankWorkload implements Workload {
     applications = startApplications();
   }
 
+  public void stop(BankService service) {
+    applicationOf(service).process().close();
+  }
+
+  /** Starts a stopped service with further command-line options, and waits for the service. */
+  public void start(BankService service, String... options) throws Exception {
+    BankApplication started =
+        launcher.start(
+            service,
+            site.applications(),
+            site.applicationDatabases().url(service.database()),
+            options);
+    applications.set(applications.indexOf(applicationOf(service)), started);
+    started.awaitStart();
+  }
+
+  private BankApplication applicationOf(BankService service) {
+    return applications.stream()
+        .filter(it -> it.name().startsWith(service.applicationName()))
+        .findFirst()
+        .orElseThrow();
+  }
+
   public BankLauncher launcher() {
     return launcher;
   }

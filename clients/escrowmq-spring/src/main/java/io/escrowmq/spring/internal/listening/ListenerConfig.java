@@ -57,14 +57,15 @@ public record ListenerConfig(
    * official client can share the group during an upgrade; only failures count as attempts; and no
    * message waits for a lease to expire after a crash.
    */
-  Listening listening() {
+  Listening listening(boolean keepsUnfinished) {
     ConsumerGroupSpec.ConsumeMode consumeMode =
         deliveryMode.broadcast()
             ? ConsumerGroupSpec.ConsumeMode.BROADCAST
             : deliveryMode.byPriority()
                 ? ConsumerGroupSpec.ConsumeMode.POP
                 : ConsumerGroupSpec.ConsumeMode.PULL;
-    ConsumerGroupSpec spec = new ConsumerGroupSpec(group, consumeMode, subscriptionFilters);
+    ConsumerGroupSpec spec =
+        new ConsumerGroupSpec(group, consumeMode, subscriptionFilters, keepsUnfinished);
     // Retries may be pending from the time when the group read by queue.
     Listening any =
         Wire.listening(deliveryMode.byPriority() ? spec.withRetries() : spec)

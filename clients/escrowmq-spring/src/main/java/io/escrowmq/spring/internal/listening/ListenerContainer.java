@@ -32,6 +32,7 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
 
   private final SharedClient client;
   private final ListenerInvoker listenerInvoker;
+  private final boolean usesInbox;
   private volatile io.escrowmq.light.@Nullable Subscription receiving;
   private final @Nullable CheckpointSupervisor checkpoints;
   private @Nullable GroupSession session;
@@ -44,8 +45,10 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
   ListenerContainer(
       SharedClient client,
       ListenerInvoker listenerInvoker,
+      boolean usesInbox,
       @Nullable CheckpointSupervisor checkpoints) {
     this.client = client;
+    this.usesInbox = usesInbox;
     this.checkpoints = checkpoints;
     this.listenerInvoker = listenerInvoker;
     this.enabled = listenerInvoker.listenerConfig().autoStartup();
@@ -75,7 +78,7 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
     } else if (!stopped && enabled && receiving == null) {
       Listening listening =
           listenerConfig()
-              .listening()
+              .listening(usesInbox)
               .onFailure(
                   current == null
                       ? listenerInvoker::onFailure

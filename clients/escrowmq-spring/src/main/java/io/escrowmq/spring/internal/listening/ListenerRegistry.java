@@ -107,9 +107,10 @@ public final class ListenerRegistry implements Implementation.Listeners {
     ListenerMethodBinder binder = new ListenerMethodBinder(application, methods.get(), template);
     for (AnnotatedMethod one : scanner.listeners()) {
       ListenerInvoker invoker = invokerOf(application, binder, one, defaults);
+      boolean usesInbox = one.once() && database.getIfAvailable() != null;
       ListenerContainer container =
           new ListenerContainer(
-              shared, invoker, checkpointsOf(shared, one, invoker.listenerConfig()));
+              shared, invoker, usesInbox, checkpointsOf(shared, one, invoker.listenerConfig()));
       String group = container.listenerConfig().group();
       ListenerContainer other = all.putIfAbsent(group, container);
       if (other != null) {

@@ -1,0 +1,51 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.GroupDirectory;
+import java.util.List;
+import java.util.Map;
+
+/** The part of a {@link BrokerInspection} that reports groups that keep too much or too little. */
+record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspection) {
+
+  void inspect(List<String> groups, GroupLags lags, long nowMs) {
+    BrokerInspection.worst(
+            groups.stream()
+                .map(it -> Map.entry(it, lags.keptBacklog(it, nowMs)))
+                .filter(it -> it.getValue() > 0),
+            Map.Entry::getValue)
+        .forEach(it ->
+            inspection.addCounted(
+                Finding.Code.GROUP_KEEPS_BACKLOG,
+                it.getValue(),
+                it.getKey(),
+                lags.oldestUnreadMs(it.getKey()).orElse(nowMs),
+                DetailsLink.group(it.getKey())));
+    BrokerInspection.worst(groups.stream().filter(this::shouldKeep), lags::lag)
+        .forEach(this::suggestKeeping);
+  }
+
+  /** Whether a member asks for keeping, and no operator has decided for or against keeping. */
+  private boolean shouldKeep(String group) {
+    GroupDirectory groups = broker.operations().groups();
+    return groups.consumers(group).stream().anyMatch(it -> it.membership().keepsUnfinished())
+        && groups
+            .find(group)
+            .filter(it -> !it.attributes().containsKey(GroupRetentionPolicy.KEEP_UNFINISHED))
+            .isPresent();
+  }
+
+  private void suggestKeeping(String group) {
+    inspection.add(
+        Finding.Code.GROUP_NOT_KEEPING,
+        null,
+        group,
+        null,
+        group
+            + " has an inbox or serves a saga step, but retention can delete its unfinished messages: let the group keep them",
+        new DetailsLink(
+            DetailsLink.group(group).page(),
+            "group update " + DetailsLink.shellQuote(group) + " --keep-unfinished"));
+  }
+}
