@@ -15,17 +15,16 @@ import {queueName} from './group-queues.js';
 /**
  * Resets a group's offsets in a topic, after a preview.
  *
- * @param {{group: GroupAnswer, skipped?: GroupQueue, close: () => void}} props `skipped` presets the offset after
- *   that queue's blocking message
+ * @param {{group: GroupAnswer, close: () => void}} props
  */
-export function ResetOffsets({group, skipped, close}) {
+export function ResetOffsets({group, close}) {
   const topics = [...new Set(group.queues.map(({topic}) => topic))]
-    .filter((topic) => !topic.startsWith('%') || topic === skipped?.topic);
-  const [topic, setTopic] = useState(skipped?.topic ?? topics[0] ?? '');
-  const [chosen, setChosen] = useState(skipped ? queueName(skipped) : '');
-  const [wanted, setTo] = useState(skipped ? 'OFFSET' : 'EARLIEST');
+    .filter((topic) => !topic.startsWith('%'));
+  const [topic, setTopic] = useState(topics[0] ?? '');
+  const [chosen, setChosen] = useState('');
+  const [wanted, setTo] = useState('EARLIEST');
   const [time, setTime] = useState('');
-  const [digits, setDigits] = useState(skipped?.blockedBy ? String(skipped.blockedBy.offset + 1) : '');
+  const [digits, setDigits] = useState('');
   const [reason, setReason] = useState('');
   const queues = group.queues.filter((it) => it.topic === topic);
   const only = queues.find((it) => queueName(it) === chosen);
@@ -85,6 +84,27 @@ function Effect({reset}) {
         {title: t('reset.new'), numeric: true, cell: (it) => figure(it.to)},
       ],
     })}`;
+}
+
+/**
+ * Moves the message that blocks a queue to the dead letters.
+ *
+ * @param {{name: string, blocked: GroupQueue, close: () => void}} props
+ */
+export function SkipMessage({name, blocked, close}) {
+  const [reason, setReason] = useState('');
+  const {topic, queue, broker} = blocked;
+  const offset = blocked.blockedBy?.offset;
+  const options = {broker, queue: String(queue), offset: String(offset), reason: reason || undefined};
+  const run = async () => {
+    await request('POST', path('groups', name, 'skips'), {query: {broker}, body: {topic, queue, offset, reason: options.reason}});
+    return t('group.skip.done', {name});
+  };
+  return html`<${Change} title=${t('group.blocked.skip')} action=${t('group.blocked.skip')} danger
+      command=${command(['group', 'skip'], [name, topic], options)} run=${run} close=${close}>
+    <p>${t('group.skip.effect', {name, topic, queue: queueName(blocked), offset: options.offset})}</p>
+    <${Field} label=${t('reason')} name="reason" value=${reason} onChange=${setReason} focus />
+  <//>`;
 }
 
 /** @param {{name: string, verb: 'pause' | 'resume', close: () => void}} props */

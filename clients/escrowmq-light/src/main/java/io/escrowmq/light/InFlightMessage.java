@@ -30,6 +30,9 @@ interface InFlightMessage {
   /** Extends the message's lease. Does nothing for pulled messages. Does not block. */
   default void renew(Duration time) {}
 
+  /** Like {@link #renew}, but waits briefly for the response, which updates {@link #isValid}. */
+  default void confirm(Duration time) {}
+
   /** Acknowledges the message as processed. */
   void acknowledge();
 

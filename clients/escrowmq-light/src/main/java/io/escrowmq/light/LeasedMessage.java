@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A popped message that is leased to this client. A renewal replaces the receipt, so the next
- * request about the message waits for a pending renewal. Thread-safe and non-blocking.
+ * request about the message waits for a pending renewal. Thread-safe; only {@link #confirm} blocks.
  */
 final class LeasedMessage implements InFlightMessage {
 
@@ -18,6 +18,9 @@ final class LeasedMessage implements InFlightMessage {
    * a broker interprets as the backoff of the group's retry policy.
    */
   private static final Duration IMMEDIATE_REDELIVERY = Duration.ofMillis(1);
+
+  /** Without a response in this time, the lease's expiry decides. */
+  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
 
   private final StoredMessage message;
   private final AckBatcher broker;
@@ -71,6 +74,16 @@ final class LeasedMessage implements InFlightMessage {
           }
           done.complete(true);
         });
+  }
+
+  @Override
+  public void confirm(Duration time) {
+    renew(time);
+    CompletableFuture<?> pending;
+    synchronized (this) {
+      pending = renewal;
+    }
+    ClientFutures.awaitCompletion(pending, CONFIRMATION_TIMEOUT.toNanos());
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +26,8 @@ final class ListenerJob {
   /** The backoff before a local retry of a message that the broker did not take back. */
   private static final Duration LOCAL_RETRY_BACKOFF = Duration.ofSeconds(5);
 
+  private static final long CONFIRMATION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final ListenerPool listenerPool;
   private final FetchedBatch fetchedBatch;
   private final List<InFlightMessage> inFlight;
@@ -36,6 +39,7 @@ final class ListenerJob {
 
   private boolean retrying;
   private long resumeNanos;
+  private long confirmedNanos;
 
   ListenerJob(
       ListenerPool listenerPool,
@@ -46,6 +50,7 @@ final class ListenerJob {
     this.fetchedBatch = fetchedBatch;
     this.inFlight = inFlight;
     this.batchSize = batchSize;
+    this.confirmedNanos = listenerPool.clock().nanos();
   }
 
   int bytesEach() {
@@ -83,9 +88,9 @@ final class ListenerJob {
       List<InFlightMessage> slice = inFlight.subList(next, next + Math.min(batchSize, remaining()));
       if (listenerPool.isAbandoned() || (retrying && listenerPool.isClosing())) {
         settle(remaining(), InFlightMessage::redeliverNow);
-      } else if (slice.stream().allMatch(InFlightMessage::begin)) {
+      } else if (begin(slice)) {
         proceed = process(slice);
-      } else {
+      } else if (!listenerPool.isAbandoned()) {
         if (listenerPool.listening().isPop()) {
           log.warn(
               "{} is skipping {} messages because a lease has expired or was lost; they"
@@ -96,6 +101,25 @@ final class ListenerJob {
         settle(remaining(), InFlightMessage::drop);
       }
     }
+  }
+
+  /**
+   * Whether the messages may be processed. A skip or reset gives an ordered queue to the next
+   * consumer at once, so a job that has waited first confirms its lease.
+   */
+  private boolean begin(List<InFlightMessage> slice) {
+    Listening listening = listenerPool.listening();
+    if (listening.isOrdered()
+        && listening.isPop()
+        && (retrying || listenerPool.clock().nanos() - confirmedNanos > CONFIRMATION_INTERVAL_NANOS)
+        && slice.get(0).isValid()) {
+      slice.get(0).confirm(listening.leaseTime());
+      confirmedNanos = listenerPool.clock().nanos();
+      if (listenerPool.isAbandoned()) {
+        return false;
+      }
+    }
+    return slice.stream().allMatch(InFlightMessage::begin);
   }
 
   /** Whether the job's next message waits for a local retry. */
@@ -110,7 +134,7 @@ final class ListenerJob {
   static void callTogether(ListenerPool listenerPool, List<ListenerJob> jobs) {
     List<Received> messages = new ArrayList<>();
     for (ListenerJob job : jobs) {
-      if (!job.inFlight.stream().allMatch(InFlightMessage::begin)) {
+      if (!job.begin(job.inFlight)) {
         return;
       }
       messages.addAll(job.received(job.inFlight));

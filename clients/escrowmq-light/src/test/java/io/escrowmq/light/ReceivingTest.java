@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -405,6 +406,38 @@ final class ReceivingTest {
 
     assertThat(Thread.interrupted()).isTrue();
     assertThat(server.next(ProtocolCodes.CHANGE_LEASE).field("invisibleTime")).isEqualTo("1");
+  }
+
+  @Test
+  void anOrderedListenerDoesNotRetryAMessageThatAnOperatorHasSkipped() throws Exception {
+    client.listen(
+        ORDERS.ordered().retryAfter(Duration.ofMillis(1)),
+        message -> {
+          begun.add(message.text());
+          throw new IllegalStateException("no account");
+        });
+    server
+        .next(ProtocolCodes.POP)
+        .answer(
+            ProtocolCodes.SUCCESS,
+            ScriptedServer.message(5, "a"),
+            lease(1, 60_000, "restNum", "1"));
+    assertThat(begun.take()).isEqualTo("a");
+
+    ScriptedServer.ReceivedRequest nextPop = server.next(ProtocolCodes.POP);
+    FutureTask<ScriptedServer.ReceivedRequest> confirmation =
+        new FutureTask<>(() -> server.next(ProtocolCodes.CHANGE_LEASE));
+    new Thread(confirmation).start();
+    Awaitility.await()
+        .until(() -> {
+          clock.advance(Duration.ofMillis(1));
+          return confirmation.isDone();
+        });
+    confirmation.get().answer(ProtocolCodes.NO_MESSAGE);
+    nextPop.answer(
+        ProtocolCodes.SUCCESS, ScriptedServer.message(6, "b"), lease(2, 60_000, "restNum", "0"));
+
+    assertThat(begun.take()).isEqualTo("b");
   }
 
   @Test

@@ -69,6 +69,8 @@ final class DeniedTopic {
           "{\"all\":{}}",
           "POST /api/v1/groups/{name}/offset-resets",
           "{\"topic\":\"%RETRY%ledger\",\"to\":\"LATEST\"}",
+          "POST /api/v1/groups/{name}/skips",
+          "{\"topic\":\"%RETRY%ledger\",\"queue\":0,\"offset\":0}",
           "POST /api/v1/transactions/{handle}/decision",
           "{\"decision\":\"commit\",\"reason\":\"x\"}",
           "PUT /api/v1/topics/{name}",

@@ -391,6 +391,28 @@ final class OperatorApiIT {
         .contains("offsets.move", "ticket 7");
   }
 
+  @Test
+  void onlyTheBlockingMessageIsSkipped() throws Exception {
+    send("stuck", 6);
+    group("skipping", "stuck", 4);
+    String skips = "/api/v1/groups/skipping/skips";
+    String skip = "{\"topic\":\"stuck\",\"queue\":0,\"offset\":4%s}";
+    assertThat(server.request("POST", skips, "{}").statusCode()).isEqualTo(400);
+    assertThat(server.request("POST", skips, skip.formatted(",\"preview\":true")).body())
+        .isEqualTo("{\"applied\":false,\"blocking\":true}");
+    assertThat(server.request("POST", skips, skip.formatted(",\"reason\":\"ticket 8\"")).body())
+        .contains("\"applied\":true");
+    assertThat(server.get("/api/v1/messages/stuck/0/4/life").body())
+        .contains("SKIPPED", "ticket 8");
+
+    assertThat(server.request("POST", skips, skip.formatted("")).statusCode()).isEqualTo(409);
+    String reset = skip.formatted(",\"to\":\"OFFSET\",\"expected\":1");
+    assertThat(server.request("POST", "/api/v1/groups/skipping/offset-resets", reset).statusCode())
+        .isEqualTo(409);
+    assertThat(offset("skipping", "stuck")).isEqualTo(5);
+    broker.operations().groups().delete("skipping", true);
+  }
+
   private static long offset(String group, String topic) {
     return broker.offsets().committed(group, new QueueId(topic, 0), false).orElseThrow();
   }

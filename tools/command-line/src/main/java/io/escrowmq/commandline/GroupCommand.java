@@ -240,6 +240,44 @@ final class GroupCommand extends ParentCommand {
     return printReset(api, api.send("POST", path, body), "reset " + subject);
   }
 
+  @Command(
+      name = "skip",
+      description = {
+        "Moves the message that blocks a queue to the group's dead letters.",
+        "Exit code 4 if the message is not the group's first unfinished one in the queue."
+      })
+  int skip(
+      @Mixin AdminApiClient api,
+      @Mixin ChangeOptions changeOptions,
+      @Parameters(index = "0", paramLabel = "GROUP") String group,
+      @Parameters(index = "1", paramLabel = "TOPIC") String topic,
+      @Option(
+              names = "--queue",
+              required = true,
+              paramLabel = "N",
+              description = "The message's queue")
+          int queue,
+      @Option(
+              names = "--offset",
+              required = true,
+              paramLabel = "N",
+              description = "The message's offset")
+          long offset) {
+    Map<String, Object> body = RestFields.of("topic", topic, "queue", queue, "offset", offset);
+    body.putAll(RestFields.of("preview", changeOptions.preview, "reason", changeOptions.reason));
+    String message = "offset %s of queue %s in %s".formatted(offset, queue, topic);
+    String change = message + " to the dead letters of " + group;
+    if (!changeOptions.preview && changeOptions.confirmation.prompts()) {
+      changeOptions.confirmation.require("move " + change + "?", "the message was not skipped");
+    }
+    JsonNode answer = api.send("POST", path(group) + "/skips", body);
+    return api.print(
+        answer,
+        answer.path("blocking").asBoolean()
+            ? (changeOptions.preview ? "would move " : "moved ") + change
+            : message + " does not block " + group);
+  }
+
   private static String resetEffect(JsonNode reset) {
     return "%s messages to redeliver, %s unread messages to skip"
         .formatted(reset.path("again"), reset.path("skipped"));

@@ -16,6 +16,7 @@ import io.escrowmq.server.rest.groups.GroupController.GroupView;
 import io.escrowmq.server.rest.groups.GroupController.Groups;
 import io.escrowmq.server.rest.groups.GroupController.QueueLag;
 import io.escrowmq.server.rest.groups.GroupWriteController.GroupLoss;
+import io.escrowmq.server.rest.groups.GroupWriteController.MessageSkip;
 import io.escrowmq.server.rest.groups.GroupWriteController.QueueMove;
 import io.escrowmq.server.rest.groups.GroupWriteController.Reset;
 import io.escrowmq.server.rest.groups.GroupWriteController.ResetResult;
@@ -271,6 +272,17 @@ final class GroupMerges {
           parts.stream().mapToLong(ResetResult::again).sum(),
           parts.stream().mapToLong(ResetResult::skipped).sum(),
           queues);
+    }
+  }
+
+  /** Skips a message on the only broker that has its queue. */
+  static final class SkipMerge implements MergeFunction {
+    @Override
+    public BrokerResponse merge(ScatterGather request) {
+      MessageSkip skip = request.body(MessageSkip.class);
+      MessageSkip probe = new MessageSkip(skip.topic(), skip.queue(), skip.offset(), true, null);
+      BrokerResponses previews = new BrokerResponses(request.withBody(probe).sendToAll(Map.of()));
+      return request.send(previews.havingQueue(skip.queue()).onlyOwner(), Map.of());
     }
   }
 

@@ -63,7 +63,7 @@ record GroupWriteController(
    * @param at a time such as {@code 2026-12-01T00:00:00Z}
    * @param preview true to report the effect without changing anything
    * @param expected the maximum number of messages that may be skipped, as in {@code skipped} of
-   *     the preview
+   *     the preview. With {@code OFFSET}, a higher number also forbids moving the group back
    * @param reason the reason, which is kept in the audit log
    */
   record Reset(
@@ -111,10 +111,7 @@ record GroupWriteController(
     requireGroup(name, options);
     int count = brokers.topic(topic).readQueues();
     Integer only = request.queue();
-    if (only != null && (only < 0 || only >= count)) {
-      throw ApiException.invalid(
-          "Topic " + topic + " has no queue " + only, "Use a queue from 0 to " + (count - 1) + ".");
-    }
+    requireQueue(topic, only, count);
     Map<QueueId, Long> offsets =
         (only == null ? IntStream.range(0, count) : IntStream.of(only))
             .mapToObj(number -> new QueueId(topic, number))
@@ -135,11 +132,89 @@ record GroupWriteController(
       caller.recordReason(request.reason());
       MessageLossGuard.require(
           request.expected(), skipped, "messages that " + name + " has not received yet");
+      requireNoRewind(request, queues, skipped);
       BrokerAdmin.of(brokers.current()).groups().ensureExists(name);
       groups().progress().move(name, offsets);
       groups().progress().announce(name, topic, offsets);
     }
     return new ResetResult(applied, again, skipped, queues);
+  }
+
+  /** Rejects a reset that was meant to skip messages which the group has finished meanwhile. */
+  private static void requireNoRewind(Reset request, List<QueueMove> queues, long skipped) {
+    boolean skips =
+        request.offset() != null && Objects.requireNonNullElse(request.expected(), 0L) > skipped;
+    if (skips && queues.stream().anyMatch(it -> it.to() < it.from())) {
+      throw ApiException.conflict(
+          "MORE_THAN_EXPECTED",
+          "Nothing was changed: the request expects to skip messages, but the group has passed the offset and would receive messages again",
+          "Run the preview again, and confirm the new number.");
+    }
+  }
+
+  /**
+   * A request to skip the message that blocks a queue.
+   *
+   * @param offset the message's offset, as in {@code blockedBy} of the group's queue
+   * @param preview true to check the request without changing anything
+   * @param reason the reason, which is kept in the audit log and the message's history
+   */
+  record MessageSkip(
+      @Nullable String topic,
+      @Nullable Integer queue,
+      @Nullable Long offset,
+      @Nullable Boolean preview,
+      @Nullable String reason) {}
+
+  /**
+   * The result of a skip.
+   *
+   * @param applied false for a preview
+   * @param blocking whether the message was the group's first unfinished message in its queue
+   */
+  record MessageSkipResult(boolean applied, boolean blocking) {}
+
+  /**
+   * Moves the group's first unfinished message of a queue to the dead letters. Responds with 409
+   * for any other message.
+   */
+  @PostMapping("/skips")
+  @MergedBy(GroupMerges.SkipMerge.class)
+  MessageSkipResult skip(@PathVariable String name, @RequestBody MessageSkip request) {
+    String topic = request.topic();
+    Integer queue = request.queue();
+    Long offset = request.offset();
+    if (topic == null || queue == null || offset == null || offset < 0) {
+      throw ApiException.invalid(
+          "A skip needs 'topic', 'queue', and an 'offset' of at least 0",
+          "For example {\"topic\":\"orders\",\"queue\":2,\"offset\":1500}.");
+    }
+    requireGroup(name, new GroupCreation(false));
+    requireQueue(topic, queue, brokers.topic(topic).readQueues());
+    boolean preview = Boolean.TRUE.equals(request.preview());
+    caller.recordReason(request.reason());
+    boolean blocking =
+        BrokerAdmin.of(brokers.current())
+            .groups()
+            .skip(name, new QueueId(topic, queue), offset, preview);
+    if (!blocking && !preview) {
+      throw ApiException.conflict(
+          "NOT_BLOCKING",
+          "Nothing was changed: offset %s is not the first unfinished message of group %s in queue %s of %s"
+              .formatted(offset, name, queue, topic),
+          "The consumer may have recovered. './mq group show "
+              + name
+              + "' shows the current state.");
+    }
+    return new MessageSkipResult(!preview, blocking);
+  }
+
+  private static void requireQueue(String topic, @Nullable Integer queue, int count) {
+    if (queue != null && (queue < 0 || queue >= count)) {
+      throw ApiException.invalid(
+          "Topic " + topic + " has no queue " + queue,
+          "Use a queue from 0 to " + (count - 1) + ".");
+    }
   }
 
   private ToLongBiFunction<QueueId, QueueBounds> target(Reset request) {

@@ -117,6 +117,15 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
     site.rest("POST groups/workers/receive {'topic':'work','max':0}").refused();
     site.await("GET groups/workers", it -> it.path("lag").asInt() == 0);
     site.rest("POST groups/workers/offset-resets {'topic':'work','to':'EARLIEST'}");
+    JsonNode first =
+        site.pages("messages?topic=work", "messages", limit()).json().at("/messages/0");
+    String skip =
+        "POST groups/workers/skips"
+            + brokerOf(first)
+            + " {'topic':'work','queue':"
+            + first.path("queue");
+    site.rest(skip + ",'offset':0,'preview':true}");
+    site.rest("POST groups/workers/skips {'topic':'none','queue':0,'offset':0}").refused();
     site.rest("GET topics/work");
     site.pages("groups?sort=lag&search=work", "groups", 1);
     site.mq("message consume work --group workers --limit " + size).unordered();

@@ -166,8 +166,7 @@ public final class GroupReport {
                 .formatted(where, offset)));
     out.println(
         OwnCommand.in(
-            "  to skip it: ./mq group reset %s %s --offset %s"
-                .formatted(group, where, offset + 1)));
+            "  to skip it: ./mq group skip %s %s --offset %s".formatted(group, where, offset)));
   }
 
   private static void printMissingBrokers(JsonNode answer, PrintWriter out) {

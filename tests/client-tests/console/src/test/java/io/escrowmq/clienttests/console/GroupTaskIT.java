@@ -46,12 +46,15 @@ final class GroupTaskIT {
       browser.sees("poison");
       browser.back();
       browser.click("Skip message…");
-      browser.sees("0 messages will be redelivered, and 1 skipped");
-      browser.screenshot("group-reset-queue");
+      browser.sees("becomes a dead letter of posting-ledger");
+      browser.screenshot("group-skip");
       browser.click(By.cssSelector("dialog button.danger"));
       await()
           .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(booked).containsExactly("second", "third"));
+      assertThat(fixture.rest().get(200, "/dead-letters/posting-ledger")).contains("SKIPPED");
+      // The other tests share these servers.
+      fixture.rest().send(200, "POST", "/dead-letters/posting-ledger/purges", "{'all':{}}");
     }
   }
 
