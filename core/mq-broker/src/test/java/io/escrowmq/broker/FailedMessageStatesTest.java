@@ -256,6 +256,19 @@ final class FailedMessageStatesTest {
     assertThat(pullRetries()).containsExactly("a");
   }
 
+  @Test
+  void aResendHasNoNewApplicationProperties() {
+    configure("cleanup.policy", "COMPACTION");
+    deadLetter("a");
+    resend(0);
+
+    String text = fixture.messages("%RETRY%g+orders", 0).getFirst().propertiesText();
+
+    assertThat(MessageProperties.parse(text).keySet())
+        .contains(OriginalPlace.PROPERTY, OriginalReference.NEWEST_BEFORE)
+        .allMatch(PropertyNames::isSystem);
+  }
+
   private void configure(String attribute, String value) {
     fixture
         .broker

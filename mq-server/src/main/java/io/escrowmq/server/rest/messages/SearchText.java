@@ -70,7 +70,7 @@ record SearchText(String text, String unformatted) {
     String all = message.propertiesText();
     return isIn(all.replace(MessageProperties.NAME_END, '='))
         && MessageProperties.parse(all).entrySet().stream()
-            .filter(it -> !PropertyNames.isReserved(it.getKey()))
+            .filter(it -> !PropertyNames.isSystem(it.getKey()))
             .anyMatch(it -> isIn(it.getKey() + "=" + it.getValue()));
   }
 

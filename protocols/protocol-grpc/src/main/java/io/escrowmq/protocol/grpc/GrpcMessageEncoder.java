@@ -43,7 +43,7 @@ final class GrpcMessageEncoder {
     Message.Builder builder =
         Message.newBuilder().setTopic(ResourceNames.resource(message.topic()));
     properties.forEach((name, value) -> {
-      if (!PropertyNames.isReserved(name)) {
+      if (!PropertyNames.isSystem(name)) {
         builder.putUserProperties(name, value);
       }
     });

@@ -75,7 +75,7 @@ public record PlainMessage(
   /** Converts a stored message, copying the body. */
   public static PlainMessage of(Message stored) {
     Map<String, String> own = new LinkedHashMap<>(MessageProperties.parse(stored.propertiesText()));
-    own.keySet().removeIf(PropertyNames::isReserved);
+    own.keySet().removeIf(PropertyNames::isSystem);
     byte[] body = new byte[stored.bodyLength()];
     stored.body().get(body);
     String orderingKey = stored.property(PropertyNames.ORDERING_KEY).orElse("");

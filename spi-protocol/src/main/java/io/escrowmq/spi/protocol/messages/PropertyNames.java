@@ -105,6 +105,16 @@ public final class PropertyNames {
         .orElse(OptionalInt.empty());
   }
 
+  /**
+   * Whether a stored property is not the application's: its name is reserved, or links a retry to
+   * its original.
+   */
+  public static boolean isSystem(String name) {
+    return isReserved(name)
+        || name.equals("EMQ_ORIGINAL_PLACE")
+        || name.equals("EMQ_NEWEST_BEFORE");
+  }
+
   /** Whether the server or official clients reserve the name. */
   public static boolean isReserved(String name) {
     return RESERVED.contains(name)

@@ -76,7 +76,7 @@ record RemotingProtocol() implements ProtocolUnderTest {
 
   private static PlainMessage plain(MessageExt message) {
     Map<String, String> own = new HashMap<>(message.getProperties());
-    own.keySet().removeIf(PropertyNames::isReserved);
+    own.keySet().removeIf(PropertyNames::isSystem);
     String keys = message.getKeys();
     return new PlainMessage(
         message.getTopic(),
