@@ -97,6 +97,7 @@ interface StoredFeature {
               new StoredArchive(clients),
               new StoredQuotas(clients),
               new StoredCancelledRetries(clients),
+              new StoredOffsetHistory(clients),
               new StoredLinks(server, clients, folder),
               new StoredSagas(clients),
               new StoredBatch(clients),
