@@ -11,7 +11,7 @@ final class UnmaskOptionTest {
 
   @ParameterizedTest
   @CsvSource({
-    "dead-letter list billing --unmask a&b, /p?unmask=a%26b",
+    "dead-letter show billing --unmask a&b, /p?unmask=a%26b",
     "message tail cards --unmask t1, /p?unmask=t1",
     "message --unmask t1 tail cards, /p?unmask=t1",
     "message tail cards, /p",
