@@ -149,10 +149,11 @@ final class TransactionQueryServiceTest {
   }
 
   @Test
-  void whatWasDecidedByHandIsFoundByTheKeysOfItsMessage() {
+  void rollbacksAndManualDecisionsAreFoundByTheKeysOfTheirMessages() {
     TxHandle handle = scene.preparedWithKeys("u", "transfer-5 ann");
     scene.end(handle, "", Decision.ROLLBACK, DecisionMaker.operator("bob", "ticket 7"));
-    scene.end(scene.preparedWithKeys("v", "transfer-5"), Decision.ROLLBACK);
+    scene.end(scene.preparedWithKeys("v", "transfer-5"), Decision.COMMIT);
+    scene.end(scene.preparedWithKeys("w", "transfer-6"), Decision.ROLLBACK);
 
     assertThat(all(query().key("transfer-5")))
         .singleElement()
@@ -161,6 +162,7 @@ final class TransactionQueryServiceTest {
           assertThat(it.decided().orElseThrow().identity()).isEqualTo("bob");
         });
     assertThat(all(query().key("ann"))).hasSize(1);
+    assertThat(all(query().key("transfer-6"))).hasSize(1);
   }
 
   @Test
