@@ -133,6 +133,56 @@ final class FailedMessageStatesTest {
   }
 
   @Test
+  void aReplayThatIsTakenBackReopensTheLettersThatItHasNotFinished() {
+    deadLetter("consumed", "fails", "leased", "waiting");
+    reset(0);
+    List<Got> replayed = member.pop(3, 1_000);
+    member.ackAll(replayed.subList(0, 1));
+    giveUp(replayed.get(1));
+
+    reset(4);
+    assertThat(openLetters()).isEqualTo(3);
+    reset(0);
+    reset(4);
+    fixture.restart();
+
+    assertThat(openLetters()).isEqualTo(3);
+    resend(0, 1, 2, 3, 4);
+    assertThat(popAll()).containsExactlyInAnyOrder("fails", "leased", "waiting");
+  }
+
+  @Test
+  void twoMessagesWithOneIdHaveTheirOwnStates() {
+    deadLetter("a", "a");
+    resend(1);
+
+    assertThat(popAll()).containsExactly("a");
+    assertThat(List.of(state(0), state(1)))
+        .containsExactly(MessageDesk.State.DEAD, MessageDesk.State.CONSUMED);
+  }
+
+  @Test
+  void aLetterStaysOpenWhenAnotherBodyWithItsIdIsConsumed() {
+    deadLetter("a");
+    fixture.pass(Duration.ofSeconds(1));
+    fixture.send(Requests.to("orders").queue(0).key("a").body("other"));
+
+    assertThat(popAll()).containsExactly("other");
+    assertThat(openLetters()).isEqualTo(1);
+  }
+
+  @Test
+  void aLetterStaysOpenWhenItsCopyInTheTopicIsSkipped() {
+    deadLetter("a");
+    fixture.pass(Duration.ofSeconds(1));
+    fixture.send(Requests.to("orders").queue(0).key("a").body("a"));
+
+    reset(2);
+
+    assertThat(openLetters()).isEqualTo(1);
+  }
+
+  @Test
   void aResetEndsLeasedAndWaitingResends() {
     deadLetter("leased", "waiting");
     resend(0, 1);

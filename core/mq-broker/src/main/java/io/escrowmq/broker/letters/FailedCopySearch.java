@@ -1,6 +1,7 @@
 package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -60,6 +61,24 @@ final class FailedCopySearch {
   boolean isCopy(Message copy) {
     String topic = MessageOrigin.of(message).orElse(message.topic());
     return copy.uniqueKey().equals(message.uniqueKey())
-        && MessageOrigin.of(copy).orElse(topic).equals(topic);
+        && MessageOrigin.of(copy).orElse(topic).equals(topic)
+        && !belongsToAnotherMessage(copy);
+  }
+
+  /** Several messages can have one unique key. A reference that cannot be verified is ignored. */
+  private boolean belongsToAnotherMessage(Message copy) {
+    Optional<OriginalReference> own =
+        MessageOrigin.isRetryOrDeadLetter(message.topic())
+            ? OriginalReference.in(message)
+            : Optional.of(OriginalReference.to(message));
+    return own.isPresent()
+        && OriginalReference.in(copy)
+            .filter(it -> it.queue().topic().equals(own.get().queue().topic()))
+            .filter(
+                it -> !it.queue().equals(own.get().queue()) || it.offset() != own.get().offset())
+            .filter(it -> it.offset() >= storage.archive().localStartOffset(it.queue()))
+            .flatMap(it -> MessageLookups.at(storage.log(), it.queue(), it.offset()))
+            .filter(it -> it.uniqueKey().equals(copy.uniqueKey()))
+            .isPresent();
   }
 }

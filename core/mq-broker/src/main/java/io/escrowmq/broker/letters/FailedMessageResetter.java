@@ -16,10 +16,12 @@ import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Resend;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Target;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
+import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
@@ -27,6 +29,8 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteReceipt;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +50,12 @@ import org.slf4j.LoggerFactory;
 public final class FailedMessageResetter {
   /** The reason in the resend record of a dead letter whose original is read again. */
   static final String RESEND_REASON = "offset reset";
+
+  /**
+   * Replaces that reason once a replay has finished the message, so that no skip reopens the
+   * letter.
+   */
+  private static final String REPEATED_REASON = RESEND_REASON + ", repeated";
 
   private static final Logger LOG = LoggerFactory.getLogger(FailedMessageResetter.class);
   private static final int RETRIES_PER_BATCH = 128;
@@ -97,10 +107,14 @@ public final class FailedMessageResetter {
    */
   public Runnable prepare(String group, Map<QueueId, Long> targets) {
     List<Retry> retries = retries(group, targets);
-    List<Letter> letters = replayedLetters(group, targets);
     RangeEvidence.Skipped by = RangeEvidence.Skipped.by(Author.current(), time.nowMs());
     Cancellation skip =
         new Cancellation(CancelledRetries.Cause.SKIPPED, by.atMs(), by.operator(), by.reason());
+    Map<Letter, Mutation> letters = new LinkedHashMap<>();
+    for (QueueId queue : topics.readQueues(TopicNames.deadLetterOf(group))) {
+      letters.putAll(closeReplayed(queue, targets, skip));
+      letters.putAll(reopenSkipped(queue, targets, skip));
+    }
     return () -> {
       cancelled.deleteFrom(group, targets);
       for (int from = 0; from < retries.size(); from += RETRIES_PER_BATCH) {
@@ -110,8 +124,7 @@ public final class FailedMessageResetter {
             targets,
             skip);
       }
-      markResent(
-          group, letters, new Resend(skip.atMs(), Target.GROUP, skip.operator(), RESEND_REASON));
+      write(group, letters);
     };
   }
 
@@ -141,16 +154,11 @@ public final class FailedMessageResetter {
     }
   }
 
-  private void markResent(String group, List<Letter> letters, Resend resend) {
-    String topic = TopicNames.deadLetterOf(group);
-    List<Mutation> rows =
-        letters.stream()
-            .<Mutation>map(it ->
-                ResendRows.put(ResendRows.key(new QueueId(topic, it.queue()), it.offset()), resend))
-            .toList();
+  private void write(String group, Map<Letter, Mutation> letters) {
+    List<Mutation> rows = List.copyOf(letters.values());
     handled.track(
         group,
-        letters,
+        List.copyOf(letters.keySet()),
         () -> {
           StoreWrites.inChunks(storage, rows);
           return rows;
@@ -189,22 +197,66 @@ public final class FailedMessageResetter {
         .filter(it -> unacknowledged.test(it.queueOffset()) && !cancelled.contains(group, it));
   }
 
-  private List<Letter> replayedLetters(String group, Map<QueueId, Long> targets) {
-    List<Letter> letters = new ArrayList<>();
-    for (QueueId queue : topics.readQueues(TopicNames.deadLetterOf(group))) {
-      List<Long> open =
-          handled.firstUnhandled(queue, storage.log().bounds(queue), Integer.MAX_VALUE);
-      if (!open.isEmpty()) {
-        messagesFrom(queue, open.getFirst())
-            .filter(it -> Collections.binarySearch(open, it.queueOffset()) >= 0)
-            .filter(it ->
-                affectedOriginal(it, targets)
-                    .filter(original -> !isSkipped(original, targets))
-                    .isPresent())
-            .forEach(it -> letters.add(new Letter(it.queue(), it.queueOffset())));
-      }
+  private Map<Letter, Mutation> closeReplayed(
+      QueueId queue, Map<QueueId, Long> targets, Cancellation reset) {
+    List<Long> open = handled.firstUnhandled(queue, storage.log().bounds(queue), Integer.MAX_VALUE);
+    Resend resend = new Resend(reset.atMs(), Target.GROUP, reset.operator(), RESEND_REASON);
+    Map<Letter, Mutation> rows = new LinkedHashMap<>();
+    originalsOf(queue, open, targets)
+        .forEach((letter, original) -> {
+          if (!isSkipped(original, targets)) {
+            rows.put(letter, ResendRows.put(ResendRows.key(queue, letter.offset()), resend));
+          }
+        });
+    return rows;
+  }
+
+  /** Reopens the letters that an earlier reset has closed, if this reset skips their replay. */
+  private Map<Letter, Mutation> reopenSkipped(
+      QueueId queue, Map<QueueId, Long> targets, Cancellation reset) {
+    String group = TopicNames.groupOf(queue.topic());
+    QueueBounds bounds = storage.log().bounds(queue);
+    List<Long> closed =
+        ResendRows.rows(storage.tables(), ResendRows.TABLE, queue, bounds.min(), bounds.max())
+            .filter(row -> ResendRows.decode(row).reason().equals(RESEND_REASON))
+            .map(row -> ResendRows.offsetOf(row.key()))
+            .toList();
+    Resend repeated = new Resend(reset.atMs(), Target.GROUP, reset.operator(), REPEATED_REASON);
+    Map<QueueId, LongPredicate> unfinished = new HashMap<>();
+    Map<Letter, Mutation> rows = new LinkedHashMap<>();
+    originalsOf(queue, closed, targets)
+        .forEach((letter, original) -> {
+          Bytes key = ResendRows.key(queue, letter.offset());
+          boolean pending =
+              unfinished
+                  .computeIfAbsent(original.queue(), it -> unfinished(group, it))
+                  .test(original.offset());
+          if (pending && isSkipped(original, targets)) {
+            rows.put(letter, new Mutation.Delete(ResendRows.TABLE, key));
+          } else if (!pending && !isSkipped(original, targets)) {
+            rows.put(letter, ResendRows.put(key, repeated));
+          }
+        });
+    return rows;
+  }
+
+  private LongPredicate unfinished(String group, QueueId queue) {
+    long committed = offsets.find(group, queue).orElse(0);
+    return PopDeliveryStatus.unacknowledged(storage, time, group, queue).and(it -> it >= committed);
+  }
+
+  private Map<Letter, OriginalReference> originalsOf(
+      QueueId queue, List<Long> sortedOffsets, Map<QueueId, Long> targets) {
+    Map<Letter, OriginalReference> originals = new LinkedHashMap<>();
+    if (!sortedOffsets.isEmpty()) {
+      messagesFrom(queue, sortedOffsets.getFirst())
+          .filter(it -> Collections.binarySearch(sortedOffsets, it.queueOffset()) >= 0)
+          .forEach(letter ->
+              affectedOriginal(letter, targets)
+                  .ifPresent(
+                      it -> originals.put(new Letter(letter.queue(), letter.queueOffset()), it)));
     }
-    return letters;
+    return originals;
   }
 
   /** An outage of the archive must not prevent a reset, which may be the way past that outage. */

@@ -118,6 +118,11 @@ final class HandledDeadLetters {
     Marks marks = byQueue.get(queue);
     if (marks != null) {
       long end = storage.log().bounds(queue).max();
+      offsets.stream()
+          .filter(offset -> offset >= marks.firstOffset() && offset < end)
+          .map(marks::indexOf)
+          .filter(index -> !marks.removed().get(index))
+          .forEach(index -> marks.handled().clear(index));
       for (String table : List.of(ResendRows.TABLE, RemovedDeadLetters.TABLE)) {
         ResendRows.find(storage.tables(), table, queue, offsets).keySet().stream()
             .filter(offset -> offset < end)

@@ -198,8 +198,8 @@ final class MessageTracer {
   private boolean isClosedLetter(Message copy, boolean hasCancelledRetry) {
     return TopicNames.isDeadLetter(copy.topic())
         && deadLetterAdmin.resends(copy.queueId(), List.of(copy.queueOffset())).values().stream()
-            .anyMatch(
-                it -> hasCancelledRetry || it.reason().equals(FailedMessageResetter.RESEND_REASON));
+            .anyMatch(it ->
+                hasCancelledRetry || it.reason().startsWith(FailedMessageResetter.RESEND_REASON));
   }
 
   private Message originalOf(Message message) {

@@ -138,7 +138,7 @@ final class ResendRows {
         .mapToLong(row -> offsetOf(row.key()));
   }
 
-  private static Stream<TableRow> rows(
+  static Stream<TableRow> rows(
       Tables tables, String table, QueueId deadLetterQueue, long from, long end) {
     Optional<Bytes> after =
         from == 0 ? Optional.empty() : Optional.of(key(deadLetterQueue, from - 1));

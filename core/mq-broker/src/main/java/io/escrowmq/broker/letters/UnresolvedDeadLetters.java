@@ -1,6 +1,7 @@
 package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Open;
@@ -67,7 +68,10 @@ final class UnresolvedDeadLetters {
     return copies(storage.index(), topic.get(), id.get(), deadLetteredAtMs).stream()
         .anyMatch(copy ->
             copy.storeTimeMs() > deadLetteredAtMs
-                && offsets.find(group, copy.queueId()).orElse(0) > copy.queueOffset());
+                && copy.body().equals(deadLetter.get().body())
+                && offsets.find(group, copy.queueId()).orElse(0) > copy.queueOffset()
+                && !(offsets.history().at(group, copy.queueId(), copy.queueOffset())
+                    instanceof RangeEvidence.Skipped));
   }
 
   /**
