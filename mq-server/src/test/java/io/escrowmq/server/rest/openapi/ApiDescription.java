@@ -47,6 +47,10 @@ final class ApiDescription {
       Map.of(
           "/api/v1/live",
           List.of("text/event-stream"),
+          "/api/v1/sql/try",
+          List.of("text/event-stream"),
+          "/api/v1/messages/{topic}/{queue}/{offset}/body",
+          List.of("application/octet-stream"),
           "/api/v1/audit/export",
           List.of("text/csv"),
           "/api/v1/recovery-events/{id}/export",
@@ -188,6 +192,8 @@ final class ApiDescription {
                 ordered("type", "string", "description", "A stable code for programs."),
                 "hint",
                 ordered("type", "string", "description", "What to do next."),
+                "missingBrokers",
+                AddedMembers.names("The brokers that did not respond."),
                 "instance",
                 text)));
     return all;
@@ -366,7 +372,7 @@ final class ApiDescription {
 
   private Map<String, Object> body(String verb, Method route, AnnotatedType type) {
     Map<String, Object> schema = schemas.of(type);
-    new ClusterMembers(schemas).declare(verb, route, schema);
+    new AddedMembers(schemas).declare(verb, route, schema);
     return json(schema);
   }
 

@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest.openapi;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 import tools.jackson.databind.JsonNode;
 
 /** Generates the JSON schemas of request and response bodies from their Java types. */
@@ -197,6 +199,15 @@ final class Schemas {
       }
       members.put(component.getName(), member);
     }
+    // Jackson also writes a record's public getters.
+    Arrays.stream(type.getMethods())
+        .filter(it ->
+            it.getName().matches("is[A-Z].*")
+                && it.getParameterCount() == 0
+                && !it.isAnnotationPresent(JsonIgnore.class))
+        .map(it -> StringUtils.uncapitalize(it.getName().substring("is".length())))
+        .sorted()
+        .forEach(it -> members.putIfAbsent(it, ordered("type", "boolean", "readOnly", true)));
     schema.put("type", "object");
     if (!required.isEmpty()) {
       schema.put("required", required);

@@ -10,20 +10,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Declares the members that a cluster adds to the responses of its brokers. */
-final class ClusterMembers {
+/** Declares the members that merges and response advices add to the records of controllers. */
+final class AddedMembers {
 
   private static final Map<String, Object> BROKER =
       ordered("type", "string", "description", "in a cluster, the broker that has this data");
 
   private final Schemas schemas;
 
-  ClusterMembers(Schemas schemas) {
+  AddedMembers(Schemas schemas) {
     this.schemas = schemas;
   }
 
   void declare(String verb, Method route, Map<String, Object> response) {
     for (Map<String, Object> members : membersOf(response)) {
+      members.putIfAbsent(
+          "leftOut", ordered("type", "string", "description", "why the response omits data"));
       if (isOfCatalog(route)) {
         if (!verb.equals("get")) {
           members.putIfAbsent(
@@ -33,6 +35,11 @@ final class ClusterMembers {
         List.copyOf(members.values()).stream()
             .flatMap(member -> membersOf(asMap(member).get("items")).stream())
             .forEach(entry -> entry.putIfAbsent("broker", BROKER));
+        if (members.containsKey("well")) {
+          membersOf(asMap(members.get("findings")).get("items"))
+              .forEach(finding ->
+                  finding.putIfAbsent("brokers", names("the brokers that report the finding")));
+        }
         members.putIfAbsent("broker", BROKER);
         members.putIfAbsent("missingBrokers", names("the brokers that did not respond"));
       }
@@ -56,7 +63,7 @@ final class ClusterMembers {
     if (keywords.get("oneOf") instanceof List<?> choices) {
       return choices.stream().flatMap(it -> membersOf(it).stream()).toList();
     }
-    return Stream.ofNullable(keywords.get("properties")).map(ClusterMembers::asMap).toList();
+    return Stream.ofNullable(keywords.get("properties")).map(AddedMembers::asMap).toList();
   }
 
   @SuppressWarnings("unchecked")
@@ -64,7 +71,7 @@ final class ClusterMembers {
     return value == null ? Map.of() : (Map<String, Object>) value;
   }
 
-  private static Map<String, Object> names(String description) {
+  static Map<String, Object> names(String description) {
     return ordered("type", "array", "items", ordered("type", "string"), "description", description);
   }
 }
