@@ -119,8 +119,7 @@ final class ConfigurationController {
     ConfigurationScope scope = scopes.current();
     boolean prune = Boolean.TRUE.equals(request.prune());
     boolean mayApply =
-        ConfigurationPlan.failureOf(() -> scope.broker().authority().requireRole(Role.OPERATE))
-            .isEmpty();
+        brokers.caller().current().user().map(it -> it.has(Role.OPERATE)).orElse(true);
     return (mayApply
             ? new ConfigurationPlanner(scope, prune)
             : ConfigurationPlanner.readOnly(scope, prune))

@@ -199,7 +199,16 @@ final class Schemas {
       }
       members.put(component.getName(), member);
     }
-    // Jackson also writes a record's public getters.
+    addGetters(type, members);
+    schema.put("type", "object");
+    if (!required.isEmpty()) {
+      schema.put("required", required);
+    }
+    schema.put("properties", members);
+  }
+
+  /** Jackson also writes a record's public getters. */
+  private static void addGetters(Class<?> type, Map<String, Object> members) {
     Arrays.stream(type.getMethods())
         .filter(it ->
             it.getName().matches("is[A-Z].*")
@@ -208,11 +217,6 @@ final class Schemas {
         .map(it -> StringUtils.uncapitalize(it.getName().substring("is".length())))
         .sorted()
         .forEach(it -> members.putIfAbsent(it, ordered("type", "boolean", "readOnly", true)));
-    schema.put("type", "object");
-    if (!required.isEmpty()) {
-      schema.put("required", required);
-    }
-    schema.put("properties", members);
   }
 
   /** Whether a list may also be written as its only element. */
