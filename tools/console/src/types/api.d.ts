@@ -364,6 +364,26 @@ interface Message {
   preview?: Preview;
 }
 
+interface Lookup {
+  matches: LookupMatch[];
+  more: boolean;
+  notSearched: Array<{place: string; detail: string; brokers: string[]}>;
+}
+
+interface LookupMatch {
+  state: string;
+  broker: string;
+  topic: string;
+  uniqueId: string;
+  keys: string[];
+  at: string;
+  detail?: string;
+  stored?: {queue: number; offset: number; history: Life};
+  transaction?: {handle: string; producerGroup: string; decidedAt?: string; blockedBy?: string};
+  delayed?: {id: string; dueAt: string};
+  outbox?: {source: string};
+}
+
 interface Life {
   steps: Array<{at: string; what: string; group?: string; attempt?: number; detail?: string}>;
   groups: Array<{group: string; state: string; attempts: number}>;

@@ -4,6 +4,7 @@ import {command} from '../app/commands.js';
 import {t} from '../app/i18n.js';
 import {html, useEffect, useState} from '../app/preact.js';
 import {may} from '../app/session.js';
+import {Code} from '../parts/code.js';
 import {Change, Check, Field} from '../parts/dialog.js';
 import {download} from '../parts/download.js';
 import {Problem} from '../parts/problem.js';
@@ -64,6 +65,7 @@ function ApplyDialog({comparison: {yaml, prune, diff}, close}) {
 export function Configuration() {
   const [yaml, setYaml] = useState('');
   const [notes, setNotes] = useState(/** @type {string[] | null} */ (null));
+  const [isEditing, setEditing] = useState(false);
   const [prune, setPrune] = useState(false);
   const [compared, setCompared] = useState(/** @type {Comparison | null} */ (null));
   const [isApplying, setApplying] = useState(false);
@@ -100,11 +102,13 @@ export function Configuration() {
   return html`
     <div class="heading">
       <h1>${t('page.configuration')}</h1>
+      <button type="button" onClick=${() => setEditing(!isEditing)}>${t(isEditing ? 'configuration.view' : 'configuration.edit')}</button>
       <button type="button" onClick=${load}>${t('configuration.load')}</button>
       <button type="button" disabled=${!notes} onClick=${() => download(FILE_NAME, [yaml])}>${t('configuration.download')}</button>
     </div>
     ${notes?.map((note) => html`<p>${note}</p>`)}
-    ${notes && html`<${Field} label=${t('configuration.file')} name="yaml" value=${yaml} onChange=${setYaml}
+    ${notes && !isEditing && html`<figure class="body"><${Code} text=${yaml} syntax="YAML" /></figure>`}
+    ${notes && isEditing && html`<${Field} label=${t('configuration.file')} name="yaml" value=${yaml} onChange=${setYaml}
       long rows="16" class="yaml" />`}
     ${notes && html`
       <label class="field"><span>${t('configuration.open')}</span><input type="file" accept=".yaml,.yml" onChange=${open} /></label>

@@ -8,7 +8,7 @@ import {useApi} from '../app/use-api.js';
 import {Body} from '../parts/body.js';
 import {Id} from '../parts/copy.js';
 import {Problem} from '../parts/problem.js';
-import {TimeLine} from '../parts/time-line.js';
+import {MessageHistory} from './message-history.js';
 
 const LOOK_EVERY_MS = 5000;
 
@@ -44,9 +44,6 @@ export function MessageDetails({topic, queue, offset, broker}) {
     </dl>`;
 }
 
-/** @type {Record<string, import('../parts/marks.js').MarkState>} */
-const MARKS = {HELD: 'HELD', STORED: 'COMMITTED', GIVEN_BACK: 'LOOK', DEAD: 'CONFLICT', DUE: 'ASKED', RESENT: 'ASKED', SKIPPED: 'LOOK'};
-
 /**
  * A message's history, and its state in each group.
  *
@@ -57,20 +54,5 @@ function LifeLine({place, broker}) {
   if (!data) {
     return error?.isMissingRoute ? null : html`<${Problem} error=${error} />`;
   }
-  const steps = data.steps.map(({at, what, group, attempt, detail}) => ({
-    at,
-    mark: Date.parse(at) > Date.now() ? 'NEXT' : MARKS[what],
-    title: t(`life.${what}`),
-    text: [group, attempt && t('life.attempt', {attempt})].filter(Boolean).join(' · '),
-    detail,
-  }));
-  return html`
-    <${TimeLine} start=${data.steps[0]?.at} steps=${steps} />
-    ${data.groups.length > 0 && html`<ul class="standings">
-      ${data.groups.map(({group, state, attempts}) => html`<li>
-        <a href=${href(['groups', group])}>${group}</a>
-        <span class=${`standing standing-${state.toLowerCase()}`}>${t(`standing.${state}`)}</span>
-        ${attempts > 0 && html`<span class="muted">${t('life.attempts', {count: attempts})}</span>`}
-      </li>`)}
-    </ul>`}`;
+  return html`<${MessageHistory} history=${data} />`;
 }

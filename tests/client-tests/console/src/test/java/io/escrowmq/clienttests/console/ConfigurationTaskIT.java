@@ -26,6 +26,8 @@ final class ConfigurationTaskIT {
     browser.click("Compare");
     browser.sees("No changes.");
 
+    browser.screenshot("configuration-view");
+    browser.click("Edit");
     browser.write("yaml", "topics:\n  coded: {queus: 2}");
     browser.click("Compare");
     browser.sees("line 2", "Did you mean 'queues'?");
