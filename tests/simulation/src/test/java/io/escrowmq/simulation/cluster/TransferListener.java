@@ -27,6 +27,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +38,9 @@ final class TransferListener {
   private static final int MAX_PAUSE_MS = 800;
   private static final int FAILURE_RARITY = 8;
   private static final int RETRY_DELAY_LEVEL = 1;
+
+  /** The light client also repeats its commit, which a delayed earlier commit may have replaced. */
+  private static final long RECOMMIT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final SimulatedCluster cluster;
   private final RestoreConfiguration configuration;
@@ -58,6 +62,7 @@ final class TransferListener {
   private static final class Reader {
     private ConsumerPosition position;
     private long committed = -1;
+    private long committedNanos;
     private boolean open;
   }
 
@@ -230,7 +235,9 @@ final class TransferListener {
               .filter(it -> !failsAndIsSentBack(it))
               .forEach(it -> process(session.checkpoints(), it));
           reader.position = next;
-          if (next.offset() != reader.committed) {
+          if (next.offset() != reader.committed
+              || process.nanos() - reader.committedNanos >= RECOMMIT_INTERVAL_NANOS) {
+            reader.committedNanos = process.nanos();
             session.afterCheckpoint().add(() -> commit(reader, next));
           }
         });
