@@ -128,6 +128,7 @@ final class DeniedTopicTest {
           "CheckRulesDesk.of",
           "CheckRulesDesk.put",
           "CheckRulesDesk.remove",
+          "CheckRulesDesk.validate",
           // Lists, without what is denied.
           "AuditLog.entries",
           "GroupAdmin.status",
