@@ -183,6 +183,21 @@ final class FailedMessageStatesTest {
   }
 
   @Test
+  void aSkippedMessageStaysConsumedWhenItsResendAndItsLetterExpire() {
+    fixture.send(Requests.to("orders").queue(0).key("a").body("a"));
+    member.pop(1, 1_000);
+    assertThat(groups().skip("g", ORDERS, 0, false)).isTrue();
+    resend(0);
+    assertThat(state(0)).isEqualTo(MessageDesk.State.RETRYING);
+    assertThat(popAll()).containsExactly("a");
+
+    for (QueueId copies : List.of(new QueueId("%RETRY%g+orders", 0), LETTERS)) {
+      StoreWrites.atomic(fixture.storage, new Mutation.Trim(copies, 1));
+      assertThat(state(0)).isEqualTo(MessageDesk.State.CONSUMED);
+    }
+  }
+
+  @Test
   void aResetEndsLeasedAndWaitingResends() {
     deadLetter("leased", "waiting");
     resend(0, 1);

@@ -134,7 +134,8 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
                 audit,
                 copier,
                 retryQueues,
-                handled);
+                handled,
+                offsetTable.history());
         return change.preview()
             ? writer.run()
             : handled.track(order.consumerGroup(), newest.order().letters(), writer::run);

@@ -7,6 +7,7 @@ import io.escrowmq.broker.letters.DeadLetterChange.Move;
 import io.escrowmq.broker.letters.DeadLetterChange.Purge;
 import io.escrowmq.broker.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.broker.messages.OriginalReference;
+import io.escrowmq.broker.offsets.OffsetHistory;
 import io.escrowmq.broker.offsets.TopicResendRows;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.MessageWriter;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Executes one {@link DeadLetterChange}. A dead letter's copy, the row that records the change and
@@ -62,6 +64,7 @@ final class DeadLetterChangeWriter {
   private final DeadLetterCopier copier;
   private final RetryQueueSelector retryQueues;
   private final HandledDeadLetters handled;
+  private final OffsetHistory history;
 
   DeadLetterChangeWriter(
       DeadLetterChange change,
@@ -73,7 +76,9 @@ final class DeadLetterChangeWriter {
       StoredAuditLog audit,
       DeadLetterCopier copier,
       RetryQueueSelector retryQueues,
-      HandledDeadLetters handled) {
+      HandledDeadLetters handled,
+      OffsetHistory history) {
+    this.history = history;
     this.handled = handled;
     this.change = change;
     this.order = change.order();
@@ -180,9 +185,22 @@ final class DeadLetterChangeWriter {
     if (!change.preview() && !chosen.isEmpty()) {
       retryQueues.createQueues();
       write(batch.add(auditRecord(chosen)).build());
+      endSkips(chosen);
     }
     return new Effect(
         chosen.size(), deadLetters.size() - open.size(), open.size() - chosen.size(), 0);
+  }
+
+  private void endSkips(List<Message> deadLetters) {
+    if (change.operation() instanceof ResendToGroup) {
+      deadLetters.stream()
+          .flatMap(it -> OriginalReference.in(it).stream())
+          .collect(
+              Collectors.groupingBy(
+                  OriginalReference::queue,
+                  Collectors.mapping(OriginalReference::offset, Collectors.toList())))
+          .forEach((queue, offsets) -> history.onResent(order.consumerGroup(), queue, offsets));
+    }
   }
 
   private boolean includesResent(boolean replaced) {

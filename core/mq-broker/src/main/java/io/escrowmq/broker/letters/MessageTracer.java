@@ -181,10 +181,14 @@ final class MessageTracer {
     }
     List<Message> valid =
         retries.stream().filter(it -> !CancelledRetries.isCancelled(storage.tables(), it)).toList();
+    // An unfinished resend lives as long as its original, but a consumed one can expire before its
+    // letter.
+    boolean resendsHaveEnded =
+        valid.size() < retries.size() || !MessageOrigin.isRetryOrDeadLetter(message.topic());
     Optional<Message> newest =
         Stream.concat(valid.stream(), copies.deadLetters().stream())
             .max(OLDEST_FIRST)
-            .filter(it -> !isClosedLetter(it, valid.size() < retries.size()));
+            .filter(it -> !isClosedLetter(it, resendsHaveEnded));
     if (newest.isPresent()) {
       return new Course(
           group, state(group, message, newest.get()), newest.get().reconsumeTimes(), steps);
@@ -194,12 +198,13 @@ final class MessageTracer {
         group, own.state(), own.attempts(), copies.all().findAny().isEmpty() ? own.steps() : steps);
   }
 
-  /** Whether a copy is a dead letter that a reset has replayed, or whose resend was cancelled. */
-  private boolean isClosedLetter(Message copy, boolean hasCancelledRetry) {
+  /** Whether a copy is a dead letter that a reset has replayed, or whose resend has ended. */
+  private boolean isClosedLetter(Message copy, boolean resendsHaveEnded) {
     return TopicNames.isDeadLetter(copy.topic())
         && deadLetterAdmin.resends(copy.queueId(), List.of(copy.queueOffset())).values().stream()
             .anyMatch(it ->
-                hasCancelledRetry || it.reason().startsWith(FailedMessageResetter.RESEND_REASON));
+                (resendsHaveEnded && it.target() == DeadLetterDesk.Target.GROUP)
+                    || it.reason().startsWith(FailedMessageResetter.RESEND_REASON));
   }
 
   private Message originalOf(Message message) {

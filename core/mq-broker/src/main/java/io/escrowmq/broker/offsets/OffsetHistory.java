@@ -146,6 +146,23 @@ public final class OffsetHistory {
         () -> update(key, it -> it.with(it.ranges().with(ranges, skip)).skipTo(end)));
   }
 
+  /**
+   * Ends the skips of messages whose dead letters were resent. The resent copies decide the state
+   * of these messages, and expire once they are consumed. Blocks.
+   */
+  public void onResent(String group, QueueId queue, List<Long> offsets) {
+    List<OffsetRange> skipped =
+        offsets.stream()
+            .filter(it -> at(group, queue, it) instanceof RangeEvidence.Skipped)
+            .map(it -> new OffsetRange(it, it + 1))
+            .toList();
+    if (!skipped.isEmpty()) {
+      OffsetKey key = new OffsetKey(group, queue);
+      update(key, it -> it.with(it.ranges().with(skipped, RangeEvidence.Read.ALL)));
+      StoreWrites.atomic(storage, put(key, get(key).ranges()));
+    }
+  }
+
   /** Records that the group continues at the offset. */
   void onReset(OffsetKey key, long offset) {
     update(key, it -> it.until(offset));

@@ -71,7 +71,7 @@ record CheckedGroupProgress(
       permissionChecker.requireTopic(queue.topic(), PermissionChecker.UPDATE);
     }
     offsets.forEach((queue, to) -> retryOffsetGuard.require(consumerGroup, queue, to));
-    progress.move(consumerGroup, offsets);
+    permissionChecker.runAsAuthor(() -> progress.move(consumerGroup, offsets));
   }
 
   @Override
