@@ -532,7 +532,10 @@ final class CheckpointScenariosTest {
     broker.offsets().commit(GROUP, fees, 1);
     instance.consume("b");
     switch (change) {
-      case "shrunk" -> broker.topics().createOrUpdate(TopicConfig.of("fees", 1));
+      case "shrunk" -> {
+        StoreWrites.atomic(storage, new Mutation.Trim(fees, 1));
+        broker.topics().createOrUpdate(TopicConfig.of("fees", 1));
+      }
       case "deleted" -> broker.topics().delete("fees");
       default -> subscribed = Set.of(QUEUE.topic());
     }

@@ -13,9 +13,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs a fixed set of seeds. {@code ./mq test --simulate} runs new ones. */
 class SimulationTest {
-  /** Cheap seeds that together cover all kinds of steps, and a copy and a restore onto a disk. */
+  /** Cheap seeds that together cover all kinds of steps. */
   private static final List<Integer> SEEDS =
-      List.of(37, 93, 98, 100, 106, 125, 151, 157, 170, 172, 186, 203, 241, 269, 284, 843, 1089);
+      List.of(
+          15, 22, 39, 98, 170, 186, 203, 269, 422, 521, 787, 899, 903, 939, 1089, 1219, 1254, 1297,
+          1306);
 
   private static final int STEPS_ON_DISK = 30;
   private static final int MAX_SEED = 2_000;
@@ -69,6 +71,6 @@ class SimulationTest {
         scenario.steps().stream()
             .filter(it -> uncovered.contains(it.step().getClass().getSimpleName()))
             .count();
-    return scenario.configuration().engine() == Engine.MEMORY && (onlyEventsLeft || attempts >= 6);
+    return scenario.configuration().engine() == Engine.MEMORY && (onlyEventsLeft || attempts >= 4);
   }
 }

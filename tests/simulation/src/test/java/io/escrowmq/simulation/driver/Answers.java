@@ -73,11 +73,11 @@ public final class Answers {
     broker
         .model()
         .topics()
-        .forEach(topic -> topic.readable().stream().limit(OLDEST_MESSAGES).forEach(all::askAbout));
+        .forEach(topic -> topic.stored().stream().limit(OLDEST_MESSAGES).forEach(all::askAbout));
     for (GroupModel group : broker.model().groups()) {
       group.deadLetters().all().stream()
           .map(DeadLetter::original)
-          .filter(group.topic().readable()::contains)
+          .filter(group.topic().stored()::contains)
           .forEach(all::askAbout);
     }
     return all;

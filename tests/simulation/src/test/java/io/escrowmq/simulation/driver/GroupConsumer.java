@@ -61,6 +61,9 @@ public abstract sealed class GroupConsumer permits PopConsumer, PullConsumer {
             spec,
             missed);
       }
+      if (broker.node().isBucketReachable()) {
+        group().onDrained(startMs);
+      }
     }
     return limit - remaining;
   }

@@ -36,6 +36,16 @@ public final class LogInspector {
     List<StoredMessage> added = new ArrayList<>();
     broker.model().topics().forEach(topic -> added.addAll(inspect(topic, _ -> false).added()));
 
+    for (GroupModel group : broker.model().groups()) {
+      group.reconcileDeadLetters(boundsOf(deadLetterQueueOf(group)).min(), broker.nowMs());
+      if (group.expiredCopies() > 0) {
+        checkLossIsReported(
+            group,
+            "retries and dead letters",
+            it -> !it.equals(group.spec().topic()),
+            group.expiredCopies());
+      }
+    }
     return added;
   }
 
@@ -56,7 +66,11 @@ public final class LogInspector {
     changes.superseded().forEach(it -> broker.record("compacted", it));
     changes.expired().forEach(it -> broker.record("expired", it));
     if (!changes.expired().isEmpty()) {
-      broker.model().groupsOf(topic.name()).forEach(this::checkLossIsReported);
+      broker
+          .model()
+          .groupsOf(topic.name())
+          .forEach(it ->
+              checkLossIsReported(it, "unread messages", topic.name()::equals, it.expiredUnread()));
     }
     return changes;
   }
@@ -102,31 +116,38 @@ public final class LogInspector {
     return messages;
   }
 
-  private void inspectDeadLetters(GroupModel group) {
-    QueueId queue = new QueueId(TopicNames.deadLetterOf(group.spec().name()), 0);
+  private static QueueId deadLetterQueueOf(GroupModel group) {
+    return new QueueId(TopicNames.deadLetterOf(group.spec().name()), 0);
+  }
+
+  private QueueBounds boundsOf(QueueId queue) {
     boolean exists = broker.node().broker().topics().configured(queue.topic()).isPresent();
-    QueueBounds bounds =
-        exists ? offsets().bounds(queue) : new QueueBounds(Long.MAX_VALUE, Long.MAX_VALUE);
+    return exists ? offsets().bounds(queue) : new QueueBounds(Long.MAX_VALUE, Long.MAX_VALUE);
+  }
+
+  private void inspectDeadLetters(GroupModel group) {
+    QueueId queue = deadLetterQueueOf(group);
+    QueueBounds bounds = boundsOf(queue);
     for (StoredMessage letter :
         read(queue, Math.max(bounds.min(), group.deadLetters().endOffset()), bounds.max())) {
       broker.record("dead-lettered", group.spec().name() + " " + letter);
       group.onDeadLetter(letter.sent(), letter.offset(), letter.storeMs());
     }
-    group.reconcileDeadLetters(bounds.min(), broker.nowMs(), !broker.node().isBucketReachable());
   }
 
-  private void checkLossIsReported(GroupModel group) {
+  private void checkLossIsReported(
+      GroupModel group, String kind, Predicate<String> topics, long lost) {
     GroupSpec spec = group.spec();
     long reported =
         broker.operator().services().operations().retention().deleted().stream()
-            .filter(it -> it.consumerGroup().equals(spec.name()) && it.topic().equals(spec.topic()))
+            .filter(it -> it.consumerGroup().equals(spec.name()) && topics.test(it.topic()))
             .mapToLong(RetentionReport.Unread::messages)
             .sum();
     Invariant.NO_LOSS.require(
-        !group.isTracked() || reported >= group.expiredUnread(),
-        "%s has lost %s unread messages, but %s are reported",
+        !group.isTracked() || reported >= lost,
+        "%s has lost %s " + kind + ", but %s are reported",
         spec,
-        group.expiredUnread(),
+        lost,
         reported);
   }
 

@@ -100,12 +100,16 @@ public final class OperatorClient {
 
   public void createGroup(GroupSpec group) {
     groups().createOrUpdate(GroupConfig.of(group.name(), GroupModel.DEFAULT_MAX_RETRIES));
+    setMode(group);
+    broker.model().createGroup(group);
+  }
+
+  public void setMode(GroupSpec group) {
     services()
         .consuming()
         .popping()
         .modes()
         .set(new RequestModes.Mode(group.name(), group.topic(), group.pops(), 0));
-    broker.model().createGroup(group);
   }
 
   /** Writes the group's configuration as the model has it. */

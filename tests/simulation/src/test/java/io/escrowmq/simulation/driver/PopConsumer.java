@@ -147,7 +147,7 @@ public final class PopConsumer extends GroupConsumer {
       return false;
     }
     Receipt receipt = inFlight.removeFirst();
-    if (!group().topic().readable().contains(receipt.pending().message())) {
+    if (!group().topic().stored().contains(receipt.pending().message())) {
       return false;
     }
     Delivery.Outcome outcome = acknowledge(receipt);

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Runs the sessions of the edge's link in process, in place of the link's threads and sockets. */
 public final class SimulatedLink {
@@ -154,16 +155,20 @@ public final class SimulatedLink {
    * messages.
    */
   public void resumeStoppedQueues(SimulatedBroker broker) {
-    if (isRestored()
-        && !isEdge(broker)
-        && broker
-            .operator()
-            .services()
-            .links()
-            .admin()
-            .resume(peerOf(broker), broker.nowMs() + 1)) {
+    if (!isRestored() || isEdge(broker)) {
+      return;
+    }
+    List<LinkStatus.QueueStatus> stopped =
+        Stream.concat(Stream.of(broker), brokersOf(Configuration.EDGE).stream())
+            .flatMap(it -> it.operator().services().links().admin().list().stream())
+            .flatMap(it -> it.queues().stream())
+            .filter(it -> !it.stopReason().isEmpty())
+            .toList();
+    if (broker.operator().services().links().admin().resume(peerOf(broker), broker.nowMs() + 1)) {
       broker.record("resumed", peerOf(broker));
-      deployment.brokers().forEach(source -> waive(source, _ -> true));
+      for (LinkStatus.QueueStatus queue : stopped) {
+        waive(deployment.broker(queue.sourceBroker()), it -> it.queueId().equals(queue.source()));
+      }
     }
   }
 

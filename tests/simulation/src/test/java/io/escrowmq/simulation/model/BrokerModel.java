@@ -114,7 +114,9 @@ public final class BrokerModel {
   /** Checks and adopts a complete reading of a topic; see {@link TopicModel#reconcile}. */
   public TopicModel.Changes reconcile(
       String topic, List<StoredMessage> reading, Predicate<StoredMessage> givenUp, long nowMs) {
-    TopicModel.Changes changes = topic(topic).reconcile(reading, givenUp, nowMs);
+    Predicate<StoredMessage> kept =
+        message -> groupsOf(topic).stream().anyMatch(it -> it.keeps(message));
+    TopicModel.Changes changes = topic(topic).reconcile(reading, givenUp, kept, nowMs);
     groupsOf(topic).forEach(group -> group.apply(changes, nowMs));
     return changes;
   }

@@ -1,19 +1,32 @@
 package io.escrowmq.simulation.model;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The dead letters of one group. */
 public final class DeadLetterModel {
   private final List<StoredMessage> expected = new ArrayList<>();
-  private final SortedMap<Long, DeadLetter> letters = new TreeMap<>();
+  private final NavigableMap<Long, DeadLetter> letters = new TreeMap<>();
+  private final Map<StoredMessage, Long> newestOffsets = new HashMap<>();
+
+  /** The messages whose dead letter a reset has closed, until their replay has an outcome. */
+  private final Set<StoredMessage> replaying = new HashSet<>();
+
+  private final Set<StoredMessage> removedWhileOpen = new HashSet<>();
   private long endOffset;
 
   void copyFrom(DeadLetterModel other) {
     letters.putAll(other.letters);
+    newestOffsets.putAll(other.newestOffsets);
+    replaying.addAll(other.replaying);
+    removedWhileOpen.addAll(other.removedWhileOpen);
     endOffset = other.endOffset;
   }
 
@@ -26,6 +39,35 @@ public final class DeadLetterModel {
     return endOffset;
   }
 
+  boolean isOpen(StoredMessage original) {
+    return letters.values().stream().anyMatch(it -> it.original().equals(original) && !it.resent());
+  }
+
+  /** Returns the last dead letter of a message, unless that letter has been removed. */
+  public Optional<DeadLetter> newestOf(StoredMessage original) {
+    return Optional.ofNullable(newestOffsets.get(original)).map(letters::get);
+  }
+
+  void closeForReplay(StoredMessage original) {
+    if (isOpen(original)) {
+      markResent(newestOf(original).orElseThrow());
+      replaying.add(original);
+    }
+  }
+
+  void endReplay(StoredMessage original) {
+    replaying.remove(original);
+  }
+
+  /** Opens the dead letter whose replay is skipped, and returns false if there is none. */
+  boolean reopen(StoredMessage original) {
+    Optional<DeadLetter> closed =
+        replaying.remove(original) ? newestOf(original) : Optional.empty();
+    closed.ifPresent(
+        it -> letters.put(it.offset(), new DeadLetter(original, it.offset(), it.storeMs(), false)));
+    return closed.isPresent();
+  }
+
   void expect(StoredMessage original) {
     expected.add(original);
   }
@@ -36,15 +78,31 @@ public final class DeadLetterModel {
 
   void add(DeadLetter letter) {
     expected.remove(letter.original());
+    // A message has at most one open dead letter.
+    newestOf(letter.original()).filter(it -> !it.resent()).ifPresent(this::remove);
+    newestOffsets.put(letter.original(), letter.offset());
+    endReplay(letter.original());
     letters.put(letter.offset(), letter);
     endOffset = letter.offset() + 1;
   }
 
-  void remove(DeadLetter letter) {
+  boolean wasRemovedWhileOpen(StoredMessage original) {
+    return removedWhileOpen.contains(original);
+  }
+
+  void removeByOperator(DeadLetter letter) {
+    if (!letter.resent()) {
+      removedWhileOpen.add(letter.original());
+    }
+    remove(letter);
+  }
+
+  private void remove(DeadLetter letter) {
     letters.remove(letter.offset());
   }
 
   void markResent(DeadLetter letter) {
+    endReplay(letter.original());
     letters.put(
         letter.offset(),
         new DeadLetter(letter.original(), letter.offset(), letter.storeMs(), true));

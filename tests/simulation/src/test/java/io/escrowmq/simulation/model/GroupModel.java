@@ -1,13 +1,13 @@
 package io.escrowmq.simulation.model;
 
-import io.escrowmq.spi.protocol.letters.MessageDesk.State;
+import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -17,28 +17,32 @@ import java.util.stream.Stream;
 public final class GroupModel {
   public static final int DEFAULT_MAX_RETRIES = 2;
 
-  private final GroupSpec spec;
   private final TopicModel topic;
   private final Duration retryRetention;
   private final List<PendingDelivery> pending = new ArrayList<>();
   private final DeadLetterModel deadLetters = new DeadLetterModel();
 
-  /** The deliveries whose lease a power cut may have undone. */
+  /** The deliveries whose lease a power cut or a change of mode may have undone. */
   private final Set<PendingDelivery> unsynced = new HashSet<>();
 
-  /** The messages with more than one history, or with a history that has partly expired. */
-  private final Set<Integer> ambiguous = new HashSet<>();
+  /**
+   * The last final state of each message. A pending delivery or an open dead letter overrides it.
+   */
+  private final Map<StoredMessage, MessageState> outcomes = new HashMap<>();
+
+  /** The messages that have had two deliveries side by side, each with its own outcome. */
+  private final Set<StoredMessage> duplicated = new HashSet<>();
 
   /** The deliveries of deleted messages, whose leases still block an ordered queue. */
   private final List<PendingDelivery> deletedInFlight = new ArrayList<>();
 
-  /** The messages whose dead letters were moved, purged or expired without a resend. */
-  private final Set<Integer> abandoned = new HashSet<>();
-
+  private GroupSpec spec;
+  private boolean keepsUnfinished;
   private int maxRetries = DEFAULT_MAX_RETRIES;
   private boolean started;
 
   private long expiredUnread;
+  private long expiredCopies;
 
   GroupModel(GroupSpec spec, TopicModel topic, Duration retryRetention) {
     this.spec = spec;
@@ -51,9 +55,11 @@ public final class GroupModel {
     copy.pending.addAll(pending);
     copy.deadLetters.copyFrom(deadLetters);
     copy.unsynced.addAll(unsynced);
-    copy.ambiguous.addAll(ambiguous);
+    copy.outcomes.putAll(outcomes);
+    copy.duplicated.addAll(duplicated);
     copy.deletedInFlight.addAll(deletedInFlight);
-    copy.abandoned.addAll(abandoned);
+    copy.keepsUnfinished = keepsUnfinished;
+    copy.expiredCopies = expiredCopies;
     copy.maxRetries = maxRetries;
     copy.started = started;
 
@@ -87,10 +93,23 @@ public final class GroupModel {
     return expiredUnread;
   }
 
+  /** Returns the number of retries and open dead letters that have expired. */
+  public long expiredCopies() {
+    return expiredCopies;
+  }
+
+  public void setKeepsUnfinished(boolean keeps) {
+    keepsUnfinished = keeps;
+  }
+
+  boolean keeps(StoredMessage message) {
+    return keepsUnfinished && isTracked() && unread().contains(message);
+  }
+
   /** Returns the messages of the topic that the group must still receive or acknowledge. */
-  public List<StoredMessage> unread(long nowMs) {
+  public List<StoredMessage> unread() {
     return pending.stream()
-        .filter(it -> !it.retry() && it.isRequired(nowMs) && topic.isReadable(it.message()))
+        .filter(it -> !it.retry() && it.required())
         .map(PendingDelivery::message)
         .toList();
   }
@@ -116,7 +135,7 @@ public final class GroupModel {
   public void start() {
     if (!started) {
       started = true;
-      topic.stored().forEach(it -> owe(it, !spec.fromEnd() && topic.isReadable(it)));
+      topic.stored().forEach(it -> owe(it, !spec.fromEnd()));
     }
   }
 
@@ -124,30 +143,108 @@ public final class GroupModel {
   public void forgetProgress() {
     started = false;
     expiredUnread = 0;
-    removeOriginals(_ -> true);
+    removeOriginals(_ -> true, MessageState.DELETED);
   }
 
-  public void reset(int queue, long offset) {
-    pending.removeIf(it -> !it.retry() && it.message().queue() == queue);
-    pending.stream().filter(PendingDelivery::retry).forEach(it -> ambiguous.add(it.message().id()));
-    ambiguous.addAll(abandoned);
-    deadLetters.all().forEach(it -> ambiguous.add(it.original().id()));
-    topic.stored().stream()
-        .filter(it -> it.queue() == queue && it.offset() >= offset)
-        .forEach(it -> owe(it, true));
+  /** Moves the group within a queue, which also ends the retries of the queue's messages. */
+  public void reset(int queue, long offset, long minOffset) {
+    for (PendingDelivery it : endedByReset(queue, offset, minOffset)) {
+      boolean reopened =
+          !it.retry() && it.message().offset() < offset && deadLetters.reopen(it.message());
+      end(it, reopened ? MessageState.DEAD : MessageState.SKIPPED);
+    }
+    List<StoredMessage> replayed =
+        topic.stored().stream().filter(it -> it.queue() == queue && it.offset() >= offset).toList();
+    replayed.forEach(it -> owe(it, true));
+    replayed.forEach(deadLetters::closeForReplay);
+    // A history keeps showing a purged or moved dead letter beside the outcome of its replay.
+    replayed.stream().filter(deadLetters::wasRemovedWhileOpen).forEach(duplicated::add);
+  }
+
+  /** A reset to the start of a queue spares the retries whose originals have been deleted. */
+  public List<PendingDelivery> endedByReset(int queue, long offset, long minOffset) {
+    List<StoredMessage> stored = topic.stored();
+
+    return pending.stream()
+        .filter(it -> it.message().queue() == queue)
+        .filter(it ->
+            stored.contains(it.message()) || (offset > minOffset && it.message().offset() < offset))
+        .toList();
+  }
+
+  /**
+   * Changes the way to consume, after all leases have ended. Pulling starts at the committed
+   * offset, so it may repeat the messages that a POP consumer has finished out of order.
+   */
+  public void changeMode(GroupSpec.Mode mode, Map<QueueId, Long> committed, long nowMs) {
+    spec = new GroupSpec(spec.name(), spec.topic(), mode, spec.filter(), spec.fromEnd());
+    pending.replaceAll(it ->
+        it.retry()
+            ? it.leased(it.attempts(), nowMs)
+            : PendingDelivery.first(it.message(), it.required()));
+    if (!spec.pops()) {
+      pending.stream().filter(PendingDelivery::retry).forEach(unsynced::add);
+      List<StoredMessage> owed =
+          pending.stream().filter(it -> !it.retry()).map(PendingDelivery::message).toList();
+      topic.stored().stream()
+          .filter(
+              it -> it.offset() >= committed.getOrDefault(it.queueId(), 0L) && !owed.contains(it))
+          .forEach(it -> {
+            owe(it, false);
+            duplicated.add(it);
+          });
+    }
+  }
+
+  /** Records that a consumer has received everything, so the missing retries have expired. */
+  public void onDrained(long nowMs) {
+    for (PendingDelivery it : pending()) {
+      if (it.kind() == PendingDelivery.Kind.RETRY
+          && it.availableAtMs() < nowMs
+          && !isBlocked(it, nowMs)) {
+        end(it, MessageState.DELETED);
+        expiredCopies++;
+      }
+    }
   }
 
   void apply(TopicModel.Changes changes, long nowMs) {
     changes.added().forEach(it -> owe(it, true));
-    expiredUnread += unread(nowMs).stream().filter(changes.expired()::contains).count();
-    removeOriginals(it -> changes.expired().contains(it) || changes.superseded().contains(it));
+    expiredUnread += unread().stream().filter(changes.expired()::contains).count();
+    removeOriginals(changes.expired()::contains, MessageState.DELETED);
+    removeOriginals(changes.superseded()::contains, MessageState.SUPERSEDED);
+    for (PendingDelivery it : pending()) {
+      if (it.retry()
+          && (isSuperseded(it) || mayHaveExpired(it.message(), it.copiedAtMs(), nowMs))) {
+        replace(it, it.optional());
+        if (unsynced.contains(it)) {
+          unsynced.add(it.optional());
+        }
+      }
+    }
   }
 
-  private void removeOriginals(Predicate<StoredMessage> deleted) {
+  private void removeOriginals(Predicate<StoredMessage> deleted, MessageState outcome) {
     List<PendingDelivery> removed =
         pending.stream().filter(it -> !it.retry() && deleted.test(it.message())).toList();
-    pending.removeAll(removed);
+    removed.forEach(it -> end(it, outcome));
     removed.stream().filter(it -> it.availableAtMs() > 0).forEach(deletedInFlight::add);
+  }
+
+  private void end(PendingDelivery delivery, MessageState outcome) {
+    if (pending.remove(delivery) || pending.remove(delivery.optional())) {
+      outcomes.put(delivery.message(), outcome);
+    }
+  }
+
+  private boolean mayHaveExpired(StoredMessage original, long copiedAtMs, long nowMs) {
+    return !keepsUnfinished
+        && nowMs - copiedAtMs >= retryRetention.toMillis()
+        && !topic.stored().contains(original);
+  }
+
+  private boolean isSuperseded(PendingDelivery delivery) {
+    return delivery.kind() == PendingDelivery.Kind.RESEND && topic.isOutdated(delivery.message());
   }
 
   private void owe(StoredMessage message, boolean required) {
@@ -176,12 +273,14 @@ public final class GroupModel {
             // Two resends of one letter look alike, so a due copy is matched before a leased one.
             .max(
                 Comparator.<PendingDelivery, Boolean>comparing(
-                        it -> it.isRequired(nowMs) && it.availableAtMs() <= nowMs)
-                    .thenComparing(it -> it.isRequired(nowMs)))
+                        it -> it.required() && it.availableAtMs() <= nowMs)
+                    .thenComparing(it -> it.required()))
             .orElseThrow(() ->
                 Invariant.DELIVERY.violation(
                     "%s reached %s too early, or with the wrong count of %s attempts",
                     message, spec, attempts));
+    Invariant.COMPACTION.require(
+        !isSuperseded(delivery), "%s received the superseded %s", spec, delivery);
     if (!delivery.retry() && spec.mode() != GroupSpec.Mode.POP) {
       checkOrder(delivery, nowMs);
     }
@@ -200,7 +299,7 @@ public final class GroupModel {
     for (PendingDelivery other : pending) {
       Invariant.KEY_ORDER.require(
           other.retry()
-              || !other.isRequired(nowMs)
+              || !other.required()
               || isExhausted(other, nowMs)
               || !other.message().precedes(delivery.message()),
           "%s received %s before it had finished %s",
@@ -217,12 +316,16 @@ public final class GroupModel {
   /** Whether the broker must still accept an acknowledgement of this delivery. */
   public boolean isLeased(PendingDelivery delivery, long nowMs) {
     return pending.contains(delivery)
+        && delivery.required()
         && !unsynced.contains(delivery)
         && nowMs < delivery.availableAtMs();
   }
 
   public void acknowledge(PendingDelivery delivery) {
-    pending.remove(delivery);
+    if (pending.contains(delivery)) {
+      deadLetters.endReplay(delivery.message());
+    }
+    end(delivery, MessageState.FINISHED);
   }
 
   public PendingDelivery changeLease(PendingDelivery delivery, long untilMs) {
@@ -235,10 +338,10 @@ public final class GroupModel {
 
   /** Checks that no new message of a higher priority was waiting, unless the two share a queue. */
   public void checkPriority(PendingDelivery delivery, long nowMs) {
-    if (!delivery.retry() && spec.topic().equals(Draft.PRIORITY_TOPIC)) {
+    if (spec.topic().equals(Draft.PRIORITY_TOPIC)) {
       for (PendingDelivery other : due(nowMs)) {
         Invariant.PRIORITY.require(
-            other.retry()
+            !topic.stored().contains(other.message())
                 || other.attempts() > 0
                 || other.message().queue() <= delivery.message().queue(),
             "%s received %s before %s",
@@ -256,36 +359,42 @@ public final class GroupModel {
     } else if (spec.pops()) {
       changeLease(delivery, retryAtMs);
     } else {
-      replace(delivery, retry(delivery.message(), delivery.attempts(), retryAtMs));
+      deadLetters.endReplay(delivery.message());
+      replace(delivery, delivery.retriedAt(retryAtMs));
     }
   }
 
   public void giveUp(PendingDelivery delivery) {
-    pending.remove(delivery);
+    end(delivery, MessageState.DEAD);
     deadLetters.expect(delivery.message());
   }
 
-  public void resend(DeadLetter letter, long nowMs) {
-    if (letter.resent()) {
-      ambiguous.add(letter.original().id());
+  /** Records that an operator has moved a blocking message to the dead letters. */
+  public void skip(StoredMessage message) {
+    pendingOf(message).stream().filter(it -> !it.retry()).forEach(this::giveUp);
+  }
+
+  public void resend(DeadLetter letter, boolean force, long nowMs) {
+    if (!pendingOf(letter.original()).isEmpty()) {
+      duplicated.add(letter.original());
     }
+    PendingDelivery.Kind kind =
+        force || !topic.settings().cleanup().compacted()
+            ? PendingDelivery.Kind.RETRY
+            : PendingDelivery.Kind.RESEND;
     deadLetters.markResent(letter);
-    pending.add(retry(letter.original(), 0, nowMs));
+    pending.add(new PendingDelivery(letter.original(), kind, true, nowMs, 0, nowMs));
   }
 
   /** Records that an operator has moved or purged a dead letter. */
   public void remove(DeadLetter letter) {
-    (letter.resent() ? ambiguous : abandoned).add(letter.original().id());
-    deadLetters.remove(letter);
+
+    deadLetters.removeByOperator(letter);
   }
 
   public void markConsumed(DeadLetter letter) {
-    ambiguous.add(letter.original().id());
+    duplicated.add(letter.original());
     deadLetters.markResent(letter);
-  }
-
-  private PendingDelivery retry(StoredMessage message, int attempts, long atMs) {
-    return new PendingDelivery(message, true, atMs + retryRetention.toMillis(), attempts, atMs);
   }
 
   private PendingDelivery replace(PendingDelivery before, PendingDelivery after) {
@@ -315,17 +424,22 @@ public final class GroupModel {
   }
 
   /** Checks the start of the dead-letter queue, after all calls of {@link #onDeadLetter}. */
-  public void reconcileDeadLetters(long minOffset, long nowMs, boolean outage) {
-    deadLetters
-        .reconcile(minOffset, nowMs - retryRetention.toMillis())
-        .forEach(it -> (it.resent() || outage ? ambiguous : abandoned).add(it.original().id()));
+  public void reconcileDeadLetters(long minOffset, long nowMs) {
+    for (DeadLetter letter : deadLetters.reconcile(minOffset, nowMs - retryRetention.toMillis())) {
+      Invariant.NO_LOSS.require(
+          letter.resent() || mayHaveExpired(letter.original(), letter.storeMs(), nowMs),
+          "the open %s has expired",
+          letter);
+      if (!letter.resent()) {
+        expiredCopies++;
+      }
+    }
   }
 
   /** Returns the deliveries that a consumer must get if it polls until no message comes. */
   public List<PendingDelivery> due(long nowMs) {
     return pending.stream()
-        .filter(it -> it.isRequired(nowMs) && it.availableAtMs() < nowMs && !isBlocked(it, nowMs))
-        .filter(it -> it.retry() || topic.isReadable(it.message()))
+        .filter(it -> it.required() && it.availableAtMs() < nowMs && !isBlocked(it, nowMs))
         .toList();
   }
 
@@ -336,51 +450,45 @@ public final class GroupModel {
   }
 
   /** Checks the lag, which is the number of unfinished messages and retries. */
-  public void checkLag(long lag, long nowMs) {
+  public void checkLag(long lag) {
     long required =
-        unread(nowMs).size()
-            + pending.stream().filter(it -> it.retry() && it.isRequired(nowMs)).count();
+        unread().size() + pending.stream().filter(it -> it.retry() && it.required()).count();
     Invariant.LAG.require(
         lag >= required, "%s has a lag of %s, but %s messages wait", spec, lag, required);
     // A message that does not match the filter counts until a consumer has passed it.
     long possible =
-        pending.size() + topic.readable().stream().filter(it -> !spec.matches(it.sent())).count();
+        pending.size() + topic.stored().stream().filter(it -> !spec.matches(it.sent())).count();
     Invariant.LAG.require(lag <= possible, "%s has a lag of %s instead of %s", spec, lag, possible);
   }
 
   /** Whether the model knows for each message of the topic if the group has passed it. */
-  public boolean hasExactProgress(long nowMs) {
+  public boolean hasExactProgress() {
     return spec.filter() == GroupSpec.Filter.UNFILTERED
-        && pending.stream().allMatch(it -> it.retry() || it.isRequired(nowMs));
+        && pending.stream().allMatch(PendingDelivery::required);
   }
 
-  /** Returns the states that the history of a message may show for this group. */
-  public Set<State> statesOf(StoredMessage message, long nowMs) {
-    Optional<PendingDelivery> delivery =
-        pending.stream().filter(it -> it.message().equals(message)).findFirst();
+  public boolean isDuplicated(StoredMessage message) {
+    return duplicated.contains(message);
+  }
+
+  /** Returns the deliveries of a message that the group has not finished. */
+  public List<PendingDelivery> pendingOf(StoredMessage message) {
+    return pending.stream().filter(it -> it.message().equals(message)).toList();
+  }
+
+  /** Returns the state of a message that the topic has stored since the group's start. */
+  public MessageState stateOf(StoredMessage message, long nowMs) {
     if (!spec.matches(message.sent())) {
-      return EnumSet.of(State.NOT_SUBSCRIBED, State.WAITING, State.CONSUMED);
+      return MessageState.FILTERED;
     }
-    if (ambiguous.contains(message.id())
-        || topic.isReplayed(message.id())
-        || delivery.filter(it -> !it.isRequired(nowMs)).isPresent()) {
-      return EnumSet.allOf(State.class);
+    List<PendingDelivery> deliveries = pendingOf(message);
+    if (deliveries.isEmpty()) {
+      Invariant.NO_LOSS.require(
+          outcomes.containsKey(message), "%s has no state in %s", message, spec);
+      return deadLetters.isOpen(message) ? MessageState.DEAD : outcomes.get(message);
     }
-    boolean dead =
-        abandoned.contains(message.id())
-            || deadLetters.all().stream()
-                .anyMatch(it -> it.original().equals(message) && !it.resent());
-    return delivery
-        .map(GroupModel::statesOf)
-        .orElse(EnumSet.of(dead ? State.DEAD : State.CONSUMED));
-  }
-
-  private static Set<State> statesOf(PendingDelivery delivery) {
-    if (delivery.retry()) {
-      return EnumSet.of(State.RETRYING);
-    }
-    return delivery.availableAtMs() == 0
-        ? EnumSet.of(State.WAITING)
-        : EnumSet.of(State.WAITING, State.RETRYING);
+    return spec.pops() && deliveries.stream().anyMatch(it -> it.availableAtMs() > nowMs)
+        ? MessageState.IN_FLIGHT
+        : MessageState.WAITING;
   }
 }

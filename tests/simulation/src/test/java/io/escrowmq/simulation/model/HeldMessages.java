@@ -80,6 +80,7 @@ public final class HeldMessages {
   /** Records a decision, and releases each committed transaction that waits for no earlier one. */
   public void decide(Transaction transaction, boolean commit, long nowMs) {
     decided.put(transaction.handle(), new Decided(transaction, commit, nowMs));
+    unreleased.replaceAll(it -> it.handle().equals(transaction.handle()) ? transaction : it);
     if (!commit) {
       unreleased.remove(transaction);
     }

@@ -19,7 +19,7 @@ public final class LinkModel {
   /** Returns the source's own messages that no receiver has stored. */
   public List<StoredMessage> uncopied(BrokerModel source, List<BrokerModel> receivers) {
     return topics.stream()
-        .flatMap(topic -> source.topic(topic).readable().stream())
+        .flatMap(topic -> source.topic(topic).stored().stream())
         .filter(message -> message.sent().site().equals(sourceSite))
         .filter(message ->
             receivers.stream()
@@ -34,7 +34,7 @@ public final class LinkModel {
 
   /** Requires another copy of each of the topic's messages. */
   public void replay(TopicModel source, List<BrokerModel> receivers) {
-    for (StoredMessage message : source.readable()) {
+    for (StoredMessage message : source.stored()) {
       if (message.sent().site().equals(sourceSite)) {
         waived.remove(message.id());
         receivers.forEach(it -> it.topic(source.name()).allowAgain(message.id()));

@@ -5,37 +5,60 @@ import java.util.OptionalLong;
 /**
  * A message that a group has not finished with.
  *
- * @param retry whether this is a retry or a resent dead letter, which has left its queue's order
- * @param requiredUntilMs the time from which the broker may omit the delivery
+ * @param required false if the broker may omit the delivery
+ * @param copiedAtMs the time at which a retry entered its retry queue
  * @param attempts the number of deliveries so far
  * @param availableAtMs the end of the lease or of the retry's delay
  */
 public record PendingDelivery(
-    StoredMessage message, boolean retry, long requiredUntilMs, int attempts, long availableAtMs) {
+    StoredMessage message,
+    Kind kind,
+    boolean required,
+    long copiedAtMs,
+    int attempts,
+    long availableAtMs) {
+
+  /** The reasons for a delivery. */
+  public enum Kind {
+    ORIGINAL,
+    /** The retry of a pulling consumer, or a forced resend. */
+    RETRY,
+    /** A resent dead letter, which a newer value of its key supersedes. */
+    RESEND
+  }
 
   static PendingDelivery first(StoredMessage message, boolean required) {
-    return new PendingDelivery(message, false, required ? Long.MAX_VALUE : 0, 0, 0);
+    return new PendingDelivery(message, Kind.ORIGINAL, required, 0, 0, 0);
+  }
+
+  /** Whether this is a retry or a resent dead letter, which has left its queue's order. */
+  public boolean retry() {
+    return kind != Kind.ORIGINAL;
   }
 
   PendingDelivery leased(int deliveries, long untilMs) {
     return new PendingDelivery(
-        message, retry, retry ? requiredUntilMs : Long.MAX_VALUE, deliveries, untilMs);
+        message, kind, required || !retry(), copiedAtMs, deliveries, untilMs);
+  }
+
+  PendingDelivery retriedAt(long atMs) {
+    return new PendingDelivery(message, retry() ? kind : Kind.RETRY, true, atMs, attempts, atMs);
+  }
+
+  PendingDelivery optional() {
+    return new PendingDelivery(message, kind, false, copiedAtMs, attempts, availableAtMs);
   }
 
   OptionalLong offset() {
-    return retry ? OptionalLong.empty() : OptionalLong.of(message.offset());
-  }
-
-  boolean isRequired(long nowMs) {
-    return nowMs < requiredUntilMs;
+    return retry() ? OptionalLong.empty() : OptionalLong.of(message.offset());
   }
 
   boolean sharesQueueWith(PendingDelivery other) {
-    return retry == other.retry && (retry || message.queue() == other.message.queue());
+    return retry() == other.retry() && (retry() || message.queue() == other.message.queue());
   }
 
   @Override
   public String toString() {
-    return (retry ? "the retry of " : "") + message;
+    return (retry() ? "the retry of " : "") + message;
   }
 }

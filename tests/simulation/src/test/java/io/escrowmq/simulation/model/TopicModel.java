@@ -87,15 +87,6 @@ public final class TopicModel {
     return List.copyOf(stored);
   }
 
-  /** Returns the stored messages without those in queues that an operator has removed. */
-  public List<StoredMessage> readable() {
-    return stored.stream().filter(this::isReadable).toList();
-  }
-
-  boolean isReadable(StoredMessage message) {
-    return message.queue() < settings.readQueues();
-  }
-
   /** Whether the topic is compacted, and the message is not the current value of its key. */
   public boolean isOutdated(StoredMessage message) {
     return settings.cleanup().compacted()
@@ -181,8 +172,13 @@ public final class TopicModel {
    * Checks a complete reading of the topic, and adopts it.
    *
    * @param givenUp selects the messages that an operator has deleted ahead of their expiry
+   * @param kept selects the messages that only the topic's own limits may delete
    */
-  Changes reconcile(List<StoredMessage> reading, Predicate<StoredMessage> givenUp, long nowMs) {
+  Changes reconcile(
+      List<StoredMessage> reading,
+      Predicate<StoredMessage> givenUp,
+      Predicate<StoredMessage> kept,
+      long nowMs) {
     // Most steps leave a topic unchanged, and hashing its messages would dominate the run.
     boolean unchanged = reading.equals(lastReading);
     lastReading = reading;
@@ -195,7 +191,9 @@ public final class TopicModel {
     List<StoredMessage> expired = without(removed, superseded);
     for (StoredMessage message : expired) {
       Invariant.NO_LOSS.require(
-          givenUp.test(message) || hasExpired(message, nowMs), "%s has disappeared", message);
+          givenUp.test(message) || hasExpired(message, kept.test(message), nowMs),
+          "%s has disappeared",
+          message);
       Invariant.NO_LOSS.require(
           reading.stream().noneMatch(it -> it.precedes(message)),
           "%s was deleted from the middle of its queue",
@@ -203,6 +201,10 @@ public final class TopicModel {
     }
     hasDeletedMessages |= stored.removeAll(removed);
     hasGaps |= !superseded.isEmpty();
+    for (StoredMessage message : stored) {
+      Invariant.NO_LOSS.require(
+          message.queue() < settings.readQueues(), "%s is in a queue that nobody reads", message);
+    }
     if (settings.cleanup().compacted()) {
       checkNewestValues();
     }
@@ -234,7 +236,7 @@ public final class TopicModel {
   }
 
   private void add(StoredMessage message) {
-    Invariant.NO_LOSS.require(isReadable(message), "%s is in a queue that nobody reads", message);
+
     StoredMessage previous = newestByKey.put(message.key(), message);
     if (previous != null) {
       Invariant.KEY_ORDER.require(!message.precedes(previous), "%s overtook %s", message, previous);
@@ -280,10 +282,11 @@ public final class TopicModel {
         && (obsoleteTombstone || stored.stream().anyMatch(it -> it.supersedes(message)));
   }
 
-  private boolean hasExpired(StoredMessage message, long nowMs) {
+  private boolean hasExpired(StoredMessage message, boolean kept, long nowMs) {
     return settings
             .cleanup()
             .maxAge(defaultRetention)
+            .filter(_ -> !kept || settings.cleanup().retentionHours() > 0)
             .filter(age -> message.hasAge(age, nowMs))
             .isPresent()
         || fillsSizeLimit(
@@ -298,7 +301,7 @@ public final class TopicModel {
 
   /** A reader may read the queues in any order, so every older value must precede the newest. */
   private void checkNewestValues() {
-    for (StoredMessage message : readable()) {
+    for (StoredMessage message : stored) {
       StoredMessage newest = newestByKey.get(message.key());
       Invariant.COMPACTION.require(
           splitKeys.contains(message.key())

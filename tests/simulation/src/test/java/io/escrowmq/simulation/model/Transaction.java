@@ -2,18 +2,42 @@ package io.escrowmq.simulation.model;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * A producer's transaction.
  *
  * @param deliverAtMs the earliest time at which the messages become visible; 0 for no delay
+ * @param sequences the numbers of the messages that the commit names; empty for all added messages
  */
-public record Transaction(String handle, Kind kind, List<SentMessage> messages, long deliverAtMs) {
+public record Transaction(
+    String handle,
+    Kind kind,
+    List<SentMessage> messages,
+    long deliverAtMs,
+    Optional<SortedSet<Integer>> sequences) {
   /** The kinds of transactions. */
   public enum Kind {
     HALF_MESSAGE,
     MULTI_MESSAGE,
     ORDERED
+  }
+
+  public Transaction(String handle, Kind kind, List<SentMessage> messages, long deliverAtMs) {
+    this(handle, kind, messages, deliverAtMs, Optional.empty());
+  }
+
+  /** Returns the transaction as a commit leaves it that does not name one of the messages. */
+  public Transaction without(SentMessage omitted) {
+    List<SentMessage> named = messages.stream().filter(it -> !it.equals(omitted)).toList();
+    return new Transaction(
+        handle,
+        kind,
+        named,
+        deliverAtMs,
+        Optional.of(new TreeSet<>(named.stream().map(messages::indexOf).toList())));
   }
 
   /** Whether the later one of the two transactions is released after the earlier one. */

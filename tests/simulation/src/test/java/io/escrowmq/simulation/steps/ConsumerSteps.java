@@ -32,7 +32,7 @@ final class ConsumerSteps {
   private ConsumerSteps() {}
 
   private static int limit(Choices choices) {
-    return choices.of(List.of(1, 3, ALL));
+    return choices.of(List.of(1, choices.between(2, 6), ALL));
   }
 
   record Consume(String group, int limit) implements Step {

@@ -20,6 +20,7 @@ import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
+import java.util.Optional;
 
 /** An operator's handling of dead letters, each after its preview. */
 final class DeadLetterSteps {
@@ -47,15 +48,18 @@ final class DeadLetterSteps {
                 if (!forced && model.topic().isReplayed(dead.original().id())) {
                   return false;
                 }
+                Optional<DeadLetter> newest = model.deadLetters().newestOf(dead.original());
                 boolean sent =
-                    forced || !(dead.resent() || model.topic().isOutdated(dead.original()));
+                    forced
+                        ? newest.isPresent()
+                        : !(dead.resent() || model.topic().isOutdated(dead.original()));
                 change(
                     broker,
                     order(group, dead, forced),
                     new DeadLetterChange.ResendToGroup(forced),
                     sent ? 1 : 0);
                 if (sent) {
-                  model.resend(dead, broker.nowMs());
+                  model.resend(newest.orElseThrow(), forced, broker.nowMs());
                 }
                 return sent;
               });

@@ -9,7 +9,11 @@ record Pick(int index) {
 
   /** Applies the action to the selected candidate. Returns false if there is no candidate. */
   <T> boolean from(List<T> candidates, Predicate<T> action) {
-    return !candidates.isEmpty() && action.test(candidates.get(index % candidates.size()));
+    return !candidates.isEmpty() && action.test(of(candidates));
+  }
+
+  <T> T of(List<T> candidates) {
+    return candidates.get(index % candidates.size());
   }
 
   @Override

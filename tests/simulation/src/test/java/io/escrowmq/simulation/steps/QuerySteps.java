@@ -9,13 +9,12 @@ import io.escrowmq.simulation.model.HeldMessages;
 import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.simulation.model.SentMessage;
 import io.escrowmq.simulation.model.StoredMessage;
+import io.escrowmq.simulation.model.TopicModel;
 import io.escrowmq.simulation.model.Transaction;
-import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.engine.TieredIndex;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +26,7 @@ final class QuerySteps {
           StepKind.of(QueryLag.class, 6, _ -> new QueryLag()),
           StepKind.of(QueryMessageHistories.class, 3, _ -> new QueryMessageHistories()),
           StepKind.of(SearchByKey.class, 2, c -> new SearchByKey(c.topic(), c.of(Draft.KEYS))),
+          StepKind.of(FindMessages.class, 3, c -> new FindMessages(c.of(Draft.KEYS), c.pick())),
           StepKind.of(QueryTransactions.class, 2, _ -> new QueryTransactions()),
           StepKind.of(QueryDelayedMessages.class, 1, _ -> new QueryDelayedMessages()));
 
@@ -36,7 +36,7 @@ final class QuerySteps {
     @Override
     public boolean apply(SimulatedBroker broker) {
       List<GroupModel> groups = trackedGroups(broker);
-      groups.forEach(it -> it.checkLag(broker.operator().lagOf(it.spec().name()), broker.nowMs()));
+      groups.forEach(it -> it.checkLag(broker.operator().lagOf(it.spec().name())));
       return !groups.isEmpty();
     }
   }
@@ -45,33 +45,15 @@ final class QuerySteps {
     @Override
     public boolean apply(SimulatedBroker broker) {
       List<GroupModel> groups = trackedGroups(broker);
-      for (GroupModel group : groups) {
-        for (StoredMessage message : group.topic().readable()) {
-          broker.operator().historyOf(message).ifPresent(it -> check(it, group, message, broker));
+      for (TopicModel topic : broker.model().topics()) {
+        for (StoredMessage message : topic.stored()) {
+          broker
+              .operator()
+              .historyOf(message)
+              .ifPresent(it -> HistoryCheck.check(broker, message, it));
         }
       }
-      return groups.stream().anyMatch(it -> !it.topic().readable().isEmpty());
-    }
-
-    private static void check(
-        List<MessageDesk.Course> history,
-        GroupModel group,
-        StoredMessage message,
-        SimulatedBroker broker) {
-      Set<MessageDesk.State> expected = EnumSet.copyOf(group.statesOf(message, broker.nowMs()));
-      if (!broker.node().isBucketReachable()) {
-        expected.add(MessageDesk.State.UNKNOWN);
-      }
-      List<MessageDesk.State> shown =
-          history.stream()
-              .filter(it -> it.consumerGroup().equals(group.spec().name()))
-              .map(MessageDesk.Course::state)
-              .toList();
-      Invariant.HISTORY.require(
-          shown.size() == 1 && expected.containsAll(shown),
-          "%s is " + shown + " instead of " + expected + " for %s",
-          message,
-          group.spec());
+      return groups.stream().anyMatch(it -> !it.topic().stored().isEmpty());
     }
   }
 

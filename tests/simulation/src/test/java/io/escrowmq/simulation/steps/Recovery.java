@@ -10,11 +10,12 @@ import java.time.Duration;
 /** The end of every scenario: all faults stop, and then everything must be delivered. */
 public final class Recovery {
   /** Longer than every lease and every retry's delay. */
-  private static final Duration QUIET_PERIOD = Duration.ofMinutes(4);
+  static final Duration QUIET_PERIOD = Duration.ofMinutes(4);
 
   private Recovery() {}
 
   public static void run(Deployment deployment) {
+    deployment.brokers().forEach(new QuerySteps.QueryMessageHistories()::apply);
     repeat(deployment, new StorageSteps.BucketOutage(false));
     repeat(deployment, new AccessSteps.LiftRestriction(Pick.FIRST));
     repeat(

@@ -48,7 +48,9 @@ final class SendSteps {
           StepKind.of(SendBatch.class, 2, c -> new SendBatch(c.drafts())),
           StepKind.of(SendRecordBatch.class, 3, c -> new SendRecordBatch(c.drafts(), c.oneIn(2))),
           StepKind.of(
-              SendDelayed.class, 4, c -> new SendDelayed(c.drafts(), c.of(List.of(1, 30, 180)))),
+              SendDelayed.class,
+              4,
+              c -> new SendDelayed(c.drafts(), c.of(List.of(1, 30, c.between(2, 180))))),
           StepKind.of(Recall.class, 1, c -> new Recall(c.pick())),
           StepKind.of(CancelDelayed.class, 1, c -> new CancelDelayed(c.pick())),
           StepKind.of(

@@ -5,8 +5,10 @@ import io.escrowmq.archive.ArchivedTopic;
 import io.escrowmq.simulation.driver.Answers;
 import io.escrowmq.simulation.driver.ApplicationClient;
 import io.escrowmq.simulation.driver.Configuration;
+import io.escrowmq.simulation.driver.Reaction;
 import io.escrowmq.simulation.driver.SimulatedBroker;
 import io.escrowmq.simulation.model.Draft;
+import io.escrowmq.simulation.model.GroupSpec;
 import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.simulation.model.SentMessage;
 import io.escrowmq.simulation.model.TopicModel;
@@ -148,6 +150,10 @@ final class StorageSteps {
   record PowerCutDuringSend(Draft draft, boolean written) implements Step {
     @Override
     public boolean apply(SimulatedBroker broker) {
+      // The lease of an unordered pop is not synced, so the power cut can undo it.
+      broker.model().groupsOf(draft.topic()).stream()
+          .filter(it -> it.spec().mode() == GroupSpec.Mode.POP)
+          .forEach(it -> broker.consumer(it.spec().name()).consume(1, Reaction.IGNORE));
       if (!broker.model().mustAccept(draft.topic())) {
         return false;
       }

@@ -79,13 +79,13 @@ final class TopicSteps {
       long delayed =
           model.held().delayed().stream().filter(it -> it.message().topic().equals(topic)).count();
       Invariant.PREVIEW.require(
-          loss.messages() == model.topic(topic).readable().size() + held
+          loss.messages() == model.topic(topic).stored().size() + held
               && loss.delayed() == delayed
               && loss.inTransactions() == held - delayed
               && loss.unread() >= held + unread(broker, topic, _ -> true),
           "the preview of a deletion is %s for %s and the held %s",
           loss,
-          model.topic(topic).readable(),
+          model.topic(topic).stored(),
           model.held().of(topic));
       model.groupsOf(topic).forEach(group -> broker.stopConsumer(group.spec()));
       if (broker
@@ -172,7 +172,7 @@ final class TopicSteps {
       SimulatedBroker broker, String topic, Predicate<StoredMessage> selected) {
     return broker.model().groupsOf(topic).stream()
         .filter(GroupModel::isTracked)
-        .flatMap(group -> group.unread(broker.nowMs()).stream())
+        .flatMap(group -> group.unread().stream())
         .filter(selected)
         .distinct()
         .count();

@@ -36,7 +36,11 @@ final class TransactionSteps {
   static final List<StepKind> KINDS =
       List.of(
           StepKind.of(SendHalfMessage.class, 3, c -> new SendHalfMessage(c.draft(c.topic()))),
-          StepKind.of(BeginTransaction.class, 3, c -> new BeginTransaction(c.drafts(), c.oneIn(4))),
+          StepKind.of(
+              BeginTransaction.class,
+              3,
+              c -> new BeginTransaction(c.drafts(), c.oneIn(4) ? c.between(1, 60) : 0)),
+          StepKind.of(CommitSubset.class, 2, c -> new CommitSubset(c.pick(), c.pick())),
           StepKind.of(
               BeginOrderedTransaction.class,
               4,
@@ -53,7 +57,6 @@ final class TransactionSteps {
 
   private static final String GROUP = ApplicationClient.PRODUCER_GROUP;
   private static final String CLIENT = ApplicationClient.CLIENT_ID;
-  private static final Duration DELAY = Duration.ofMinutes(30);
 
   /** The time in which a resize notices a decision. */
   private static final Duration RESIZE_DELAY = Duration.ofMillis(250);
@@ -103,7 +106,7 @@ final class TransactionSteps {
     }
   }
 
-  record BeginTransaction(List<Draft> drafts, boolean delayed) implements Step {
+  record BeginTransaction(List<Draft> drafts, int delayMinutes) implements Step {
     @Override
     public boolean apply(SimulatedBroker broker) {
       if (!mustAccept(broker, drafts)) {
@@ -112,7 +115,8 @@ final class TransactionSteps {
       ApplicationClient client = broker.client();
       client.awaitQuota();
       List<SentMessage> messages = drafts.stream().map(client::create).toList();
-      long dueMs = delayed ? broker.nowMs() + DELAY.toMillis() : 0;
+      boolean delayed = delayMinutes > 0;
+      long dueMs = delayed ? broker.nowMs() + Duration.ofMinutes(delayMinutes).toMillis() : 0;
       Map<String, String> delay =
           delayed ? Map.of(MessageProperties.DELIVER_AT_MS, Long.toString(dueMs)) : Map.of();
       var opening = new JointServices.OpenRequest(GROUP, keyOf(messages), CLIENT, Optional.empty());
@@ -163,6 +167,21 @@ final class TransactionSteps {
     public boolean apply(SimulatedBroker broker) {
       return transaction.from(
           broker.model().held().undecided(), it -> decide(broker, it, commit, by));
+    }
+  }
+
+  /** Commits a transaction without one of its messages, which must never become visible. */
+  record CommitSubset(Pick transaction, Pick omitted) implements Step {
+    @Override
+    public boolean apply(SimulatedBroker broker) {
+      return transaction.from(
+          broker.model().held().undecided().stream()
+              .filter(it -> it.messages().size() > 1)
+              .toList(),
+          whole ->
+              omitted.from(
+                  whole.messages(),
+                  it -> decide(broker, whole.without(it), true, Decider.PRODUCER)));
     }
   }
 
@@ -335,7 +354,7 @@ final class TransactionSteps {
                             GROUP,
                             CLIENT,
                             decision,
-                            Optional.empty(),
+                            transaction.sequences().filter(_ -> decision == Decision.COMMIT),
                             false))));
   }
 
