@@ -180,8 +180,8 @@ final class OperatorApiIT {
 
   @Test
   void aKeepingGroupIsReportedAfterADay() throws Exception {
-    send("kept", 3);
-    group("keepers", "kept", 1);
+    send("unfinished", 3);
+    group("keepers", "unfinished", 1);
     server.request("PUT", "/api/v1/groups/keepers", "{\"keepUnfinished\":true}");
     assertThat(inDays(0).findings()).noneMatch(it -> it.code() == Code.GROUP_KEEPS_BACKLOG);
     assertThat(inDays(2).findings())

@@ -200,6 +200,9 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
   private static void write(HttpServletResponse response, BrokerResponse brokerResponse)
       throws IOException {
     response.setStatus(brokerResponse.status());
+    if (brokerResponse.status() == HttpServletResponse.SC_NO_CONTENT) {
+      return;
+    }
     response.setContentType(brokerResponse.type());
     response.getOutputStream().write(brokerResponse.body().getBytes(StandardCharsets.UTF_8));
   }
