@@ -83,6 +83,9 @@ final class EveryRequest {
       // One message of nothing: its size, its numbers, all 0.
       return ByteBuffer.allocate(22).putInt(22).array();
     }
+    if (code == RequestCodes.OUTBOX_REPORT) {
+      return new byte[2]; // no rejected rows
+    }
     if (code == RequestCodes.OUTBOX_APPEND) {
       return new byte[8]; // an empty identity and no messages
     }
