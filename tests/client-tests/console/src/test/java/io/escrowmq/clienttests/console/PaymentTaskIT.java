@@ -46,7 +46,9 @@ final class PaymentTaskIT {
 
     try (EscrowClient client = fixture.client()) {
       reject(client, fixture);
-      send(client, browser);
+      try (EscrowClient sender = connectSender(fixture)) {
+        send(sender, browser);
+      }
       consume(client, fixture);
       client.send(PAYMENT.deliverAt(Instant.now().plus(Duration.ofDays(1))));
       finds(browser, "delayed", "Delayed", "delivery due");
@@ -81,6 +83,22 @@ final class PaymentTaskIT {
     } finally {
       fixture.rest().send(204, "DELETE", "/outboxes/wire-outbox", "");
     }
+  }
+
+  /** The four-eyes rule forbids transactions of the administrator. */
+  private static EscrowClient connectSender(OperatorFixture fixture) throws Exception {
+    fixture.rest().send(201, "PUT", "/users/wirer", "{'secret':'wirer-secret'}");
+    fixture
+        .rest()
+        .send(
+            200,
+            "PUT",
+            "/users/wirer/rights",
+            """
+            {'entries':[{'resource':'Topic:wires','actions':['Pub'],'decision':'ALLOW'},
+                        {'resource':'Group:wire-senders','actions':['Pub'],'decision':'ALLOW'}]}\
+            """);
+    return fixture.client("wirer", "wirer-secret");
   }
 
   private static void send(EscrowClient client, Browser browser) {
