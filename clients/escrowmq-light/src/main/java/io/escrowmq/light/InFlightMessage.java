@@ -33,6 +33,9 @@ interface InFlightMessage {
   /** Like {@link #renew}, but waits briefly for the response, which updates {@link #isValid}. */
   default void confirm(Duration time) {}
 
+  /** Called before the message is sent back for a retry or as a dead letter. */
+  default void beforeSendBack() {}
+
   /** Acknowledges the message as processed. */
   void acknowledge();
 

@@ -324,6 +324,7 @@ final class ListenerPool {
     if (listening.isBroadcast()) {
       return false;
     }
+    inFlightMessage.beforeSendBack();
     StoredMessage message = inFlightMessage.message().stored();
     OptionalInt maxAttempts = listening.failurePolicy().attempts();
     boolean isLast = attempt >= maxAttempts.orElse(Integer.MAX_VALUE);

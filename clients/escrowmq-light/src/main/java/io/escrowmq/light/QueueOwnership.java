@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +61,12 @@ final class QueueOwnership {
 
   /** The incarnation of the broker's store in which the reader's offsets are valid. */
   private volatile String incarnation = StoreIdentity.NO_INCARNATION;
+
+  /**
+   * The offset after the last message that this reader or the queue's earlier readers may have sent
+   * back. A restored store may lack those retries and dead letters.
+   */
+  private final AtomicLong sentBackUntil = new AtomicLong();
 
   private boolean released;
   private long committedNanos;
@@ -126,8 +133,14 @@ final class QueueOwnership {
     }
   }
 
+  void beforeSendBack(long offset) {
+    sentBackUntil.accumulateAndGet(offset + 1, Math::max);
+  }
+
   private OutboundRequest withIncarnation(OutboundRequest request) {
-    return request.with(StoreIdentity.INCARNATION, incarnation);
+    return request
+        .with(StoreIdentity.INCARNATION, incarnation)
+        .with("sentBackUntil", sentBackUntil.get());
   }
 
   private boolean isBroadcast() {
@@ -166,7 +179,10 @@ final class QueueOwnership {
     return checkpoint(true)
         .thenCompose(
             before -> offset(consumerGroupSpec.request(ProtocolCodes.COMMITTED_OFFSET, queue)))
-        .thenCompose(offset -> checkpoint(true).thenApply(after -> offset));
+        .thenCompose(offset -> {
+          sentBackUntil.set(offset);
+          return checkpoint(true).thenApply(after -> offset);
+        });
   }
 
   private CompletableFuture<?> checkpoint(boolean urgent) {
@@ -270,11 +286,19 @@ final class QueueOwnership {
                     : queueOffsetTracker.committableOffset(),
                 longPoll)
             .with("recordBatches", recordBatches);
-    return clientContext.sendLongPoll(
-        readOnlyOperation(
-            withIncarnation(request),
-            ProtocolCodes.NOTHING_PULLED,
-            () -> !queueOffsetTracker.isClosed()));
+    long presented = sentBackUntil.get();
+    return clientContext
+        .sendLongPoll(
+            readOnlyOperation(
+                withIncarnation(request),
+                ProtocolCodes.NOTHING_PULLED,
+                () -> !queueOffsetTracker.isClosed()))
+        .thenCompose(response ->
+            // A new incarnation must also check the send-backs that followed this request.
+            presented == sentBackUntil.get()
+                    || incarnation.equals(StoreIdentity.incarnationOf(response))
+                ? CompletableFuture.completedFuture(response)
+                : pull(queueOffsetTracker, count, recordBatches, longPoll));
   }
 
   /**

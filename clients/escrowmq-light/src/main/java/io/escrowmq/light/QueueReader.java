@@ -407,6 +407,11 @@ final class QueueReader {
     }
 
     @Override
+    public void beforeSendBack() {
+      queueOwnership.beforeSendBack(message.offset());
+    }
+
+    @Override
     public void acknowledge() {
       fetch.finish(index);
       queueOffsetTracker.end();

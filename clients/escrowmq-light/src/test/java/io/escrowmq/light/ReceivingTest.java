@@ -10,6 +10,7 @@ import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.BitSet;
@@ -496,6 +497,60 @@ final class ReceivingTest {
     nextPull().answer(ProtocolCodes.OFFSET_MOVED, "nextBeginOffset", "7");
 
     assertThat(nextPull().field("queueOffset")).isEqualTo("5");
+  }
+
+  @Test
+  void aNewIncarnationIsAdoptedOnlyAfterItHasCheckedEverySendBack() throws Exception {
+    server.hasQueues(1);
+    client.listen(
+        ORDERS.concurrency(4).byQueue(),
+        message -> {
+          work(message);
+          throw new IllegalStateException("is sent back");
+        });
+    nextOfMember(ProtocolCodes.PULL)
+        .answer(
+            ProtocolCodes.SUCCESS,
+            ScriptedServer.message(5, "a"),
+            "nextBeginOffset",
+            "6",
+            "incarnation",
+            "old");
+    ScriptedServer.ReceivedRequest waiting = nextOfMember(ProtocolCodes.PULL);
+    mayEnd.release();
+    nextOfMember(ProtocolCodes.SEND_BACK).answer(ProtocolCodes.SUCCESS);
+
+    waiting.answer(ProtocolCodes.NOT_FOUND, "nextBeginOffset", "6", "incarnation", "new");
+    ScriptedServer.ReceivedRequest repeated = nextOfMember(ProtocolCodes.PULL);
+    repeated.answer(
+        ProtocolCodes.SUCCESS,
+        ScriptedServer.message(6, "b"),
+        "nextBeginOffset",
+        "7",
+        "incarnation",
+        "new");
+
+    assertThat(waiting.field("sentBackUntil")).isEqualTo("5");
+    assertThat(repeated.frame().fields())
+        .containsEntry("incarnation", "old")
+        .containsEntry("sentBackUntil", "6");
+    assertThat(nextOfMember(ProtocolCodes.PULL).field("incarnation")).isEqualTo("new");
+  }
+
+  /** Responds to a group's only member until a request has the code. Ignores the retry topic. */
+  private ScriptedServer.ReceivedRequest nextOfMember(int code) throws InterruptedException {
+    while (true) {
+      ScriptedServer.ReceivedRequest request = server.next();
+      if (request.field("topic").startsWith("%RETRY%")) {
+        continue;
+      }
+      if (request.frame().code() == code) {
+        return request;
+      }
+      byte[] members =
+          ("{\"consumerIdList\":[\"" + server.clientId() + "\"]}").getBytes(StandardCharsets.UTF_8);
+      request.answer(ProtocolCodes.SUCCESS, members, "offset", "5", "incarnation", "old");
+    }
   }
 
   @Test

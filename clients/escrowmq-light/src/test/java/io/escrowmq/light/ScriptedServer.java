@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -42,6 +43,7 @@ final class ScriptedServer implements AutoCloseable {
   private final BlockingQueue<ReceivedRequest> asked = new LinkedBlockingQueue<>();
   private volatile Map<String, ScriptedServer> route = Map.of("a", this);
   private final Semaphore ignored = new Semaphore(0);
+  private final Map<Integer, ReceivedRequest> lastRequests = new ConcurrentHashMap<>();
   private volatile int queueCount = 2;
   private final List<String> layouts = new CopyOnWriteArrayList<>();
   private volatile boolean refusesRoutes;
@@ -164,6 +166,10 @@ final class ScriptedServer implements AutoCloseable {
     assertThat(ignored.tryAcquire(AWAIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
   }
 
+  String clientId() {
+    return lastRequests.get(ProtocolCodes.HEARTBEAT).frame().jsonElement().get("clientID").text();
+  }
+
   /** Returns the number of requests that the test has not taken yet. */
   int waiting() {
     return asked.size();
@@ -203,6 +209,7 @@ final class ScriptedServer implements AutoCloseable {
 
   private void take(ReceivedRequest request) {
     int code = request.frame().code();
+    lastRequests.put(code, request);
     if (!List.of(ProtocolCodes.ROUTE, ProtocolCodes.HEARTBEAT, ProtocolCodes.UNREGISTER)
         .contains(code)) {
       asked.add(request);

@@ -129,6 +129,27 @@ final class ShardHistoryTest {
   }
 
   @Test
+  void aValidPositionReturnsIfNoStoredOffsetFollowsItsSendBack() {
+    restore();
+
+    assertThat(correctionAfterSendBack(GROUP, 2)).isEmpty();
+    assertThat(correctionAfterSendBack(GROUP, 3)).hasValue(3);
+    assertThat(correctionAfterSendBack("started-after-the-backup", 2)).hasValue(0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aRecordedRewindReturnsAPushConsumerWhoseSendBacksMayBeLost(int shard) {
+    Storage marked = shard == 0 ? cluster.storage(0) : backup;
+    StoreRewind rewind = StoreRewind.atEndOf(marked.log(), 1, cluster.time().nowMs());
+    StoreWrites.inChunks(marked, List.copyOf(RewindRows.encode(rewind)));
+    restore();
+
+    assertThat(push(5)).isEqualTo("OFFSET_MOVED 3");
+    assertThat(push(3)).isEqualTo("FOUND 17");
+  }
+
+  @Test
   void aPushConsumerReturnsAndMaySeekAfterwards() {
     restore();
 
@@ -292,6 +313,11 @@ final class ShardHistoryTest {
   private OptionalLong correction(String group, long offset, String incarnation) {
     return positions()
         .correction(new ConsumerPosition("light", group, ORDERS, offset, incarnation));
+  }
+
+  private OptionalLong correctionAfterSendBack(String group, long offset) {
+    return positions()
+        .correction(new ConsumerPosition("light", group, ORDERS, 5, before, offset + 1));
   }
 
   private List<RecoveryEvent> events() {

@@ -191,11 +191,16 @@ public final class RewindGuard implements PositionServices {
         position.offset() <= stored.orElse(0)
             ? history.check(incarnation)
             : history.check(incarnation, position.queue(), position.offset());
-    if (status == PositionStatus.VALID) {
-      return OptionalLong.empty();
-    }
     if (status == PositionStatus.LOST) {
       onLostPosition.accept(position);
+    }
+    // A store can have a message and lack its send-back. Only a later stored offset proves both.
+    long finished = stored.orElseGet(() -> log.bounds(position.queue()).min());
+    if (Math.min(position.sentBackUntil(), position.offset()) > finished) {
+      return OptionalLong.of(finished);
+    }
+    if (status == PositionStatus.VALID) {
+      return OptionalLong.empty();
     }
     long safe = stored.orElseGet(() -> history.endOffset(incarnation, position.queue()));
     return position.offset() > safe ? OptionalLong.of(safe) : OptionalLong.empty();
@@ -252,12 +257,23 @@ public final class RewindGuard implements PositionServices {
       boolean beyondOpening =
           isReconnecting() && endsBelow(queue, offset, history.beganMs()).findAny().isPresent();
       long sinceMs = history.beganMs() - RETENTION.toMillis();
-      if (beyondOpening || endsBelow(queue, offset, sinceMs).findFirst().orElse(-1) >= stored) {
+      if (beyondOpening
+          || endsBelow(queue, offset, sinceMs).findFirst().orElse(-1) >= stored
+          || hadBacklogAtRewind(queue, stored)) {
         return true;
       }
     }
     return reusedOffsets(queue, offset, it -> it.mayFollowLostMessages(queue, offset))
         .anyMatch(it -> it >= stored);
+  }
+
+  /** The rewind may have lost the retries and dead letters of such a backlog. */
+  private boolean hadBacklogAtRewind(QueueId queue, long stored) {
+    LongStream ends =
+        rewinds.isEmpty()
+            ? reusedOffsets(queue, Long.MAX_VALUE, _ -> true)
+            : rewinds.stream().mapToLong(it -> log.offsetAt(queue, it.atMs() + 1));
+    return ends.anyMatch(end -> end > stored);
   }
 
   private OptionalLong firstForeignOffset(ConsumerPosition position, OffsetSource source) {

@@ -145,7 +145,8 @@ record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping
                 position.consumerGroup(),
                 queueNumberMapping.toInternal(position.queue()),
                 position.offset(),
-                position.incarnation()));
+                position.incarnation(),
+                position.sentBackUntil()));
       }
     };
   }

@@ -71,7 +71,14 @@ final class ConnectionPositions {
       long offset) {
     String reader = from.clientId().isEmpty() ? from.id() : from.clientId();
     return incarnationOf(services, request, queue, offset)
-        .map(it -> new ConsumerPosition(reader, request.text("consumerGroup"), queue, offset, it))
+        .map(it ->
+            new ConsumerPosition(
+                reader,
+                request.text("consumerGroup"),
+                queue,
+                offset,
+                it,
+                request.numberOr("sentBackUntil", 0)))
         .map(it -> services.offsets().positions().correction(it))
         .orElse(OptionalLong.empty());
   }

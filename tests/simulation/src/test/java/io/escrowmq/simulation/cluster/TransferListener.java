@@ -193,7 +193,7 @@ final class TransferListener {
             it -> positionAt(it, queue, it.offsets().committed(group, queue, true).orElse(0)))
         .ifPresent(position -> {
           Reader reader = new Reader();
-          reader.position = position;
+          reader.position = sentBackUntil(position, position.offset());
           session.readers().put(queue, reader);
           session.afterCheckpoint().add(() -> reader.open = true);
         });
@@ -202,6 +202,16 @@ final class TransferListener {
   private ConsumerPosition positionAt(MessageBroker broker, QueueId queue, long offset) {
     return new ConsumerPosition(
         connection.id(), group, queue, offset, broker.offsets().positions().incarnation());
+  }
+
+  private ConsumerPosition sentBackUntil(ConsumerPosition position, long offset) {
+    return new ConsumerPosition(
+        connection.id(),
+        group,
+        position.queue(),
+        position.offset(),
+        position.incarnation(),
+        offset);
   }
 
   private void pull(Session session, Reader reader) {
@@ -223,7 +233,6 @@ final class TransferListener {
               return Map.entry(pulled, positionAt(broker, from.queue(), pulled.nextOffset()));
             })
         .ifPresent(response -> {
-          ConsumerPosition next = response.getValue();
           if (response.getKey().moved()) {
             cluster.record(
                 "moved",
@@ -231,9 +240,15 @@ final class TransferListener {
             session.readers().remove(from.queue());
             return;
           }
-          response.getKey().messages().stream()
-              .filter(it -> !failsAndIsSentBack(it))
-              .forEach(it -> process(session.checkpoints(), it));
+          long sentBack = from.sentBackUntil();
+          for (Message message : response.getKey().messages()) {
+            if (failsAndIsSentBack(message)) {
+              sentBack = message.queueOffset() + 1;
+            } else {
+              process(session.checkpoints(), message);
+            }
+          }
+          ConsumerPosition next = sentBackUntil(response.getValue(), sentBack);
           reader.position = next;
           if (next.offset() != reader.committed
               || process.nanos() - reader.committedNanos >= RECOMMIT_INTERVAL_NANOS) {
