@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.audit.AuditLog;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -55,6 +56,20 @@ final class StoreRewindsTest {
     fixture.broker.offsets().commit(GROUP, ORDERS, 15);
     fixture.restart();
     assertThat(BrokerFixture.bodies(pull(consumer, 15))).hasSize(2);
+  }
+
+  @Test
+  void aConsumerMayCommitPastMessagesThatHaveExpiredSinceTheRewind() {
+    fixture.broker.offsets().commit(GROUP, ORDERS, 3);
+    rewind(false);
+    get(fixture.storage.write(WriteBatch.of(new Mutation.Trim(ORDERS, 9))));
+
+    assertMoved(consumer, 3, 9);
+    assertThat(codeOf(() -> fixture.broker.offsets().commit(GROUP, ORDERS, 10)))
+        .isEqualTo(ErrorCode.INVALID_PARAMETER);
+    fixture.broker.offsets().commit(GROUP, ORDERS, 9);
+
+    assertThat(fixture.broker.offsets().committed(GROUP, ORDERS, false)).hasValue(9);
   }
 
   @Test

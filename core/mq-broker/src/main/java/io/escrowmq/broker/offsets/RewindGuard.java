@@ -145,7 +145,9 @@ public final class RewindGuard implements PositionServices {
       return true;
     }
     OffsetSource source = sourceOf(position, mayBeAutomatic(group, commit));
-    return isServed(position, source) || compareWithOpenings(position, source).isEmpty();
+    return isServed(position, source)
+        || compareWithOpenings(position, source).isEmpty()
+        || offset <= log.bounds(queue).min();
   }
 
   /**
