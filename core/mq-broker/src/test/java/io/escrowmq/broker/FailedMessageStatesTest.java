@@ -13,6 +13,7 @@ import io.escrowmq.codec.OriginalPlace;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Order;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
@@ -303,6 +304,28 @@ final class FailedMessageStatesTest {
     fixture.pass(Duration.ofSeconds(30));
     assertThat(popAll()).isEmpty();
     assertThat(pullRetries()).containsExactly("stays");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRetryKeepsItsCountOfAttemptsAfterAChangeToPop(boolean reportsFailures) {
+    retry(ORDERS, "a");
+    assertThat(popAll()).isEmpty();
+    fixture.pass(Duration.ofSeconds(30));
+
+    for (int failures = 1; failures <= 16; failures++) {
+      Got got = member.pop(1, 1_000).getFirst();
+      assertThat(got.reconsumeTimes()).isEqualTo(failures);
+      if (reportsFailures) {
+        BrokerFixture.get(
+            member.door().reportFailure("g", got.delivery(), 1_000, ConsumerFailure.UNKNOWN));
+        assertThat(member.deadLetters()).hasSize(failures == 16 ? 1 : 0);
+      }
+      fixture.pass(Duration.ofSeconds(2));
+    }
+
+    assertThat(popAll()).isEmpty();
+    assertThat(member.deadLetters()).hasSize(1);
   }
 
   @Test

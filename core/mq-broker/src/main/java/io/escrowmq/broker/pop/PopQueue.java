@@ -280,7 +280,8 @@ final class PopQueue {
 
     boolean isLastAttempt(Delivery delivery) {
       PopQueueState state = loadedOrNull();
-      return state != null && state.attemptOf(delivery.offset()) >= checks.maxRetries(group);
+      return state != null
+          && reader.failuresOf(state, delivery.offset()) >= checks.maxRetries(group);
     }
 
     /** Moves the message to the dead-letter topic. */

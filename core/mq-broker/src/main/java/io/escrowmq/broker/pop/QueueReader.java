@@ -3,7 +3,9 @@ package io.escrowmq.broker.pop;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.pop.PopQueueState.RedeliveryCandidate;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.sending.RedeliveryService;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.Delivery;
@@ -128,7 +130,10 @@ final class QueueReader {
     PopPlan plan = new PopPlan(state.cursor());
     try {
       readRedeliveries(
-          plan, due.stream().filter(it -> it.attempt() > maxRetries).toList(), maxRetries, false);
+          plan,
+          due.stream().filter(it -> it.attempt() > maxRetries || isRetryQueue()).toList(),
+          maxRetries,
+          false);
     } finally {
       plan.close();
     }
@@ -163,12 +168,30 @@ final class QueueReader {
    */
   PopLease leaseFromRetryPolicy(
       @Nullable PopQueueState state, Delivery delivery, PopLease requested) {
-    int attempts = state == null ? 0 : state.attemptOf(delivery.offset());
+    int attempts = state == null ? 0 : failuresOf(state, delivery.offset());
     long delayMs = checks.groups().retryPolicy(group).delayMs(attempts).orElse(0);
     return new PopLease(
         requested.popTimeMs(),
         Math.min(delayMs, PopService.MAX_INVISIBLE_MS),
         requested.generation());
+  }
+
+  /** Returns the number of failed deliveries before the current one of a leased message. */
+  int failuresOf(PopQueueState state, long offset) {
+    int earlier =
+        isRetryQueue() && state.isInFlight(offset)
+            ? MessageLookups.at(storage.log(), queue, offset).map(this::earlierFailuresOf).orElse(0)
+            : 0;
+    return earlier + state.attemptOf(offset);
+  }
+
+  /** A retry continues the count of the attempts that failed while its group was pulling. */
+  private int earlierFailuresOf(Message message) {
+    return isRetryQueue() ? Math.max(0, message.reconsumeTimes()) : 0;
+  }
+
+  private boolean isRetryQueue() {
+    return TopicNames.isRetry(queue.topic()) && TopicNames.groupOf(queue.topic()).equals(group);
   }
 
   private void readRedeliveries(
@@ -226,13 +249,14 @@ final class QueueReader {
     if (plan.stopped && ordered) {
       return;
     }
+    boolean deliverable = attempt <= Math.max(0, maxRetries - earlierFailuresOf(message));
     boolean obsolete =
-        attempt <= maxRetries
+        deliverable
             ? checks.replays().isObsoleteRetry(group, message)
             : redelivery.cancelled().contains(group, message);
     if (obsolete) {
       plan.lost.add(message.queueOffset());
-    } else if (attempt <= maxRetries) {
+    } else if (deliverable) {
       boolean _ = plan.addDelivery(message, attempt, maxBytes);
     } else if (!addDeadLetter(plan, message, attempt)) {
       plan.stopped |= ordered;
