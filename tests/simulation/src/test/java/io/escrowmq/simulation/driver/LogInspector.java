@@ -65,7 +65,7 @@ public final class LogInspector {
     changes.added().forEach(it -> broker.record("stored", it));
     changes.superseded().forEach(it -> broker.record("compacted", it));
     changes.expired().forEach(it -> broker.record("expired", it));
-    if (!changes.expired().isEmpty()) {
+    if (!changes.expired().isEmpty() || !changes.expiredOnArrival().isEmpty()) {
       broker
           .model()
           .groupsOf(topic.name())

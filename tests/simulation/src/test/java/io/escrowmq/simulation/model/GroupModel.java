@@ -33,6 +33,12 @@ public final class GroupModel {
   /** The messages that have had two deliveries side by side, each with its own outcome. */
   private final Set<StoredMessage> duplicated = new HashSet<>();
 
+  /** Every final state that a delivery of a message has had, by the message's id. */
+  private final Set<Outcome> allOutcomes = new HashSet<>();
+
+  /** The messages that a group that starts at the end may have passed at its start. */
+  private final Set<StoredMessage> beforeStart = new HashSet<>();
+
   /** The deliveries of deleted messages, whose leases still block an ordered queue. */
   private final List<PendingDelivery> deletedInFlight = new ArrayList<>();
 
@@ -43,6 +49,8 @@ public final class GroupModel {
 
   private long expiredUnread;
   private long expiredCopies;
+
+  private record Outcome(int id, MessageState state) {}
 
   GroupModel(GroupSpec spec, TopicModel topic, Duration retryRetention) {
     this.spec = spec;
@@ -57,6 +65,8 @@ public final class GroupModel {
     copy.unsynced.addAll(unsynced);
     copy.outcomes.putAll(outcomes);
     copy.duplicated.addAll(duplicated);
+    copy.allOutcomes.addAll(allOutcomes);
+    copy.beforeStart.addAll(beforeStart);
     copy.deletedInFlight.addAll(deletedInFlight);
     copy.keepsUnfinished = keepsUnfinished;
     copy.expiredCopies = expiredCopies;
@@ -136,6 +146,9 @@ public final class GroupModel {
     if (!started) {
       started = true;
       topic.stored().forEach(it -> owe(it, !spec.fromEnd()));
+      if (spec.fromEnd()) {
+        beforeStart.addAll(topic.stored());
+      }
     }
   }
 
@@ -156,6 +169,7 @@ public final class GroupModel {
     List<StoredMessage> replayed =
         topic.stored().stream().filter(it -> it.queue() == queue && it.offset() >= offset).toList();
     replayed.forEach(it -> owe(it, true));
+    replayed.forEach(beforeStart::remove);
     replayed.forEach(deadLetters::closeForReplay);
     // A history keeps showing a purged or moved dead letter beside the outcome of its replay.
     replayed.stream().filter(deadLetters::wasRemovedWhileOpen).forEach(duplicated::add);
@@ -211,6 +225,8 @@ public final class GroupModel {
   void apply(TopicModel.Changes changes, long nowMs) {
     changes.added().forEach(it -> owe(it, true));
     expiredUnread += unread().stream().filter(changes.expired()::contains).count();
+    expiredUnread +=
+        changes.expiredOnArrival().stream().filter(it -> started && spec.matches(it)).count();
     removeOriginals(changes.expired()::contains, MessageState.DELETED);
     removeOriginals(changes.superseded()::contains, MessageState.SUPERSEDED);
     for (PendingDelivery it : pending()) {
@@ -234,6 +250,7 @@ public final class GroupModel {
   private void end(PendingDelivery delivery, MessageState outcome) {
     if (pending.remove(delivery) || pending.remove(delivery.optional())) {
       outcomes.put(delivery.message(), outcome);
+      allOutcomes.add(new Outcome(delivery.message().id(), outcome));
     }
   }
 
@@ -284,6 +301,7 @@ public final class GroupModel {
     if (!delivery.retry() && spec.mode() != GroupSpec.Mode.POP) {
       checkOrder(delivery, nowMs);
     }
+    beforeStart.remove(delivery.message());
     return replace(delivery, delivery.leased(attempts + 1, leaseEndMs));
   }
 
@@ -309,8 +327,11 @@ public final class GroupModel {
     }
   }
 
+  /** A retry is delivered once even if the limit was lowered after the failure. */
   private boolean isExhausted(PendingDelivery delivery, long nowMs) {
-    return spec.pops() && delivery.attempts() > maxRetries && delivery.availableAtMs() <= nowMs;
+    return spec.pops()
+        && delivery.attempts() > Math.max(maxRetries, delivery.attemptsAtCopy())
+        && delivery.availableAtMs() <= nowMs;
   }
 
   /** Whether the broker must still accept an acknowledgement of this delivery. */
@@ -383,7 +404,7 @@ public final class GroupModel {
             ? PendingDelivery.Kind.RETRY
             : PendingDelivery.Kind.RESEND;
     deadLetters.markResent(letter);
-    pending.add(new PendingDelivery(letter.original(), kind, true, nowMs, 0, nowMs));
+    pending.add(new PendingDelivery(letter.original(), kind, true, nowMs, 0, 0, nowMs));
   }
 
   /** Records that an operator has moved or purged a dead letter. */
@@ -395,6 +416,7 @@ public final class GroupModel {
   public void markConsumed(DeadLetter letter) {
     duplicated.add(letter.original());
     deadLetters.markResent(letter);
+    allOutcomes.add(new Outcome(letter.original().id(), MessageState.FINISHED));
   }
 
   private PendingDelivery replace(PendingDelivery before, PendingDelivery after) {
@@ -467,8 +489,18 @@ public final class GroupModel {
         && pending.stream().allMatch(PendingDelivery::required);
   }
 
+  /** Whether the message has had several deliveries or copies, each with its own outcome. */
   public boolean isDuplicated(StoredMessage message) {
-    return duplicated.contains(message);
+    return duplicated.contains(message) || topic.isReplayed(message.id());
+  }
+
+  /** Whether any delivery of any copy of the message has ended in the state. */
+  public boolean hasHadOutcome(StoredMessage message, MessageState state) {
+    return allOutcomes.contains(new Outcome(message.id(), state));
+  }
+
+  public boolean mayHaveStartedAfter(StoredMessage message) {
+    return beforeStart.contains(message);
   }
 
   /** Returns the deliveries of a message that the group has not finished. */

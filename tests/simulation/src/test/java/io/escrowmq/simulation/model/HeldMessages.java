@@ -20,7 +20,13 @@ public final class HeldMessages {
   public record Delayed(SentMessage message, long dueMs, Optional<String> recallHandle) {}
 
   /** A transaction and its final decision. */
-  public record Decided(Transaction transaction, boolean committed, long atMs) {}
+  public record Decided(Transaction transaction, boolean committed, long atMs) {
+    /** Returns the messages that the decision has committed, or those that it has discarded. */
+    public Stream<SentMessage> messages(boolean published) {
+      return transaction.added().stream()
+          .filter(it -> published == (committed && transaction.messages().contains(it)));
+    }
+  }
 
   HeldMessages(Consumer<SentMessage> release) {
     this.release = release;

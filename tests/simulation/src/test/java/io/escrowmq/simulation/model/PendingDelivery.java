@@ -7,6 +7,7 @@ import java.util.OptionalLong;
  *
  * @param required false if the broker may omit the delivery
  * @param copiedAtMs the time at which a retry entered its retry queue
+ * @param attemptsAtCopy the number of deliveries before that time
  * @param attempts the number of deliveries so far
  * @param availableAtMs the end of the lease or of the retry's delay
  */
@@ -15,6 +16,7 @@ public record PendingDelivery(
     Kind kind,
     boolean required,
     long copiedAtMs,
+    int attemptsAtCopy,
     int attempts,
     long availableAtMs) {
 
@@ -28,7 +30,7 @@ public record PendingDelivery(
   }
 
   static PendingDelivery first(StoredMessage message, boolean required) {
-    return new PendingDelivery(message, Kind.ORIGINAL, required, 0, 0, 0);
+    return new PendingDelivery(message, Kind.ORIGINAL, required, 0, 0, 0, 0);
   }
 
   /** Whether this is a retry or a resent dead letter, which has left its queue's order. */
@@ -38,15 +40,17 @@ public record PendingDelivery(
 
   PendingDelivery leased(int deliveries, long untilMs) {
     return new PendingDelivery(
-        message, kind, required || !retry(), copiedAtMs, deliveries, untilMs);
+        message, kind, required || !retry(), copiedAtMs, attemptsAtCopy, deliveries, untilMs);
   }
 
   PendingDelivery retriedAt(long atMs) {
-    return new PendingDelivery(message, retry() ? kind : Kind.RETRY, true, atMs, attempts, atMs);
+    return new PendingDelivery(
+        message, retry() ? kind : Kind.RETRY, true, atMs, attempts, attempts, atMs);
   }
 
   PendingDelivery optional() {
-    return new PendingDelivery(message, kind, false, copiedAtMs, attempts, availableAtMs);
+    return new PendingDelivery(
+        message, kind, false, copiedAtMs, attemptsAtCopy, attempts, availableAtMs);
   }
 
   OptionalLong offset() {

@@ -37,9 +37,16 @@ public final class TopicModel {
   private boolean hasGaps;
   private boolean hasDeletedMessages;
 
-  /** The difference between two readings of a topic. */
+  /**
+   * The difference between two readings of a topic.
+   *
+   * @param expiredOnArrival the messages that a size limit has deleted before any reading
+   */
   public record Changes(
-      List<StoredMessage> added, List<StoredMessage> superseded, List<StoredMessage> expired) {}
+      List<StoredMessage> added,
+      List<StoredMessage> superseded,
+      List<StoredMessage> expired,
+      List<SentMessage> expiredOnArrival) {}
 
   TopicModel(String name, String site, TopicSettings settings, Duration defaultRetention) {
     this.name = name;
@@ -182,6 +189,10 @@ public final class TopicModel {
     // Most steps leave a topic unchanged, and hashing its messages would dominate the run.
     boolean unchanged = reading.equals(lastReading);
     lastReading = reading;
+    List<SentMessage> expiredOnArrival =
+        expected.stream()
+            .filter(sent -> reading.stream().noneMatch(it -> it.id() == sent.id()))
+            .toList();
     List<StoredMessage> added =
         inOrderOfVisibility(unchanged ? List.of() : without(reading, stored));
     added.forEach(this::add);
@@ -208,7 +219,7 @@ public final class TopicModel {
     if (settings.cleanup().compacted()) {
       checkNewestValues();
     }
-    return new Changes(added, superseded, expired);
+    return new Changes(added, superseded, expired, expiredOnArrival);
   }
 
   /** Puts the messages from other sites first, whose arrival {@link LinkModel} checks. */

@@ -9,13 +9,14 @@ import java.util.TreeSet;
 /**
  * A producer's transaction.
  *
+ * @param added all added messages, which determine the order even if the commit omits some
  * @param deliverAtMs the earliest time at which the messages become visible; 0 for no delay
  * @param sequences the numbers of the messages that the commit names; empty for all added messages
  */
 public record Transaction(
     String handle,
     Kind kind,
-    List<SentMessage> messages,
+    List<SentMessage> added,
     long deliverAtMs,
     Optional<SortedSet<Integer>> sequences) {
   /** The kinds of transactions. */
@@ -31,13 +32,14 @@ public record Transaction(
 
   /** Returns the transaction as a commit leaves it that does not name one of the messages. */
   public Transaction without(SentMessage omitted) {
-    List<SentMessage> named = messages.stream().filter(it -> !it.equals(omitted)).toList();
-    return new Transaction(
-        handle,
-        kind,
-        named,
-        deliverAtMs,
-        Optional.of(new TreeSet<>(named.stream().map(messages::indexOf).toList())));
+    List<Integer> named =
+        added.stream().filter(it -> !it.equals(omitted)).map(added::indexOf).toList();
+    return new Transaction(handle, kind, added, deliverAtMs, Optional.of(new TreeSet<>(named)));
+  }
+
+  /** Returns the messages that the commit makes visible. */
+  public List<SentMessage> messages() {
+    return sequences.map(named -> named.stream().map(added::get).toList()).orElse(added);
   }
 
   /** Whether the later one of the two transactions is released after the earlier one. */
@@ -48,7 +50,7 @@ public record Transaction(
   }
 
   private List<String> keys() {
-    return messages.stream()
+    return added.stream()
         .filter(it -> it.draft().priority().isEmpty())
         .map(it -> it.topic() + "/" + it.key())
         .toList();

@@ -6,6 +6,7 @@ import io.escrowmq.broker.lookup.LookupQuery;
 import io.escrowmq.broker.lookup.MatchState;
 import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.lookup.SearchGap;
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.simulation.driver.MessageCatalog;
 import io.escrowmq.simulation.driver.SimulatedBroker;
 import io.escrowmq.simulation.model.BrokerModel;
@@ -17,14 +18,19 @@ import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.simulation.model.PendingDelivery;
 import io.escrowmq.simulation.model.SentMessage;
 import io.escrowmq.simulation.model.StoredMessage;
+import io.escrowmq.spi.protocol.letters.MessageDesk.Course;
+import io.escrowmq.spi.storage.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Looks up a key, and then the id of one stored message. Both results must equal the model. */
+/** Looks up a key, and then the id of one message. Both results must equal the model. */
 record FindMessages(String key, Pick message) implements Step {
   private static final Set<MatchState> COPIES = Set.of(MatchState.RETRY, MatchState.DEAD_LETTER);
 
@@ -35,14 +41,17 @@ record FindMessages(String key, Pick message) implements Step {
   @Override
   public boolean apply(SimulatedBroker broker) {
     check(broker, key, it -> it.key().equals(key));
+    BrokerModel model = broker.model();
+    List<SentMessage> known =
+        Stream.concat(
+                places(model).values().stream().flatMap(it -> it),
+                model.groups().stream().flatMap(FindMessages::failed).map(StoredMessage::sent))
+            .sorted(Comparator.comparingInt(SentMessage::id))
+            .toList();
     return message.from(
-        stored(broker.model()).toList(),
+        known,
         it -> {
-          check(broker, MessageCatalog.uniqueKey(it.sent()), it.sent()::equals);
-          broker
-              .operator()
-              .historyOf(it)
-              .ifPresent(history -> HistoryCheck.check(broker, it, history));
+          check(broker, MessageCatalog.uniqueKey(it), it::equals);
           return true;
         });
   }
@@ -52,10 +61,26 @@ record FindMessages(String key, Pick message) implements Step {
         BrokerAdmin.of(broker.operator().services())
             .lookup()
             .find(new LookupQuery(text, Optional.empty(), LookupQuery.MAX_LIMIT, true));
-    if (!broker.node().isBucketReachable()
-        && result.notSearched().stream().anyMatch(it -> it.place() != SearchGap.Place.OUTBOXES)) {
-      return;
+    boolean complete =
+        broker.node().isBucketReachable()
+            || result.notSearched().stream().allMatch(it -> it.place() == SearchGap.Place.OUTBOXES);
+    checkPlaces(broker, result, selected, complete);
+    checkStates(broker, result);
+    checkDecisions(broker.model(), result, selected);
+    if (complete) {
+      checkCopies(broker.model(), result, selected);
+      if (Draft.KEYS.contains(text)) {
+        checkRollbacks(broker, result, selected);
+      }
     }
+  }
+
+  /** A lookup that reports an outage of the archive may lack only archived messages. */
+  private static void checkPlaces(
+      SimulatedBroker broker,
+      MessageLookup.Result result,
+      Predicate<SentMessage> selected,
+      boolean complete) {
     List<String> found =
         result.matches().stream()
             .filter(
@@ -71,13 +96,55 @@ record FindMessages(String key, Pick message) implements Step {
                     .filter(selected)
                     .map(it -> MessageCatalog.uniqueKey(it) + " " + place.getKey()))
             .sorted()
-            .toList();
+            .collect(Collectors.toCollection(ArrayList::new));
+    if (!complete) {
+      stored(broker.model())
+          .filter(broker::mayBeUnreachable)
+          .filter(it -> result.matches().stream().noneMatch(match -> isAt(match, it)))
+          .forEach(
+              it -> expected.remove(MessageCatalog.uniqueKey(it.sent()) + " " + MatchState.STORED));
+    }
     Invariant.HISTORY.require(
         found.equals(expected), "a lookup found %s instead of %s", found, expected);
-    checkCopies(broker.model(), result, selected);
-    if (Draft.KEYS.contains(text)) {
-      checkRollbacks(broker, result, selected);
+  }
+
+  private static boolean isAt(LookupMatch match, StoredMessage stored) {
+    return match.location() instanceof LookupMatch.InQueue(Message found)
+        && found.queueId().equals(stored.queueId())
+        && found.queueOffset() == stored.offset();
+  }
+
+  /** Compares each group's state of the found messages and copies. */
+  private static void checkStates(SimulatedBroker broker, MessageLookup.Result result) {
+    for (LookupMatch match : result.matches()) {
+      if (match.location() instanceof LookupMatch.InQueue(Message found)) {
+        broker
+            .unlessOutage(() -> broker.operator().messages().courses(found))
+            .ifPresent(history -> checkStates(broker, match, history));
+      }
     }
+  }
+
+  private static void checkStates(SimulatedBroker broker, LookupMatch match, List<Course> history) {
+    if (COPIES.contains(match.state())) {
+      GroupModel group = broker.model().group(TopicNames.groupOf(match.topic()));
+      failed(group)
+          .filter(it -> MessageCatalog.uniqueKey(it.sent()).equals(match.uniqueId()))
+          .forEach(it -> HistoryCheck.check(broker, group, it, history));
+    } else {
+      stored(broker.model())
+          .filter(it -> isAt(match, it))
+          .forEach(it -> HistoryCheck.check(broker, it, history));
+    }
+  }
+
+  /** Returns the messages with a pending retry or an open dead letter. */
+  private static Stream<StoredMessage> failed(GroupModel group) {
+    return Stream.concat(
+        group.pending().stream()
+            .filter(it -> it.retry() && it.required())
+            .map(PendingDelivery::message),
+        group.deadLetters().all().stream().filter(it -> !it.resent()).map(DeadLetter::original));
   }
 
   private static Map<MatchState, Stream<SentMessage>> places(BrokerModel model) {
@@ -110,13 +177,7 @@ record FindMessages(String key, Pick message) implements Step {
             .map(LookupMatch::uniqueId)
             .toList();
     for (GroupModel group : model.groups()) {
-      Stream.concat(
-              group.pending().stream()
-                  .filter(it -> it.retry() && it.required())
-                  .map(PendingDelivery::message),
-              group.deadLetters().all().stream()
-                  .filter(it -> !it.resent())
-                  .map(DeadLetter::original))
+      failed(group)
           .map(StoredMessage::sent)
           .filter(selected)
           .forEach(sent ->
@@ -129,6 +190,23 @@ record FindMessages(String key, Pick message) implements Step {
     }
   }
 
+  /** Each decision that a lookup shows was made for a selected message. */
+  private static void checkDecisions(
+      BrokerModel model, MessageLookup.Result result, Predicate<SentMessage> selected) {
+    for (LookupMatch match : result.matches()) {
+      if (DECISIONS.contains(match.state())) {
+        String handle = ((LookupMatch.InTransaction) match.location()).handle();
+        Invariant.HISTORY.require(
+            model.held().decided().stream()
+                .filter(it -> it.transaction().handle().equals(handle))
+                .flatMap(it -> it.messages(match.state() == MatchState.COMMITTED))
+                .anyMatch(selected),
+            "a lookup found the unknown decision %s",
+            match);
+      }
+    }
+  }
+
   private static void checkRollbacks(
       SimulatedBroker broker, MessageLookup.Result result, Predicate<SentMessage> selected) {
     List<String> found =
@@ -137,10 +215,8 @@ record FindMessages(String key, Pick message) implements Step {
             .map(it -> ((LookupMatch.InTransaction) it.location()).handle())
             .toList();
     for (HeldMessages.Decided decided : broker.model().held().decided()) {
-      if (broker.nowMs() - decided.atMs() < broker.model().defaultRetention().toMillis()
-          && decided.transaction().sequences().isEmpty()) {
-        boolean expected =
-            !decided.committed() && decided.transaction().messages().stream().anyMatch(selected);
+      if (broker.nowMs() - decided.atMs() < broker.model().defaultRetention().toMillis()) {
+        boolean expected = decided.messages(false).anyMatch(selected);
         Invariant.HISTORY.require(
             found.contains(decided.transaction().handle()) == expected,
             "a lookup found the rollbacks %s despite %s",

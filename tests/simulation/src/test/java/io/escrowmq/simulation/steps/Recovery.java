@@ -2,6 +2,7 @@ package io.escrowmq.simulation.steps;
 
 import io.escrowmq.simulation.driver.Deployment;
 import io.escrowmq.simulation.driver.SimulatedBroker;
+import io.escrowmq.simulation.model.Draft;
 import io.escrowmq.simulation.model.GroupSpec;
 import io.escrowmq.simulation.model.HeldMessages;
 import io.escrowmq.simulation.model.Invariant;
@@ -16,6 +17,8 @@ public final class Recovery {
 
   public static void run(Deployment deployment) {
     deployment.brokers().forEach(new QuerySteps.QueryMessageHistories()::apply);
+    Draft.KEYS.forEach(
+        key -> deployment.brokers().forEach(new FindMessages(key, Pick.FIRST)::apply));
     repeat(deployment, new StorageSteps.BucketOutage(false));
     repeat(deployment, new AccessSteps.LiftRestriction(Pick.FIRST));
     repeat(
@@ -34,6 +37,7 @@ public final class Recovery {
         Invariant.DELIVERY.require(missed.isEmpty(), "%s still waits for %s", group, missed);
       }
     }
+    deployment.brokers().forEach(new QuerySteps.QueryMessageHistories()::apply);
   }
 
   private static void deliverAfter(Deployment deployment, Duration wait) {
