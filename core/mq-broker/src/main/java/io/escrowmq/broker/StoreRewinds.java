@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.incarnations.LostPeriod;
 import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.members.ConsumerGroups;
@@ -69,7 +70,7 @@ public final class StoreRewinds {
 
   /** Begins the shard's next incarnation. Blocks. */
   StoreRewinds(
-      Storage storage,
+      BlockStorage storage,
       StoredAuditLog audit,
       RecoveryLog recovery,
       OffsetTable offsets,
@@ -81,8 +82,7 @@ public final class StoreRewinds {
     this.history = ShardHistory.open(storage, runtime, random);
     this.recovery = recovery;
     this.guard =
-        new RewindGuard(
-            storage.log(), history, offsets, consumers::all, runtime, this::onLostPosition);
+        new RewindGuard(storage, history, offsets, consumers::all, runtime, this::onLostPosition);
   }
 
   /**

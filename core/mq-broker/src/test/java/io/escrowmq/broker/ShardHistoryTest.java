@@ -51,6 +51,7 @@ final class ShardHistoryTest {
   private final FakeConnection connection = new FakeConnection("consumer");
   private Storage backup;
   private String before;
+  private String group = GROUP;
 
   @BeforeEach
   void backUp() {
@@ -147,6 +148,18 @@ final class ShardHistoryTest {
 
     assertThat(push(5)).isEqualTo("OFFSET_MOVED 3");
     assertThat(push(3)).isEqualTo("FOUND 17");
+  }
+
+  @Test
+  void aRecordedRewindReturnsAPushConsumerThatStartedAfterTheBackup() {
+    StoreRewind rewind = StoreRewind.atEndOf(backup.log(), 1, cluster.time().nowMs());
+    StoreWrites.inChunks(backup, List.copyOf(RewindRows.encode(rewind)));
+    restore();
+    group = "started-after-the-backup";
+
+    assertThat(push(5)).isEqualTo("OFFSET_MOVED 0");
+    assertThat(push(15)).isEqualTo("OFFSET_MOVED 0");
+    assertThat(push(0)).isEqualTo("FOUND 17");
   }
 
   @Test
@@ -304,7 +317,7 @@ final class ShardHistoryTest {
     var all = BrokerFixture.pull(from, ORDERS, 0, 0).subscription();
     var request =
         new PullRequest(
-            from, clientId, GROUP, ORDERS, offset, 32, Integer.MAX_VALUE, commit, 0, all, 0);
+            from, clientId, group, ORDERS, offset, 32, Integer.MAX_VALUE, commit, 0, all, 0);
     try (PullAnswer answer = get(broker().consuming().pull(request))) {
       return answer.status() + " " + answer.nextOffset();
     }

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.offsets;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.incarnations.PeerRewinds;
 import io.escrowmq.broker.incarnations.PositionStatus;
 import io.escrowmq.broker.incarnations.ShardHistory;
@@ -64,6 +65,7 @@ public final class RewindGuard implements PositionServices {
     APPLICATION
   }
 
+  private final BlockStorage storage;
   private final MessageLog log;
   private final ShardHistory history;
   private final PeerRewinds peers;
@@ -78,13 +80,14 @@ public final class RewindGuard implements PositionServices {
   private volatile List<StoreRewind> rewinds = List.of();
 
   public RewindGuard(
-      MessageLog log,
+      BlockStorage storage,
       ShardHistory history,
       OffsetTable offsets,
       Function<String, List<GroupDirectory.Consumer>> members,
       BrokerRuntime runtime,
       Consumer<ConsumerPosition> onLostPosition) {
-    this.log = log;
+    this.storage = storage;
+    this.log = storage.log();
     this.history = history;
     this.peers = new PeerRewinds(runtime);
     this.offsets = offsets;
@@ -278,6 +281,13 @@ public final class RewindGuard implements PositionServices {
     return ends.anyMatch(end -> end > stored);
   }
 
+  /** A group starts at 0 in a queue that has its first message, whichever start it requests. */
+  private boolean mayHaveLostSendBacksSinceStart(ConsumerPosition position) {
+    return !isServed(position, OffsetSource.GROUP)
+        && hadBacklogAtRewind(position.queue(), 0)
+        && storage.hasFirstMessageLocally(position.queue());
+  }
+
   private OptionalLong firstForeignOffset(ConsumerPosition position, OffsetSource source) {
     QueueId queue = position.queue();
     long offset = position.offset();
@@ -286,6 +296,9 @@ public final class RewindGuard implements PositionServices {
           .filter(it -> it.exact() && it.mayFollowLostMessages(queue, offset))
           .mapToLong(it -> it.resumeOffset(queue))
           .min();
+    }
+    if (source == OffsetSource.GROUP && mayHaveLostSendBacksSinceStart(position)) {
+      return OptionalLong.of(0);
     }
     OptionalLong reused =
         reusedOffsets(queue, offset, it -> it.mayFollowLostMessages(queue, offset)).min();
