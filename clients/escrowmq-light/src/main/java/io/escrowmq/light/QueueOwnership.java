@@ -130,6 +130,9 @@ final class QueueOwnership {
   void onPulled(InboundFrame response) {
     if (response.code() != ProtocolCodes.OFFSET_MOVED || isBroadcast()) {
       incarnation = StoreIdentity.incarnationOf(response);
+    } else {
+      // An operator's skip has written a dead letter.
+      sentBackUntil.accumulateAndGet(response.number("nextBeginOffset"), Math::max);
     }
   }
 
@@ -295,7 +298,9 @@ final class QueueOwnership {
                 () -> !queueOffsetTracker.isClosed()))
         .thenCompose(response ->
             // A new incarnation must also check the send-backs that followed this request.
+            // The broker reports a reset only once, so that response is never discarded.
             presented == sentBackUntil.get()
+                    || response.code() == ProtocolCodes.OFFSET_MOVED
                     || incarnation.equals(StoreIdentity.incarnationOf(response))
                 ? CompletableFuture.completedFuture(response)
                 : pull(queueOffsetTracker, count, recordBatches, longPoll));

@@ -501,6 +501,38 @@ final class ReceivingTest {
 
   @Test
   void aNewIncarnationIsAdoptedOnlyAfterItHasCheckedEverySendBack() throws Exception {
+    ScriptedServer.ReceivedRequest waiting = pullThatPrecedesASendBack();
+
+    waiting.answer(ProtocolCodes.NOT_FOUND, "nextBeginOffset", "6", "incarnation", "new");
+    ScriptedServer.ReceivedRequest repeated = nextOfMember(ProtocolCodes.PULL);
+    repeated.answer(
+        ProtocolCodes.SUCCESS,
+        ScriptedServer.message(6, "b"),
+        "nextBeginOffset",
+        "7",
+        "incarnation",
+        "new");
+
+    assertThat(waiting.field("sentBackUntil")).isEqualTo("5");
+    assertThat(repeated.frame().fields())
+        .containsEntry("incarnation", "old")
+        .containsEntry("sentBackUntil", "6");
+    assertThat(nextOfMember(ProtocolCodes.PULL).field("incarnation")).isEqualTo("new");
+  }
+
+  @Test
+  void aSkipByANewIncarnationIsObeyedAndCountsAsASendBack() throws Exception {
+    ScriptedServer.ReceivedRequest waiting = pullThatPrecedesASendBack();
+
+    waiting.answer(ProtocolCodes.OFFSET_MOVED, "nextBeginOffset", "9", "incarnation", "new");
+
+    assertThat(nextOfMember(ProtocolCodes.PULL).frame().fields())
+        .containsEntry("queueOffset", "9")
+        .containsEntry("incarnation", "old")
+        .containsEntry("sentBackUntil", "9");
+  }
+
+  private ScriptedServer.ReceivedRequest pullThatPrecedesASendBack() throws Exception {
     server.hasQueues(1);
     client.listen(
         ORDERS.concurrency(4).byQueue(),
@@ -519,22 +551,7 @@ final class ReceivingTest {
     ScriptedServer.ReceivedRequest waiting = nextOfMember(ProtocolCodes.PULL);
     mayEnd.release();
     nextOfMember(ProtocolCodes.SEND_BACK).answer(ProtocolCodes.SUCCESS);
-
-    waiting.answer(ProtocolCodes.NOT_FOUND, "nextBeginOffset", "6", "incarnation", "new");
-    ScriptedServer.ReceivedRequest repeated = nextOfMember(ProtocolCodes.PULL);
-    repeated.answer(
-        ProtocolCodes.SUCCESS,
-        ScriptedServer.message(6, "b"),
-        "nextBeginOffset",
-        "7",
-        "incarnation",
-        "new");
-
-    assertThat(waiting.field("sentBackUntil")).isEqualTo("5");
-    assertThat(repeated.frame().fields())
-        .containsEntry("incarnation", "old")
-        .containsEntry("sentBackUntil", "6");
-    assertThat(nextOfMember(ProtocolCodes.PULL).field("incarnation")).isEqualTo("new");
+    return waiting;
   }
 
   /** Responds to a group's only member until a request has the code. Ignores the retry topic. */

@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listener;
 import io.escrowmq.light.Listening;
+import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.node.backup.StoreAmendments;
+import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.RandomBytesSource;
@@ -16,12 +19,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,12 +41,7 @@ final class RestoredNodeIT {
   @Test
   void listenersThatReconnectAfterTheOffsetsWereReusedSkipNothing() throws IOException {
     nodes.start(settings("live"), TOPIC).close();
-    try (Stream<Path> files = Files.walk(directory.resolve("live"))) {
-      for (Path file : files.toList()) {
-        Files.copy(
-            file, directory.resolve("backup").resolve(directory.resolve("live").relativize(file)));
-      }
-    }
+    backUp();
     EscrowNode live = nodes.start(settings("live"));
     Set<String> credited = ConcurrentHashMap.newKeySet();
     Set<String> shown = ConcurrentHashMap.newKeySet();
@@ -70,6 +71,59 @@ final class RestoredNodeIT {
   }
 
   @Test
+  @Tag("campaign")
+  void runningListenersRepeatTheRetriesAndDeadLettersThatARestoreLost() throws IOException {
+    EscrowNode first = nodes.start(settings("live"), TOPIC);
+    List<String> backlog = send(first, "payment", 200);
+    List<String> failing = backlog.stream().filter(it -> it.endsWith("7")).toList();
+    first.close();
+    backUp();
+    EscrowNode live = nodes.start(settings("live"));
+    AtomicBoolean repaired = new AtomicBoolean();
+    Set<String> credited = ConcurrentHashMap.newKeySet();
+    Listener<Received> rejecting =
+        it -> {
+          if (failing.contains(it.text())) {
+            throw new IllegalStateException("rejected");
+          }
+        };
+    try (EscrowClient client = clientOf(live)) {
+      client.listen(Listening.to(TOPIC, "unordered").byQueue().attempts(1), rejecting);
+      client.listen(Listening.to(TOPIC, "ordered").byQueue().ordered().attempts(1), rejecting);
+      client.listen(
+          Listening.to(TOPIC, "credit").byQueue().retryAfter(Duration.ofHours(1)),
+          it -> {
+            if (!repaired.get()) {
+              rejecting.handle(it);
+            }
+            credited.add(it.text());
+          });
+      awaitCommits(live, backlog.size());
+      assertThat(credited).hasSize(backlog.size() - failing.size());
+
+      NodeSettings samePorts = live.boundPorts().applyTo(settings("backup"));
+      live.close();
+      repaired.set(true);
+      EscrowNode restored = nodes.start(samePorts);
+
+      awaitCommits(restored, backlog.size());
+      assertThat(credited).containsExactlyInAnyOrderElementsOf(backlog);
+      assertThat(deadLetters(restored, "unordered")).containsExactlyInAnyOrderElementsOf(failing);
+      assertThat(deadLetters(restored, "ordered")).isEqualTo(failing);
+    }
+  }
+
+  private static void awaitCommits(EscrowNode node, long offset) {
+    for (String group : List.of("credit", "unordered", "ordered")) {
+      await()
+          .atMost(LinkedNodes.TIMEOUT)
+          .untilAsserted(() ->
+              assertThat(node.broker().offsets().committed(group, new QueueId(TOPIC, 0), false))
+                  .hasValue(offset));
+    }
+  }
+
+  @Test
   void aCopyGetsNewIdsAndOpensNoLink() {
     NodeSettings settings = settings("copy");
     EscrowNode original = nodes.start(settings, TOPIC);
@@ -85,6 +139,22 @@ final class RestoredNodeIT {
 
     assertThatThrownBy(() -> nodes.start(linked)).hasMessageContaining("this store is a copy");
     assertThat(idsOf(nodes.start(settings))).doesNotContainAnyElementsOf(ids);
+  }
+
+  private void backUp() throws IOException {
+    try (Stream<Path> files = Files.walk(directory.resolve("live"))) {
+      for (Path file : files.toList()) {
+        Files.copy(
+            file, directory.resolve("backup").resolve(directory.resolve("live").relativize(file)));
+      }
+    }
+  }
+
+  private static List<String> deadLetters(EscrowNode node, String group) {
+    String topic = "%DLQ%" + group;
+    return node.broker().offsets().look(new QueueId(topic, 0), 0, 32).stream()
+        .map(it -> StandardCharsets.UTF_8.decode(it.body()).toString())
+        .toList();
   }
 
   private static List<String> idsOf(EscrowNode node) {
