@@ -14,6 +14,7 @@ import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueId;
@@ -117,6 +118,22 @@ final class MessageStateTest {
     member.ackAll(rest);
     fixture.restart();
     assertFirstWasSkipped();
+  }
+
+  @Test
+  void aSkippedMessageIsConsumedByTheDirectConsumptionOfItsDeadLetter() throws Exception {
+    member.pop(1, 1_000);
+    assertThat(skip(0)).isTrue();
+
+    fixture
+        .broker
+        .operations()
+        .messageAdmin()
+        .deadLetters()
+        .consumed("g", new DeadLetterDesk.Letter(0, 0), "ann");
+    fixture.restart();
+
+    assertThat(states()).containsExactly(CONSUMED, WAITING, WAITING);
   }
 
   @Test

@@ -5,11 +5,14 @@ import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.letters.DeadLetterChange.Effect;
 import io.escrowmq.broker.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.broker.members.MembershipService;
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.MessageWriter;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.ReadChecks;
@@ -180,6 +183,15 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
                   row, "dead-letter.resend", consumerGroup, Map.of(), Map.of("messages", 1));
               return row;
             }));
+    BrokerExceptions.run(() ->
+        MessageLookups.at(storage.log(), queue, deadLetter.offset())
+            .flatMap(OriginalReference::in)
+            .ifPresent(it -> endSkip(consumerGroup, it)));
+  }
+
+  private void endSkip(String group, OriginalReference original) {
+    StoreWrites.atomic(storage, CancelledRetries.deleteRecord(group, original));
+    offsetTable.history().onResent(group, original.queue(), List.of(original.offset()));
   }
 
   private void requireGroup(String consumerGroup) {
