@@ -1,5 +1,6 @@
 package io.escrowmq.simulation.driver;
 
+import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.simulation.model.GroupModel;
 import io.escrowmq.simulation.model.GroupSpec;
 import io.escrowmq.simulation.model.Invariant;
@@ -42,17 +43,14 @@ public abstract sealed class GroupConsumer permits PopConsumer, PullConsumer {
     remaining = limit;
     nextReaction = toFirst;
     long startMs = broker.nowMs();
-    boolean drained =
-        broker
-            .client()
-            .attempt(
-                broker.model().mayConsume(spec),
-                () -> {
-                  pollAllLayouts();
-                  return remaining > 0;
-                })
-            .orElse(false);
-    broker.inspector().inspect();
+    boolean drained = drain();
+    if (drained && group().mayAwaitMove(startMs)) {
+      // The broker moves the retries when it next scans its clients.
+      broker.deployment().advance(BrokerSettings.DEFAULT.timings().memberScan());
+      broker.deployment().inspect();
+      startMs = broker.nowMs();
+      drained = drain();
+    }
     if (drained && !isPaused() && broker.nowMs() == startMs) {
       for (PendingDelivery missed : group().due(startMs)) {
         Invariant.DELIVERY.require(
@@ -66,6 +64,22 @@ public abstract sealed class GroupConsumer permits PopConsumer, PullConsumer {
       }
     }
     return limit - remaining;
+  }
+
+  /** Returns true if the broker had fewer messages than the consumer wanted. */
+  private boolean drain() {
+    boolean drained =
+        broker
+            .client()
+            .attempt(
+                broker.model().mayConsume(spec),
+                () -> {
+                  pollAllLayouts();
+                  return remaining > 0;
+                })
+            .orElse(false);
+    broker.inspector().inspect();
+    return drained;
   }
 
   /** Requests messages until {@link #batchSize} is 0 or no message comes. */

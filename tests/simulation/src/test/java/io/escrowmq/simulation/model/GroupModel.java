@@ -46,6 +46,7 @@ public final class GroupModel {
   private boolean keepsUnfinished;
   private int maxRetries = DEFAULT_MAX_RETRIES;
   private boolean started;
+  private boolean changedMode;
 
   private long expiredUnread;
   private long expiredCopies;
@@ -72,6 +73,7 @@ public final class GroupModel {
     copy.expiredCopies = expiredCopies;
     copy.maxRetries = maxRetries;
     copy.started = started;
+    copy.changedMode = changedMode;
 
     copy.expiredUnread = expiredUnread;
     return copy;
@@ -192,6 +194,7 @@ public final class GroupModel {
    */
   public void changeMode(GroupSpec.Mode mode, Map<QueueId, Long> committed, long nowMs) {
     spec = new GroupSpec(spec.name(), spec.topic(), mode, spec.filter(), spec.fromEnd());
+    changedMode = true;
     pending.replaceAll(it ->
         it.retry()
             ? it.leased(it.attempts(), nowMs)
@@ -208,6 +211,11 @@ public final class GroupModel {
             duplicated.add(it);
           });
     }
+  }
+
+  /** Whether a due retry may still be in the retry topic of the group's former mode. */
+  public boolean mayAwaitMove(long nowMs) {
+    return changedMode && due(nowMs).stream().anyMatch(PendingDelivery::retry);
   }
 
   /** Records that a consumer has received everything, so the missing retries have expired. */
