@@ -58,6 +58,33 @@ final class TopicBlocksTest {
   }
 
   @Test
+  void anOrderedReplayPassesTheMessagesFromBeforeAResizeThatCompactionHasRemoved() {
+    fixture.topic("t", 2);
+    send("a", "old");
+    fixture.topic("t", 1);
+    pass(LAG);
+    configure(COMPACTED);
+    send("a", "new");
+    pass(LAG);
+    assertThat(offsets()).containsExactly(1L);
+    FakeConnection reader = new FakeConnection("reader");
+    BrokerAdmin.of(fixture.broker).groups().ensureExists("g");
+    fixture.broker.consuming().lock("g", "reader", List.of(QUEUE));
+    fixture.broker.operations().groups().progress().move("g", Map.of(QUEUE, 0L));
+
+    assertThat(
+            BrokerFixture.bodies(
+                BrokerFixture.get(fixture.pull(BrokerFixture.pull(reader, QUEUE, 0, 0, "*", "g")))))
+        .isEmpty();
+    fixture.broker.offsets().commit("g", QUEUE, 1);
+
+    assertThat(
+            BrokerFixture.bodies(
+                BrokerFixture.get(fixture.pull(BrokerFixture.pull(reader, QUEUE, 1, 0, "*", "g")))))
+        .containsExactly("new");
+  }
+
+  @Test
   void aConversionWarnsOfKeysInRemovedQueues() {
     TopicConfig compacted =
         new TopicConfig("t", 1, 1, 6, 0, false, Map.of("cleanup.policy", "COMPACTION"));

@@ -414,7 +414,12 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       }
       List<Message> readable = pullLimits.readable(pull, batch.messages());
       if (readable.isEmpty()) {
-        changes.served(pull.request, offset);
+        if (pull.nextOffset > offset) {
+          // The pull has passed a gap, whose end the consumer must be able to commit.
+          recordServed(pull, pull.nextOffset);
+        } else {
+          changes.served(pull.request, offset);
+        }
         return bounds;
       }
       FilterResult filterResult = applyFilter(pull, filter, readable, stopNanos);
