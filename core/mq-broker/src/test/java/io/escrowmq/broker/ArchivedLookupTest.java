@@ -118,6 +118,32 @@ final class ArchivedLookupTest {
   }
 
   @Test
+  void aReplayLeavesTheDeadLetterOfACompactedMessageOpen() {
+    QueueId queue = new QueueId("rates", 0);
+    site.topic("rates", 1, Map.of("cleanup.policy", "COMPACTION"));
+    site.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 0));
+    long position =
+        site.send(Requests.to("rates").property("KEYS", "a").body("old")).positions().getFirst();
+    BrokerFixture.get(
+        site.broker
+            .sending()
+            .sendBack(new SendBackRequest("g", position, "", -1, OptionalInt.empty())));
+    site.send(Requests.to("rates").property("KEYS", "a").body("new"));
+    site.scheduler.advance(Duration.ofMinutes(15));
+    archive.archivedBelow.put("rates", 2L);
+
+    site.broker.operations().groups().progress().move("g", Map.of(queue, 0L));
+
+    assertThat(
+            site.broker
+                .operations()
+                .messageAdmin()
+                .deadLetters()
+                .resends(new QueueId("%DLQ%g", 0), List.of(0L)))
+        .isEmpty();
+  }
+
+  @Test
   void aMessageWithAnArchivedDeadLetterIsNeverReportedAsConsumed() {
     QueueId queue = new QueueId("mails", 0);
     site.topic("mails", 1);

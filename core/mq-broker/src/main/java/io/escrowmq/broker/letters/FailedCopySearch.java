@@ -76,7 +76,7 @@ final class FailedCopySearch {
             .filter(it -> it.queue().topic().equals(own.get().queue().topic()))
             .filter(
                 it -> !it.queue().equals(own.get().queue()) || it.offset() != own.get().offset())
-            .filter(it -> it.offset() >= storage.archive().localStartOffset(it.queue()))
+            .filter(it -> it.offset() >= storage.archivedBelow(it.queue()))
             .flatMap(it -> MessageLookups.at(storage.log(), it.queue(), it.offset()))
             .filter(it -> it.uniqueKey().equals(copy.uniqueKey()))
             .isPresent();

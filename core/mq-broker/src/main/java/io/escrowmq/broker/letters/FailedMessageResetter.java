@@ -1,5 +1,6 @@
 package io.escrowmq.broker.letters;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RangeEvidence;
@@ -23,7 +24,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteReceipt;
@@ -60,19 +60,23 @@ public final class FailedMessageResetter {
   private static final Logger LOG = LoggerFactory.getLogger(FailedMessageResetter.class);
   private static final int RETRIES_PER_BATCH = 128;
 
-  private final Storage storage;
+  /** Keeps a reset from waiting for an unreachable archive once for each copy. */
+  private static final long ARCHIVE_BACKOFF_MS = 5_000;
+
+  private final BlockStorage storage;
   private final TimeSource time;
   private final TopicManager topics;
   private final OffsetTable offsets;
   private final CancelledRetries cancelled;
   private final HandledDeadLetters handled;
+  private volatile long archiveFailingUntilMs = Long.MIN_VALUE;
 
   /** A copy that is either held, or stored at the offset. */
   private record Retry(
       OriginalReference original, QueueId queue, long offset, Optional<HoldId> hold) {}
 
   FailedMessageResetter(
-      Storage storage,
+      BlockStorage storage,
       TimeSource time,
       TopicManager topics,
       OffsetTable offsets,
@@ -286,13 +290,30 @@ public final class FailedMessageResetter {
                 : isStored(it, copy));
   }
 
+  /**
+   * Reads the original, because compaction leaves gaps in every tier. During an outage of the
+   * archive the copy stays, which causes at most a duplicate.
+   */
   private boolean isStored(OriginalReference original, Message copy) {
     QueueId queue = original.queue();
-    return original.offset() >= storage.log().bounds(queue).min()
-        && (original.offset() < storage.archive().localStartOffset(queue)
-            || MessageLookups.at(storage.log(), queue, original.offset())
-                .filter(it -> it.uniqueKey().equals(copy.uniqueKey()))
-                .isPresent());
+    boolean archived = original.offset() < storage.archivedBelow(queue);
+    if (original.offset() < storage.log().bounds(queue).min()
+        || (archived && time.steadyMs() < archiveFailingUntilMs)) {
+      return false;
+    }
+    try {
+      return MessageLookups.at(storage.log(), queue, original.offset())
+          .filter(it -> it.uniqueKey().equals(copy.uniqueKey()))
+          .isPresent();
+    } catch (StorageException e) {
+      if (!archived) {
+        throw e;
+      }
+      LOG.warn(
+          "a reset keeps the copies of the archived messages of {}: {}", queue, e.getMessage());
+      archiveFailingUntilMs = time.steadyMs() + ARCHIVE_BACKOFF_MS;
+      return false;
+    }
   }
 
   private static boolean isSkipped(OriginalReference original, Map<QueueId, Long> targets) {

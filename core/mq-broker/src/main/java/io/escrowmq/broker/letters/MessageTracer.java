@@ -209,7 +209,7 @@ final class MessageTracer {
 
   private Message originalOf(Message message) {
     return OriginalReference.find(storage, message)
-        .filter(it -> it.offset() >= storage.archive().localStartOffset(it.queue()))
+        .filter(it -> it.offset() >= storage.archivedBelow(it.queue()))
         .flatMap(it -> MessageLookups.at(storage.log(), it.queue(), it.offset()))
         .filter(it -> it.uniqueKey().equals(message.uniqueKey()))
         .orElse(message);
