@@ -215,7 +215,7 @@ public final class GroupModel {
 
   /** Whether a due retry may still be in the retry topic of the group's former mode. */
   public boolean mayAwaitMove(long nowMs) {
-    return changedMode && due(nowMs).stream().anyMatch(PendingDelivery::retry);
+    return changedMode && pending.stream().anyMatch(it -> it.retry() && it.availableAtMs() < nowMs);
   }
 
   /** Records that a consumer has received everything, so the missing retries have expired. */
