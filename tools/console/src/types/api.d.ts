@@ -273,6 +273,7 @@ type Cause = 'NONE' | 'NO_MEMBER' | 'FAILING' | 'SLOW' | 'BLOCKED' | 'PAUSED';
 interface Group {
   name: string;
   members: string[];
+  active?: boolean;
   lag: number;
   lagMs?: number;
   waitingForRetry?: number;

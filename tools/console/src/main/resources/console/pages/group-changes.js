@@ -167,7 +167,7 @@ export function EditRetries({name, settings, close}) {
   <//>`;
 }
 
-/** @typedef {{messages: number, deadLetters: number, waitingForRetry: number, unread: number, members: string[]}} Loss */
+/** @typedef {{messages: number, deadLetters: number, waitingForRetry: number, unread: number, members: string[], inUseForMs?: number}} Loss */
 
 /** @param {{group: GroupAnswer, close: () => void}} props */
 export function DeleteGroup({group, close}) {
@@ -188,5 +188,6 @@ export function DeleteGroup({group, close}) {
     ${(loss?.members.length ?? 0) > 0 && html`<p class="callout">
       ${t('group.delete.members', {members: loss?.members.join(', ')})}
     </p>`}
+    ${loss?.inUseForMs && html`<p class="callout">${t('group.delete.polling')}</p>`}
   <//>`;
 }

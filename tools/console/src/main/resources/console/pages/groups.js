@@ -36,7 +36,7 @@ export function Groups() {
           {title: t('group.behind'), numeric: true, sort: 'lag', cell: (it) => figure(it.lag)},
           {title: t('group.oldest'), numeric: true, cell: (it) => behindFor(it.lagMs)},
           {title: t('group.why'), cell: (it) => html`<${Why} cause=${it.cause} />`},
-          {title: t('group.members'), spare: true, numeric: true, cell: (it) => figure(it.members.length)},
+          {title: t('group.members'), spare: true, numeric: true, cell: (it) => it.active && it.members.length === 0 ? t('group.members.unregistered') : figure(it.members.length)},
         ],
       })}
     <//>`;

@@ -3,6 +3,7 @@ package io.escrowmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.members.GroupUse;
 import io.escrowmq.broker.members.RebalanceNotifier;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -39,13 +40,36 @@ final class GroupsTest {
     beat(one, "client");
     consumer.pop(1, 1_000);
     fixture.broker.groups().connectionClosed(one);
-    assertThat(groups.previewDeletion("g").inUseForMs()).isZero();
+    assertThat(use()).isEqualTo(GroupUse.NONE);
+    assertThat(groups.status("g").active()).isFalse();
 
     consumer.pop(1, 1_000);
-    fixture.pass(Duration.ofSeconds(44));
-    assertThat(groups.previewDeletion("g").inUseForMs()).isEqualTo(1_000);
-    fixture.pass(Duration.ofSeconds(1));
-    assertThat(groups.previewDeletion("g").inUseForMs()).isZero();
+    assertThat(use()).isEqualTo(new GroupUse(List.of(), false, 6_000));
+    fixture.pass(Duration.ofSeconds(20));
+    assertThat(use()).isEqualTo(GroupUse.NONE);
+    assertThat(groups.status("g").active()).isTrue();
+    consumer.pop(1, 1_000);
+    assertThat(use().remainingMs()).as("after a pause of 20 s").isEqualTo(30_000);
+  }
+
+  @Test
+  void aGroupIsBusyFromAWaitingPopUntilTheAcknowledgement() {
+    fixture.topic("t", 1);
+    PopFixture consumer = new PopFixture(fixture, "g", "t");
+    var waiting = consumer.wait(1, 60_000, 20_000);
+    fixture.pass(Duration.ofSeconds(10));
+    assertThat(use().busy()).isTrue();
+
+    fixture.send("t", "a");
+    var received = BrokerFixture.get(waiting);
+    assertThat(use().busy()).isTrue();
+
+    consumer.ackAll(received);
+    assertThat(use()).isEqualTo(new GroupUse(List.of(), false, 6_000));
+  }
+
+  private GroupUse use() {
+    return BrokerAdmin.of(fixture.broker).groups().previewDeletion("g").use();
   }
 
   /** Four that start one after the other: the first shares its queues at once, not after them. */

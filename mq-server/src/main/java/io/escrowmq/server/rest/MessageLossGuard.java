@@ -1,6 +1,5 @@
 package io.escrowmq.server.rest;
 
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,26 +39,6 @@ public final class MessageLossGuard {
           "Nothing was changed: the request would lose %s %s, but only %s were expected"
               .formatted(lost, what, expected),
           "Run the preview again, and confirm the new number.");
-    }
-  }
-
-  /**
-   * Rejects the deletion of a group that is in use: a consumer would recreate the group without its
-   * offsets.
-   */
-  public static void requireUnused(List<String> members, long inUseForMs) {
-    if (!members.isEmpty()) {
-      throw ApiException.conflict(
-          "GROUP_IN_USE",
-          "The group has members, which would recreate it: " + String.join(", ", members),
-          "Stop them first.");
-    }
-    if (inUseForMs > 0) {
-      throw ApiException.conflict(
-          "GROUP_IN_USE",
-          "A consumer has recently asked for the group's messages, and would recreate the group",
-          "Stop the consumers, including those that use HTTP, MQTT or CoAP. If they have stopped, repeat the request in %s s."
-              .formatted(Math.ceilDiv(inUseForMs, 1_000)));
     }
   }
 }

@@ -213,7 +213,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         deliveries.pulled(request, request.offset());
         serve(pull);
       }
-      return pull.answer();
+      return registry.consumers().modes().track(request, pull.answer());
     });
   }
 

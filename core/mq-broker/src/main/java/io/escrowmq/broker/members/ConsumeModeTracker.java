@@ -1,17 +1,23 @@
 package io.escrowmq.broker.members;
 
+import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects groups that read one topic both by POP and by pull. Each mode ignores the messages that
- * are in flight in the other mode, so such a group handles many messages twice. Heartbeats do not
- * show the mode, because the broker chooses the mode for official push consumers. Thread-safe;
- * never blocks.
+ * Records the requests of groups, which show the consumers that are no members, and the groups that
+ * read one topic both by POP and by pull. Each mode ignores the messages that are in flight in the
+ * other mode, so such a group handles many messages twice. Heartbeats do not show the mode, because
+ * the broker chooses the mode for official push consumers. Thread-safe; never blocks.
  */
 public final class ConsumeModeTracker {
 
@@ -19,6 +25,9 @@ public final class ConsumeModeTracker {
 
   /** A mode counts as in use for this long after a request. Longer than a client's long poll. */
   static final long MODE_TIMEOUT_MS = 45_000;
+
+  /** The shortest silence after which a consumer without membership counts as stopped. */
+  private static final long MIN_SILENCE_MS = 6_000;
 
   /** The two ways to consume. */
   public enum Mode {
@@ -74,29 +83,59 @@ public final class ConsumeModeTracker {
         .toList();
   }
 
-  /** Records that a consumer, after a request, still waits for the topic's messages. */
-  public void recordWait(String group, String topic) {
+  /** Records another sign of a running consumer, such as an acknowledgement. */
+  public void recordActivity(String group, String topic) {
     TopicUse use = groups.getOrDefault(group, Map.of()).get(topic);
     if (use != null) {
-      use.renew(time.steadyMs());
+      use.onActivity(time.steadyMs());
     }
+  }
+
+  /** Counts a recorded pop as open until its answer, which this method returns, is complete. */
+  public <T> CompletionStage<T> track(PopRequest pop, CompletionStage<T> answer) {
+    return track(pop.consumerGroup(), pop.topic(), pop.connection(), answer);
+  }
+
+  /** Counts a recorded pull as open until its answer, which this method returns, is complete. */
+  public <T> CompletionStage<T> track(PullRequest pull, CompletionStage<T> answer) {
+    // The derived stage would wrap a failure.
+var _ = track(pull.consumerGroup(), pull.queue().topic(), pull.connection(), answer); return answer;
+  }
+
+  private <T> CompletionStage<T> track(
+      String group, String topic, ClientConnection connection, CompletionStage<T> answer) {
+    TopicUse use = groups.getOrDefault(group, Map.of()).get(topic);
+    if (use == null) {
+      return answer;
+    }
+    use.onPollStarted(connection);
+    return answer.whenComplete((_, _) -> use.onPollEnded(connection, time.steadyMs()));
   }
 
   void onLastMemberLeft(String group) {
     groups.getOrDefault(group, Map.of()).values().forEach(TopicUse::end);
   }
 
-  long inUseForMs(String group) {
+  boolean hasRecentActivity(String group) {
     long nowMs = time.steadyMs();
     return groups.getOrDefault(group, Map.of()).values().stream()
-        .mapToLong(it -> it.remainingMs(nowMs))
-        .reduce(0, Math::max);
+        .anyMatch(it -> it.isRecent(nowMs));
+  }
+
+  GroupUse useOf(String group, Set<String> topicsInFlight) {
+    long nowMs = time.steadyMs();
+    return groups.getOrDefault(group, Map.of()).entrySet().stream()
+        .map(it -> it.getValue().asGroupUse(topicsInFlight.contains(it.getKey()), nowMs))
+        .reduce(GroupUse.NONE, GroupUse::plus);
   }
 
   /** Forgets the topics that their groups no longer read. */
   public void expire() {
     long nowMs = time.steadyMs();
-    groups.values().forEach(topics -> topics.values().removeIf(use -> use.isIdle(nowMs)));
+    groups
+        .values()
+        .forEach(
+            topics -> topics.values().removeIf(use -> use.isIdle(nowMs) && !use.isRecent(nowMs)));
     groups.values().removeIf(Map::isEmpty);
   }
 
@@ -110,14 +149,20 @@ public final class ConsumeModeTracker {
     private long lastChangeMs;
     private int recentChanges;
     private boolean ended;
+    private long lastActivityMs;
+    private long longestPauseMs;
+    private final IdentityHashMap<ClientConnection, Integer> openPolls = new IdentityHashMap<>(2);
 
     TopicUse(Mode mode, long nowMs) {
       this.lastMode = mode;
       this.lastRequestMs = nowMs;
+      this.lastActivityMs = nowMs;
     }
 
     synchronized boolean becomesMixed(Mode mode, long nowMs) {
-      renew(nowMs);
+      onActivity(nowMs);
+      lastRequestMs = nowMs;
+      ended = false;
       if (mode == lastMode) {
         return false;
       }
@@ -128,17 +173,47 @@ public final class ConsumeModeTracker {
       return !wasMixed && isMixed(nowMs);
     }
 
-    synchronized void renew(long nowMs) {
-      lastRequestMs = nowMs;
-      ended = false;
+    synchronized void onActivity(long nowMs) {
+      if (!isRecent(nowMs)) {
+        longestPauseMs = 0;
+      } else if (openPolls.isEmpty()) {
+        longestPauseMs = Math.max(longestPauseMs, nowMs - lastActivityMs);
+      }
+      lastActivityMs = nowMs;
+    }
+
+    synchronized void onPollStarted(ClientConnection connection) {
+      openPolls.merge(connection, 1, Integer::sum);
+    }
+
+    synchronized void onPollEnded(ClientConnection connection, long nowMs) {
+      openPolls.computeIfPresent(connection, (_, count) -> count == 1 ? null : count - 1);
+      if (connection.isOpen()) {
+        lastActivityMs = nowMs;
+      }
     }
 
     synchronized void end() {
       ended = true;
     }
 
-    synchronized long remainingMs(long nowMs) {
-      return ended ? 0 : MODE_TIMEOUT_MS - (nowMs - lastRequestMs);
+    synchronized boolean isRecent(long nowMs) {
+      return !ended && nowMs - lastActivityMs < MODE_TIMEOUT_MS;
+    }
+
+    synchronized GroupUse asGroupUse(boolean inFlight, long nowMs) {
+      if (!isRecent(nowMs)) {
+        return GroupUse.NONE;
+      }
+      // A pulling client need not commit, so its uncommitted messages prove nothing.
+      boolean busy =
+          (inFlight && lastMode == Mode.POP)
+              || openPolls.keySet().stream().anyMatch(ClientConnection::isOpen);
+      long silenceMs =
+          busy
+              ? MODE_TIMEOUT_MS
+              : Math.clamp(longestPauseMs * 3 / 2, MIN_SILENCE_MS, MODE_TIMEOUT_MS);
+      return new GroupUse(List.of(), busy, Math.max(0, lastActivityMs + silenceMs - nowMs));
     }
 
     synchronized Mode lastMode() {

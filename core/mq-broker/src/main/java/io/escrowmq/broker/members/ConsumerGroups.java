@@ -181,19 +181,19 @@ public final class ConsumerGroups {
   }
 
   /**
-   * Whether the group has a member or a recent request. HTTP consumers, for example, never join.
+   * Whether the group is in use, on any protocol: the group has a member, or recent activity of a
+   * consumer that never joins, as over HTTP. Requests from before the last member left do not
+   * count, so that a stopped application's group is free at once.
    */
   public boolean isActive(String group) {
-    return online(group) || !modes.activeTopics(group).isEmpty();
+    return online(group) || modes.hasRecentActivity(group);
   }
 
-  /**
-   * Returns the time for which a recent request keeps a group without members in use, or 0.
-   * Requests from before the last member left do not count, so that a stopped application's group
-   * is free at once.
-   */
-  public long inUseForMs(String group) {
-    return online(group) ? 0 : modes.inUseForMs(group);
+  /** Returns the details of {@link #isActive}, given the topics with unacknowledged messages. */
+  public GroupUse useOf(String group, Set<String> topicsInFlight) {
+    return online(group)
+        ? new GroupUse(members(group), false, 0)
+        : modes.useOf(group, topicsInFlight);
   }
 
   public boolean online(String group) {

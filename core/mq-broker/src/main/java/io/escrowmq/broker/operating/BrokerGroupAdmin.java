@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Reports the status of consumer groups, previews their resets, and pauses them. Thread-safe. */
 final class BrokerGroupAdmin implements GroupAdmin {
@@ -147,12 +148,17 @@ final class BrokerGroupAdmin implements GroupAdmin {
             topicManager.readQueues(TopicNames.deadLetterOf(group)).stream()
                 .mapToLong(queue -> storage.log().bounds(queue).size())
                 .sum());
+    Set<String> topicsInFlight =
+        status.queues().stream()
+            .filter(it -> it.inFlight() > 0)
+            .map(it -> it.queue().topic())
+            .map(it -> TopicNames.isPopRetry(it) ? TopicNames.poppedTopicOf(it) : it)
+            .collect(Collectors.toSet());
     return new DeletionEffect(
         deadLetters,
         status.lag() - unread,
         unread,
-        registry.consumers().members(group),
-        registry.consumers().inUseForMs(group));
+        registry.consumers().useOf(group, topicsInFlight));
   }
 
   private static boolean isRetryOf(String group, String topic) {

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.members.GroupUse;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
@@ -54,12 +55,9 @@ public interface GroupAdmin {
    * @param deadLetters the number of dead letters, which are lost
    * @param retries the number of pending retries and resent dead letters, which are lost
    * @param unread the number of unconsumed messages that stay in their topics
-   * @param members the clients that would create the group again
-   * @param inUseForMs the time for which a recent request keeps a group without members in use, or
-   *     0
+   * @param use the consumers that would create the group again
    */
-  record DeletionEffect(
-      long deadLetters, long retries, long unread, List<String> members, long inUseForMs) {}
+  record DeletionEffect(long deadLetters, long retries, long unread, GroupUse use) {}
 
   /**
    * The effect of a reset on one queue.

@@ -178,7 +178,7 @@ public final class PopService implements PopServices, PopLeases {
   public CompletionStage<PopAnswer> pop(PopRequest request) {
     return translated(() -> {
       checks.throttle().admit(request.consumerGroup(), checks.groups());
-      return start(request, Kind.POP);
+      return modesInUse.track(request, start(request, Kind.POP));
     });
   }
 
@@ -189,7 +189,7 @@ public final class PopService implements PopServices, PopLeases {
 
   @Override
   public CompletionStage<Boolean> hasMessages(PopRequest request) {
-    modesInUse.recordWait(request.consumerGroup(), request.topic());
+    modesInUse.recordActivity(request.consumerGroup(), request.topic());
     return translated(() ->
         start(request, Kind.CHECK_AVAILABLE)
             .thenApply(answer -> {
@@ -230,6 +230,7 @@ public final class PopService implements PopServices, PopLeases {
           byQueue.computeIfAbsent(delivery.queue(), _ -> new ArrayList<>()).add(delivery);
         }
       }
+      byQueue.keySet().forEach(it -> modesInUse.recordActivity(consumerGroup, it.topic()));
       Map<Delivery, Delivery.Outcome> outcomes = new ConcurrentHashMap<>();
       CompletableFuture<?>[] done =
           byQueue.entrySet().stream()
@@ -293,6 +294,7 @@ public final class PopService implements PopServices, PopLeases {
                 Delivery.Outcome.UNKNOWN,
                 new PopLease(delivery.popTimeMs(), 0, delivery.generation())));
       }
+      modesInUse.recordActivity(consumerGroup, seen.queue().topic());
       PopLease lease = newLease(Math.min(invisibleMs, MAX_INVISIBLE_MS));
       return queues
           .of(consumerGroup, delivery.queue())

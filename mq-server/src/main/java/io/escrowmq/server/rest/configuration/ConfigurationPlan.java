@@ -32,13 +32,19 @@ final class ConfigurationPlan {
   record Step(ConfigurationChange change, LongFunction<ConfigurationEdit> edit) {}
 
   private final ConfigurationScope scope;
+  private final List<ConfigurationSection<?>> sections;
   private final List<Step> steps;
   private final List<String> unlisted;
   private final List<String> notes;
 
   ConfigurationPlan(
-      ConfigurationScope scope, List<Step> steps, List<String> unlisted, List<String> notes) {
+      ConfigurationScope scope,
+      List<ConfigurationSection<?>> sections,
+      List<Step> steps,
+      List<String> unlisted,
+      List<String> notes) {
     this.scope = scope;
+    this.sections = sections;
     this.steps = steps;
     this.unlisted = unlisted;
     this.notes = notes;
@@ -51,6 +57,10 @@ final class ConfigurationPlan {
   /** Applies the changes in as few writes as possible, and stops at the first failure. Blocks. */
   ConfigurationDiff apply(ConfigurationRequest request, TimeSource time) {
     request.requireConfirmed(preview().changes());
+
+    if (!sections.stream().allMatch(it -> it.awaitDeletable(time))) {
+      return diffOfFirst(0);
+    }
     long startNanos = time.nanos();
     int applied = 0;
     int size = scope.admin() instanceof CatalogAdmin ? MAX_OBJECTS_PER_CHANGE : 1;

@@ -65,7 +65,7 @@ final class ConfigurationPlanner {
     if (!problems.isEmpty()) {
       throw rejection();
     }
-    return new ConfigurationPlan(scope, steps, unlisted, notes);
+    return new ConfigurationPlan(scope, sections, steps, unlisted, notes);
   }
 
   private <T> void planSection(ConfigurationSection<T> section, YamlValue objects) {

@@ -3,6 +3,7 @@ package io.escrowmq.server.rest.configuration;
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.spi.protocol.TopicChanges;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +75,11 @@ interface ConfigurationSection<T> {
 
   /** Validates a deletion, including the caller's permission. Changes nothing. */
   Operation<T> planDeletion(CatalogObject<T> stored);
+
+  /** Waits until the planned deletions are safe. Returns false if that needs a further request. */
+  default boolean awaitDeletable(TimeSource time) {
+    return true;
+  }
 
   /**
    * An object that the file lists.

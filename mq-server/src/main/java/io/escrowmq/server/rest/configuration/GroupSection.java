@@ -10,6 +10,7 @@ import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.MessageLossGuard;
+import io.escrowmq.server.rest.groups.GroupUseGuard;
 import io.escrowmq.server.rest.groups.GroupWriteService;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.retention.GroupRetentionChange;
@@ -21,7 +22,10 @@ import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
+import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +58,9 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
   private final ConfigurationScope scope;
   private final Set<String> streamApplications;
   private final int defaultRetries;
+
+  /** The groups to prune whose consumers may still run. */
+  private final Set<String> recentlyUsed = new HashSet<>();
 
   GroupSection(ConfigurationScope scope, int defaultRetries) {
     this.scope = scope;
@@ -219,23 +226,34 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
     String name = stored.name();
     GroupWriteService groups = new GroupWriteService(scope);
     GroupAdmin.DeletionEffect effect = groups.previewDeletion(name);
-    long lost = lossOfDeletion(effect);
-    String note =
-        "The group has not consumed %s messages, which stay in their topics."
-            .formatted(effect.unread());
+    GroupUseGuard.requireIdle(effect.use());
+    long lost = effect.deadLetters() + effect.retries();
+    List<String> notes = new ArrayList<>();
+    if (effect.unread() > 0) {
+      notes.add(
+          "The group has not consumed %s messages, which stay only for their topics' retention."
+              .formatted(effect.unread()));
+    }
+    if (effect.use().remainingMs() > 0) {
+      recentlyUsed.add(name);
+      notes.add("A consumer has just asked for messages. A further request prevents the deletion.");
+    }
     return new Operation<>(
         Map.of(),
         true,
         TopicChanges.Loss.NONE.plus(lost, lost),
-        Optional.of(note).filter(_ -> effect.unread() > 0),
+        notes.stream().reduce((a, b) -> a + " " + b),
         maxUnread -> {
-          MessageLossGuard.requireUnread(maxUnread, lossOfDeletion(groups.previewDeletion(name)));
+          GroupAdmin.DeletionEffect current = groups.previewDeletion(name);
+          GroupUseGuard.requireSilent(name, current.use(), 0);
+          MessageLossGuard.requireUnread(maxUnread, current.deadLetters() + current.retries());
           return ConfigurationEdit.remove(CatalogKind.GROUP, name);
         });
   }
 
-  private static long lossOfDeletion(GroupAdmin.DeletionEffect effect) {
-    MessageLossGuard.requireUnused(effect.members(), effect.inUseForMs());
-    return effect.deadLetters() + effect.retries();
+  @Override
+  public boolean awaitDeletable(TimeSource time) {
+    return GroupUseGuard.awaitStopped(
+        recentlyUsed, it -> new GroupWriteService(scope).previewDeletion(it).use(), time);
   }
 }

@@ -114,6 +114,7 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
    * @param waitingForRetry the number of failed messages that wait for a retry; only with {@code
    *     limit}
    * @param cause the cause of the lag; only with {@code limit}
+   * @param active present if the group is in use, also by consumers without membership
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record GroupView(
@@ -122,7 +123,8 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
       long lag,
       @Nullable Long lagMs,
       @Nullable Long waitingForRetry,
-      @Nullable Cause cause) {}
+      @Nullable Cause cause,
+      @Nullable Boolean active) {}
 
   /**
    * A list of groups.
@@ -259,7 +261,15 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
       return new Groups(
           names.stream()
               .filter(name -> ResultPage.matches(name, query.search()))
-              .map(name -> new GroupView(name, members(name), lags.lag(name), null, null, null))
+              .map(name ->
+                  new GroupView(
+                      name,
+                      members(name),
+                      lags.lag(name),
+                      null,
+                      null,
+                      null,
+                      trueOrAbsent(lags.status(name).active())))
               .toList(),
           null,
           null,
@@ -282,7 +292,12 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
         lags.lag(name),
         ageMs(lags.oldestUnreadMs(name), nowMs),
         lags.waitingForRetry(name),
-        lags.cause(name, nowMs));
+        lags.cause(name, nowMs),
+        trueOrAbsent(lags.status(name).active()));
+  }
+
+  private static @Nullable Boolean trueOrAbsent(boolean value) {
+    return value ? true : null;
   }
 
   private static long ageMs(OptionalLong sinceMs, long nowMs) {

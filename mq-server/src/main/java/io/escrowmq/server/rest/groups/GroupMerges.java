@@ -115,7 +115,8 @@ final class GroupMerges {
           a.lag() + b.lag(),
           combine(a.lagMs(), b.lagMs(), Math::max),
           combine(a.waitingForRetry(), b.waitingForRetry(), Long::sum),
-          combine(a.cause(), b.cause(), GroupLags::moreUrgent));
+          combine(a.cause(), b.cause(), GroupLags::moreUrgent),
+          a.active() == null ? b.active() : a.active());
     }
 
     private static <T> @Nullable T combine(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.members.GroupUse;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.pop.QueueOrder;
 import io.escrowmq.server.files.DurationParser;
@@ -370,8 +371,9 @@ record GroupWriteController(
    * @param unread the number of messages that the group has not received yet; they stay in their
    *     topics
    * @param members the members that must be stopped first
-   * @param inUseForMs the time for which the last receive request of a consumer that is no member
-   *     keeps the group in use; absent if there is no recent request
+   * @param inUseForMs the further silence after which the consumers without membership count as
+   *     stopped; absent if there are none
+   * @param busy present if such a consumer waits for messages, or has unacknowledged ones
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record GroupLoss(
@@ -380,51 +382,63 @@ record GroupWriteController(
       long waitingForRetry,
       long unread,
       List<String> members,
-      @Nullable Long inUseForMs) {
+      @Nullable Long inUseForMs,
+      @Nullable Boolean busy) {
+
+    static GroupLoss of(GroupAdmin.DeletionEffect effect) {
+      GroupUse use = effect.use();
+      return new GroupLoss(
+          effect.deadLetters() + effect.retries(),
+          effect.deadLetters(),
+          effect.retries(),
+          effect.unread(),
+          use.members(),
+          use.remainingMs() > 0 ? (Long) use.remainingMs() : null,
+          use.busy() ? (Boolean) true : null);
+    }
 
     static GroupLoss ofAll(Collection<GroupLoss> parts) {
-      return new GroupLoss(
-          parts.stream().mapToLong(GroupLoss::messages).sum(),
-          parts.stream().mapToLong(GroupLoss::deadLetters).sum(),
-          parts.stream().mapToLong(GroupLoss::waitingForRetry).sum(),
-          parts.stream().mapToLong(GroupLoss::unread).sum(),
-          parts.stream().flatMap(it -> it.members().stream()).distinct().sorted().toList(),
-          parts.stream()
-              .map(GroupLoss::inUseForMs)
-              .filter(Objects::nonNull)
-              .max(Long::compare)
-              .orElse(null));
+      return of(
+          new GroupAdmin.DeletionEffect(
+              parts.stream().mapToLong(GroupLoss::deadLetters).sum(),
+              parts.stream().mapToLong(GroupLoss::waitingForRetry).sum(),
+              parts.stream().mapToLong(GroupLoss::unread).sum(),
+              parts.stream().map(GroupLoss::use).reduce(GroupUse.NONE, GroupUse::plus)));
+    }
+
+    GroupUse use() {
+      return new GroupUse(
+          members, Boolean.TRUE.equals(busy), Objects.requireNonNullElse(inUseForMs, 0L));
     }
 
     void requireAccepted(@Nullable Long expected) {
-      MessageLossGuard.requireUnused(members, Objects.requireNonNullElse(inUseForMs, 0L));
+      GroupUseGuard.requireIdle(use());
       MessageLossGuard.require(expected, messages, "failed messages of the group");
     }
   }
 
   /**
    * Deletes a group that is not in use, together with its dead letters, its pending retries and its
-   * offsets.
+   * offsets. After a recent receive without membership, the request waits up to 8 s for a further
+   * one.
    */
   @DeleteMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   @MergedBy(GroupMerges.DeleteMerge.class)
   ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion request) {
     requireGroup(name, new GroupCreation(false));
-    GroupAdmin.DeletionEffect effect =
-        new GroupWriteService(scopes.current()).previewDeletion(name);
-    GroupLoss loss =
-        new GroupLoss(
-            effect.deadLetters() + effect.retries(),
-            effect.deadLetters(),
-            effect.retries(),
-            effect.unread(),
-            effect.members(),
-            effect.inUseForMs() > 0 ? (Long) effect.inUseForMs() : null);
+    GroupWriteService service = new GroupWriteService(scopes.current());
+    GroupLoss loss = GroupLoss.of(service.previewDeletion(name));
     if (Boolean.TRUE.equals(request.preview())) {
       return ResponseEntity.ok(loss);
     }
     loss.requireAccepted(request.expected());
+    if (loss.inUseForMs() != null) {
+      // Callers of this route do not repeat it, so the longest possible wait must suffice.
+      boolean _ =
+          GroupUseGuard.awaitStopped(List.of(name), it -> service.previewDeletion(it).use(), time);
+      GroupLoss.of(service.previewDeletion(name)).requireAccepted(request.expected());
+    }
     scopes.current().change(ConfigurationEdit.remove(CatalogKind.GROUP, name));
     return ResponseEntity.noContent().build();
   }

@@ -14,10 +14,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** Creates, changes and pauses groups, and previews their deletion on all shards. Blocking. */
 public final class GroupWriteService {
@@ -99,11 +97,7 @@ public final class GroupWriteService {
               sum.deadLetters() + part.deadLetters(),
               sum.retries() + part.waitingForRetry(),
               sum.unread() + part.unread(),
-              Stream.concat(sum.members().stream(), part.members().stream())
-                  .distinct()
-                  .sorted()
-                  .toList(),
-              Math.max(sum.inUseForMs(), Objects.requireNonNullElse(part.inUseForMs(), 0L)));
+              sum.use().plus(part.use()));
     }
     return sum;
   }

@@ -24,6 +24,7 @@ import io.escrowmq.spi.storage.ArchiveTier;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.Seeds;
@@ -302,6 +303,64 @@ final class ConfigurationPlannerTest {
   void aGroupIsNotPrunedWhileAConsumerWithoutMembershipUsesIt() {
     apply("{topics: {orders: {queues: 1}}, groups: {booking: {}}}");
     send("orders", 0);
+    receive();
+    send("orders", 0);
+
+    assertThatThrownBy(() -> plan("groups: {}", true)).hasMessageContaining("would recreate");
+
+    time.advance(Duration.ofSeconds(45));
+    assertThat(plan("groups: {}", true).preview().notes())
+        .singleElement()
+        .asString()
+        .contains("2 messages");
+  }
+
+  @Test
+  void pruningWaitsToSeeWhetherAnIdleConsumerPollsAgain() {
+    apply("{topics: {orders: {queues: 1}}, groups: {booking: {}}}");
+    receive();
+    assertThatThrownBy(() -> pruneGroups(this::receive)).hasMessageContaining("keeps asking");
+    assertThat(export()).contains("booking");
+
+    assertThat(pruneGroups(() -> {}).complete()).as("after a long pause").isFalse();
+    assertThat(export()).contains("booking");
+    assertThat(pruneGroups(() -> {}).complete()).isTrue();
+    assertThat(export()).doesNotContain("booking");
+  }
+
+  @Test
+  void aFinishedConsumersGroupIsPrunedByOneRequest() {
+    apply("{topics: {orders: {queues: 1}}, groups: {booking: {}}}");
+    receive();
+    assertThat(pruneGroups(() -> {}).complete()).isTrue();
+    assertThat(export()).doesNotContain("booking");
+  }
+
+  private ConfigurationDiff pruneGroups(Runnable duringWait) {
+    TimeSource advancing =
+        new TimeSource() {
+          @Override
+          public long nowMs() {
+            return time.nowMs();
+          }
+
+          @Override
+          public long nanos() {
+            return time.nanos();
+          }
+
+          @Override
+          public boolean sleep(Duration duration) {
+            time.advance(duration);
+            duringWait.run();
+            return true;
+          }
+        };
+    return plan("groups: {}", true)
+        .apply(confirming(Map.of("delete groups/booking", 0L)), advancing);
+  }
+
+  private void receive() {
     broker
         .consuming()
         .popping()
@@ -322,15 +381,6 @@ final class ConfigurationPlannerTest {
         .toCompletableFuture()
         .join()
         .close();
-    send("orders", 0);
-
-    assertThatThrownBy(() -> plan("groups: {}", true)).hasMessageContaining("would recreate");
-
-    time.advance(Duration.ofSeconds(45));
-    assertThat(plan("groups: {}", true).preview().notes())
-        .singleElement()
-        .asString()
-        .contains("2 messages");
   }
 
   @Test

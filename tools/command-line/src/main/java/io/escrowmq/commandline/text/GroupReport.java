@@ -47,6 +47,9 @@ public final class GroupReport {
     } else if (group.has("settings")) {
       out.println("  settings: " + settings(group.path("settings")));
     }
+    if (group.path("members").isEmpty() && group.path("active").asBoolean(false)) {
+      out.println("  in use by consumers without membership, such as HTTP clients");
+    }
     group.path("members").forEach(member -> out.println("  " + member.asString()));
     group
         .path("sharedClientIds")

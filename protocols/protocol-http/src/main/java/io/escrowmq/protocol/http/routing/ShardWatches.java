@@ -21,7 +21,11 @@ import java.util.concurrent.TimeUnit;
  */
 final class ShardWatches {
 
-  private static final long WATCH_MS = 15_000;
+  /**
+   * A watch outlives its requests, so only the pop after each watch shows a shard that the group is
+   * still in use. The shard expects that pop within 6 s.
+   */
+  private static final long WATCH_MS = 4_000;
 
   /**
    * Bounds the calls to a shard that cannot wait, because the shard is unavailable or lacks the
