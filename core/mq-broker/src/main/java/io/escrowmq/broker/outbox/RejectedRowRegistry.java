@@ -15,8 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The rejected rows that relays have listed, and the resends that relays have yet to confirm. Both
- * are kept only in memory, because the rows stay in the application's table and every report lists
+ * The rejected rows that relays have listed. They are kept only in memory, because the rows stay in the application's table and every report lists
  * them again. Thread-safe.
  */
 final class RejectedRowRegistry {
@@ -25,25 +24,16 @@ final class RejectedRowRegistry {
   private static final int MAX_ROWS = 20_000;
 
   private final Map<String, List<RejectedRow>> rowsBySource = new HashMap<>();
-  private final Map<String, Resend> resendsBySource = new HashMap<>();
-  private long lastResendId;
+  
 
-  /** Replaces a source's rows, and returns its pending resend. */
-  synchronized Optional<Resend> onReport(String source, OutboxReport report) {
-    rowsBySource.remove(source);
-    if (!report.rejected().isEmpty()) {
-      int room = MAX_ROWS - rowsBySource.values().stream().mapToInt(List::size).sum();
-      rowsBySource.put(source, report.rejected().stream().limit(room).toList());
-    }
-    // Without rejected rows, a pending resend could only select rows that the operator never saw.
-    return Optional.ofNullable(
-        resendsBySource.computeIfPresent(
-            source,
-            (_, pending) ->
-                pending.id() == report.executedResend() || report.rejectedRows() == 0
-                    ? null
-                    : pending));
-  }
+  /** Replaces a source's rows. */
+synchronized void onReport(String source, OutboxReport report) {
+rowsBySource.remove(source);
+if (!report.rejected().isEmpty()) {
+int room = MAX_ROWS - rowsBySource.values().stream().mapToInt(List::size).sum();
+rowsBySource.put(source, report.rejected().stream().limit(room).toList());
+} else if (report.rejectedRows() == 0) { rowsBySource.put(source, List.of()); }
+}
 
   synchronized List<RejectedRow> rowsOf(String source) {
     return rowsBySource.getOrDefault(source, List.of());
@@ -58,7 +48,8 @@ final class RejectedRowRegistry {
           "the relay of outbox " + source + " has stopped reporting, so it cannot resend rows",
           "Start the application, and repeat the request.");
     }
-    if (outbox.report().rejectedRows() > 0 && !rowsBySource.containsKey(source)) {
+    // The stored report of a restarted broker can be older than the rejection.
+if (!rowsBySource.containsKey(source)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "the relay of outbox " + source + " has not listed its rejected rows",
@@ -75,32 +66,12 @@ final class RejectedRowRegistry {
     }
   }
 
-  /** Adds rows to the source's pending resend. No ids stand for all rows. */
-  synchronized void addResend(String source, List<String> messageIds, long nowMs) {
-    // Ids follow the clock, so that a confirmation from before a restart matches no new resend.
-    lastResendId = Math.max(lastResendId + 1, nowMs);
-    Set<String> listed = idsOf(source);
-    resendsBySource.merge(
-        source,
-        new Resend(lastResendId, messageIds),
-        (pending, added) ->
-            new Resend(
-                added.id(),
-                pending.messageIds().isEmpty() || messageIds.isEmpty()
-                    ? List.of()
-                    : Stream.concat(
-                            pending.messageIds().stream().filter(listed::contains),
-                            messageIds.stream())
-                        .distinct()
-                        .toList()));
-  }
-
   synchronized void remove(String source) {
     rowsBySource.remove(source);
-    resendsBySource.remove(source);
+    
   }
 
-  private Set<String> idsOf(String source) {
+  Set<String> idsOf(String source) {
     return rowsOf(source).stream().map(RejectedRow::messageId).collect(Collectors.toSet());
   }
 }

@@ -40,7 +40,7 @@ public final class RelayRegistry implements OutboxAdmin {
   private final TimeSource time;
   private final Map<String, Relay> relays = new ConcurrentHashMap<>();
   private final Map<String, Long> reportedMsByPosition = new ConcurrentHashMap<>();
-  private final RejectedRowRegistry rejectedRows = new RejectedRowRegistry();
+  private final RejectedRowRegistry rejectedRows = new RejectedRowRegistry(); private final PendingResends resends;
 
   /** The times are those of {@link TimeSource#steadyMs}. */
   private record Relay(ReportRow row, WakeSignal signal, long heardMs, long nextPersistMs) {}
@@ -49,7 +49,7 @@ public final class RelayRegistry implements OutboxAdmin {
   public RelayRegistry(Storage storage, StoredAuditLog audit, TimeSource time) {
     this.storage = storage;
     this.audit = audit;
-    this.time = time;
+    this.time = time; this.resends = new PendingResends(storage, time);
     long nowMs = time.steadyMs();
     for (TableRow row : TableScan.all(storage.tables(), ReportRow.TABLE)) {
       relays.put(
@@ -90,10 +90,10 @@ public final class RelayRegistry implements OutboxAdmin {
                 : new Relay(row, known.signal(), known.heardMs(), nowMs));
   }
 
-  /** Records a report, and returns the pending resend. Blocks if the report is due to be stored. */
+  /** Records a report, and returns the pending resend. May block. */
   Optional<OutboxReport.Resend> onReport(OutboxLease lease, OutboxReport report) {
     reportedMsByPosition.put(PositionRow.keyOf(lease.source(), lease), time.steadyMs());
-    Optional<OutboxReport.Resend> resend = rejectedRows.onReport(lease.source(), report);
+    rejectedRows.onReport(lease.source(), report);
     // The list of relays has no rows, because it needs no permission on their topics.
     OutboxReport totals =
         new OutboxReport(
@@ -110,7 +110,7 @@ public final class RelayRegistry implements OutboxAdmin {
       update(row, time.steadyMs() + PERSIST_INTERVAL_MS);
       StoreWrites.atomic(storage, WriteBatch.builder().add(row.put()).patient(true).build());
     }
-    return resend;
+    return resends.onReport(lease.source(), report);
   }
 
   private void update(ReportRow row, long nextPersistMs) {
@@ -200,10 +200,7 @@ public final class RelayRegistry implements OutboxAdmin {
     if (rows > 0) {
       Map<String, ?> details =
           Map.of("rows", rows, "ids", messageIds.isEmpty() ? "all" : String.join(",", messageIds));
-      StoreWrites.atomic(
-          storage,
-          WriteBatch.of(audit.record("outbox.resend", source, Map.of(), details)),
-          () -> rejectedRows.addResend(source, messageIds, time.nowMs()));
+      resends.add(source, messageIds, rejectedRows.idsOf(source), audit.record("outbox.resend", source, Map.of(), details));
     }
     return rows;
   }
@@ -268,10 +265,10 @@ public final class RelayRegistry implements OutboxAdmin {
         storage,
         WriteBatch.of(
             new Mutation.Delete(ReportRow.TABLE, Bytes.utf8(source)),
-            audit.record("outbox.dismiss", source, before, Map.of())),
+            ResendRow.delete(source), audit.record("outbox.dismiss", source, before, Map.of())),
         () -> {
           relays.remove(source);
-          rejectedRows.remove(source);
+          rejectedRows.remove(source); resends.onDeleted(source);
         });
     reportedMsByPosition.keySet().removeIf(key -> PositionRow.sourceOf(key).equals(source));
     return true;
