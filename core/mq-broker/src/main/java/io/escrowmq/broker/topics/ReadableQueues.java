@@ -58,7 +58,8 @@ public final class ReadableQueues {
                 .formatted(result.readQueues() - 1));
   }
 
-  private static TopicConfig atLeast(TopicConfig topic, int readQueues) {
+  /** Returns the configuration with at least this number of read queues. */
+public static TopicConfig atLeast(TopicConfig topic, int readQueues) {
     return new TopicConfig(
         topic.name(),
         Math.max(readQueues, topic.readQueues()),

@@ -71,14 +71,17 @@ public final class DurationParser {
    * @throws IllegalArgumentException also for a text such as {@code 120M}, which can mean months
    */
   public static Duration parseAge(String text) {
-    if (TextFileReader.strip(text).matches("\\+?\\d+\\s*M")) {
+    if (canMeanMonths(text)) {
       throw new IllegalArgumentException(
           "M can mean months or minutes: write days, as in 90d, or a small m for minutes");
     }
     return parse(text);
   }
 
-  private static Duration sum(String plain) {
+  /** Whether the text has only the unit {@code M}, which {@link #parse} reads as minutes. */
+public static boolean canMeanMonths(String text) { return TextFileReader.strip(text).matches("\\+?\\d+\\s*M"); }
+
+private static Duration sum(String plain) {
     Duration sum = Duration.ZERO;
     int smallest = -1;
     Matcher part = PART.matcher(plain.startsWith("+") ? plain.substring(1) : plain);

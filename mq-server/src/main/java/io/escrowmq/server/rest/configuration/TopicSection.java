@@ -1,5 +1,6 @@
 package io.escrowmq.server.rest.configuration;
 
+import io.escrowmq.broker.topics.ReadableQueues;
 import static io.escrowmq.server.rest.configuration.ConfigurationSection.putUnless;
 
 import io.escrowmq.broker.admin.ConfigurationEdit;
@@ -202,7 +203,16 @@ final class TopicSection implements ConfigurationSection<TopicConfig> {
         attributes(value));
   }
 
-  private static Map<String, String> attributes(YamlValue topic) {
+  @Override
+public Optional<String> warning(YamlValue value) { return value.find("retention").flatMap(it -> RetentionChange.noteOnAge(it.text())); }
+
+/** Assumes that the present read queues have messages. */
+@Override
+public TopicConfig estimateResult(TopicConfig wanted, Optional<TopicConfig> stored) {
+ return ReadableQueues.atLeast(ReadableQueues.includingWritable(wanted), stored.map(TopicConfig::readQueues).orElse(0));
+}
+
+private static Map<String, String> attributes(YamlValue topic) {
     Map<String, String> raw = topic.textsByName("attributes");
     Map<String, String> attributes = new HashMap<>(raw);
     topic

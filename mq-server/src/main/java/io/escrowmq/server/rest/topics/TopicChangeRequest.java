@@ -1,5 +1,7 @@
 package io.escrowmq.server.rest.topics;
 
+import java.util.stream.Stream;
+import java.util.Optional;
 import static java.util.Objects.requireNonNullElse;
 
 import io.escrowmq.broker.topics.TopicAttributes;
@@ -57,7 +59,12 @@ record TopicChangeRequest(
         change == null ? attributes : change.applyTo(attributes));
   }
 
-  /** Returns the request that asks a broker for this configuration. */
+  /** Adds the warning about this request's retention, if any, to the note of its result. */
+Optional<String> withWarning(Optional<String> note) {
+ return Stream.concat(note.stream(), RetentionChange.noteOnAge(retention == null ? null : retention.maxAge()).stream()).reduce((a, b) -> a + " " + b);
+}
+
+/** Returns the request that asks a broker for this configuration. */
   static TopicChangeRequest of(TopicConfig topic) {
     return new TopicChangeRequest(
         null,

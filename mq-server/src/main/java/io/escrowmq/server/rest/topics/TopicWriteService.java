@@ -69,7 +69,7 @@ final class TopicWriteService {
             },
             placement(request)));
     TopicConfig topic = ReadableQueues.includingWritable(created);
-    return new Update(false, topic, readQueuesNote(request, topic));
+    return new Update(false, topic, request.withWarning(readQueuesNote(request, topic)));
   }
 
   private static Optional<String> readQueuesNote(TopicChangeRequest request, TopicConfig result) {
@@ -142,7 +142,7 @@ final class TopicWriteService {
     }
     Optional<String> placement = previewer.placementNote(edit, before);
     TopicChanges.Effect effect = apply(edit, options);
-    Optional<String> note = effect.note().or(() -> readQueuesNote(request, effect.topic()));
+    Optional<String> note = request.withWarning(effect.note().or(() -> readQueuesNote(request, effect.topic())));
     return new Update(
         !before.isEmpty(),
         effect.topic(),
