@@ -28,7 +28,12 @@ public final class DestructiveRequestCheck {
   /** The parameter with which HTTP libraries bypass caches. */
   private static final String CACHE_BUSTER = "_";
 
-  private final Set<String> queryNames;
+  private static final Set<String> CONSENTS = Set.of("confirm", "force", "yes");
+
+/** The parameter that every route takes for the audit log. */
+public static final String REASON = "reason";
+
+private final Set<String> queryNames;
   private final Map<String, Class<?>> members = new HashMap<>();
   private final boolean takesBody;
   private final boolean destructive;
@@ -57,8 +62,12 @@ public final class DestructiveRequestCheck {
     return destructive || !takesBody;
   }
 
-  /** Throws an {@link ApiException} unless the route honours the whole request. */
-  public void check(Map<String, String[]> query, byte[] body) {
+  /**
+ * Throws an {@link ApiException} unless the route honours the whole request.
+ *
+ * @return the reason in a body that the route does not read, for the caller to pass on as a query parameter
+ */
+public Optional<String> check(Map<String, String[]> query, byte[] body) {
     JsonNode json;
     try {
       json = JsonRequests.MAPPER.readTree(body);
@@ -67,21 +76,21 @@ public final class DestructiveRequestCheck {
       json = JsonRequests.MAPPER.getNodeFactory().stringNode("malformed");
     }
     if (!takesBody) {
-      refuseBody(json);
+      refuseBody(json, query);
     }
     if (destructive) {
       for (Map.Entry<String, String[]> parameter : query.entrySet()) {
         checkParameter(parameter.getKey(), List.of(parameter.getValue()), json);
       }
       refuseEmptyMembers(json);
-    }
+    } return json.path(REASON).stringValueOpt().filter(_ -> !takesBody && !query.containsKey(REASON));
   }
 
-  private void refuseBody(JsonNode body) {
+  private void refuseBody(JsonNode body, Map<String, String[]> query) {
     for (Map.Entry<String, JsonNode> member : body.properties()) {
       String name = member.getKey();
       if ((destructive || isSafeguard(name))
-          && !isSwitchedOff(name, member.getValue().toString())) {
+          && !isHonoured(name, member.getValue(), query)) {
         throw refusal("This route does not take '" + name + "' in the body", placeOf(name));
       }
     }
@@ -90,7 +99,15 @@ public final class DestructiveRequestCheck {
     }
   }
 
-  private void checkParameter(String name, List<String> values, JsonNode body) {
+  private boolean isHonoured(String name, JsonNode member, Map<String, String[]> query) {
+ String[] values = queryNames.contains(name) ? query.get(name) : null;
+ return name.equals(REASON) || member.isNull() || isSwitchedOff(name, member.toString()) || isConsent(name, member.toString()) || (values != null && repeatsMember(values[0], member));
+}
+
+/** Ignoring a caller's consent can only narrow the request. */
+private static boolean isConsent(String name, String value) { return CONSENTS.contains(name) && value.equalsIgnoreCase("true"); }
+
+private void checkParameter(String name, List<String> values, JsonNode body) {
     if (isSafeguard(name) && Set.copyOf(values).size() > 1) {
       throw refusal("The query parameter '" + name + "' has several values", "Give one value.");
     }
@@ -98,7 +115,7 @@ public final class DestructiveRequestCheck {
       return;
     }
     for (String value : values) {
-      if (!isSwitchedOff(name, value) && !repeatsMember(value, body.path(name))) {
+      if (!isSwitchedOff(name, value) && !isConsent(name, value) && !repeatsMember(value, body.path(name))) {
         QueryParameterCheck.refuseMisspelling(name, queryNames);
         throw refusal("This route has no query parameter '" + name + "'", placeOf(name));
       }

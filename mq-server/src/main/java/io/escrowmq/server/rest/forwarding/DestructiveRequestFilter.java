@@ -1,5 +1,7 @@
 package io.escrowmq.server.rest.forwarding;
 
+import java.util.LinkedHashMap;
+import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.DestructiveRequestCheck;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ReadListener;
@@ -56,7 +58,11 @@ final class DestructiveRequestFilter extends OncePerRequestFilter {
       return;
     }
     byte[] body = request.getInputStream().readAllBytes();
-    check.get().check(request.getParameterMap(), body);
+    Map<String, String[]> parameters = new LinkedHashMap<>(request.getParameterMap());
+check.get().check(parameters, body).ifPresent(reason -> {
+ new RestCaller(request).recordReason(reason);
+ parameters.put(DestructiveRequestCheck.REASON, new String[] {reason});
+});
     ServletInputStream copy = new BufferedBody(body);
     chain.doFilter(
         new HttpServletRequestWrapper(request) {
@@ -64,6 +70,8 @@ final class DestructiveRequestFilter extends OncePerRequestFilter {
           public ServletInputStream getInputStream() {
             return copy;
           }
+
+@Override public Map<String, String[]> getParameterMap() { return parameters; }
         },
         response);
   }

@@ -164,6 +164,8 @@ final class RouteResolverTest {
           DELETE | topics/t | queue=1 | | queue
           DELETE | topics/t | preview=false&preview=true | | several values
           DELETE | groups/g | | {"expected":0} | expected
+          DELETE | groups/g | expected=5 | {"expected":0} | expected
+          DELETE | groups/g | force=false | | force
           DELETE | delayed/1 | | {"dryRun":true} | dryRun
           POST | links/topics/t/release | | {"preview":true} | preview
           POST | groups/g/offset-resets | queue=1 | {"topic":"t"} | queue
@@ -185,6 +187,8 @@ final class RouteResolverTest {
           """
           DELETE | topics/t | expected=0&reason=&broker=b&dryRun=false&_=17 | ''
           DELETE | topics/t | preview=true | {}
+          DELETE | topics/t | expected=0 | {"expected":0,"confirm":true,"reason":"retired"}
+          DELETE | groups/g | force=true | {"expected":null}
           POST | groups/g/offset-resets | queue=1 | {"queue":1,"reason":""}
           POST | dead-letters/g/purges | | {"all":{}}
           POST | dead-letters/g/purges | | {"all"
