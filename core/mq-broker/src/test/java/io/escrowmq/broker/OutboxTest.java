@@ -376,28 +376,32 @@ final class OutboxTest {
 
     assertThat(outboxes().admin().resend("bank", List.of("A", "A"))).contains(1L);
     OutboxReport.Resend first = reportRejected(0).orElseThrow();
-    fixture.restart(); assertThat(reportRejected(0)).contains(first);
+    fixture.restart();
+    assertThat(reportRejected(0)).contains(first);
     assertThat(outboxes().admin().resend("bank", List.of("B"))).contains(1L);
     OutboxReport.Resend second = reportRejected(first.id()).orElseThrow();
 
     assertThat(second.messageIds()).containsExactly("A", "B");
-    assertThat(reportRejected(second.id())).isEmpty(); fixture.restart(); assertThat(reportRejected(0)).isEmpty();
+    assertThat(reportRejected(second.id())).isEmpty();
+    fixture.restart();
+    assertThat(reportRejected(0)).isEmpty();
     var query =
         new AuditLog.Query(0, Long.MAX_VALUE, "", "outbox.resend", "", 10, Optional.empty());
     assertThat(fixture.broker.operations().auditLog().entries(query).entries()).hasSize(2);
   }
 
   @Test
-void aRestartedBrokerDoesNotAnswerAResendFromItsStoredReport() {
-get(outboxes().claim(FIRST));
-get(outboxes().report(FIRST, OutboxReport.NONE));
-assertThat(outboxes().admin().resend("bank", List.of())).contains(0L);
-assertThat(reportRejected(0)).isEmpty();
-fixture.restart();
-assertThatThrownBy(() -> outboxes().admin().resend("bank", List.of())).hasMessageContaining("has not listed");
-}
+  void aRestartedBrokerDoesNotAnswerAResendFromItsStoredReport() {
+    get(outboxes().claim(FIRST));
+    get(outboxes().report(FIRST, OutboxReport.NONE));
+    assertThat(outboxes().admin().resend("bank", List.of())).contains(0L);
+    assertThat(reportRejected(0)).isEmpty();
+    fixture.restart();
+    assertThatThrownBy(() -> outboxes().admin().resend("bank", List.of()))
+        .hasMessageContaining("has not listed");
+  }
 
-@Test
+  @Test
   void aResendThatNoRelayWouldExecuteIsRefused() {
     assertThat(outboxes().admin().resend("bank", List.of())).isEmpty();
     get(outboxes().claim(FIRST));

@@ -30,10 +30,10 @@ public final class DestructiveRequestCheck {
 
   private static final Set<String> CONSENTS = Set.of("confirm", "force", "yes");
 
-/** The parameter that every route takes for the audit log. */
-public static final String REASON = "reason";
+  /** The parameter that every route takes for the audit log. */
+  public static final String REASON = "reason";
 
-private final Set<String> queryNames;
+  private final Set<String> queryNames;
   private final Map<String, Class<?>> members = new HashMap<>();
   private final boolean takesBody;
   private final boolean destructive;
@@ -63,11 +63,12 @@ private final Set<String> queryNames;
   }
 
   /**
- * Throws an {@link ApiException} unless the route honours the whole request.
- *
- * @return the reason in a body that the route does not read, for the caller to pass on as a query parameter
- */
-public Optional<String> check(Map<String, String[]> query, byte[] body) {
+   * Throws an {@link ApiException} unless the route honours the whole request.
+   *
+   * @return the reason in a body that the route does not read, for the caller to pass on as a query
+   *     parameter
+   */
+  public Optional<String> check(Map<String, String[]> query, byte[] body) {
     JsonNode json;
     try {
       json = JsonRequests.MAPPER.readTree(body);
@@ -83,14 +84,14 @@ public Optional<String> check(Map<String, String[]> query, byte[] body) {
         checkParameter(parameter.getKey(), List.of(parameter.getValue()), json);
       }
       refuseEmptyMembers(json);
-    } return json.path(REASON).stringValueOpt().filter(_ -> !takesBody && !query.containsKey(REASON));
+    }
+    return json.path(REASON).stringValueOpt().filter(_ -> !takesBody && !query.containsKey(REASON));
   }
 
   private void refuseBody(JsonNode body, Map<String, String[]> query) {
     for (Map.Entry<String, JsonNode> member : body.properties()) {
       String name = member.getKey();
-      if ((destructive || isSafeguard(name))
-          && !isHonoured(name, member.getValue(), query)) {
+      if ((destructive || isSafeguard(name)) && !isHonoured(name, member.getValue(), query)) {
         throw refusal("This route does not take '" + name + "' in the body", placeOf(name));
       }
     }
@@ -100,14 +101,20 @@ public Optional<String> check(Map<String, String[]> query, byte[] body) {
   }
 
   private boolean isHonoured(String name, JsonNode member, Map<String, String[]> query) {
- String[] values = queryNames.contains(name) ? query.get(name) : null;
- return name.equals(REASON) || member.isNull() || isSwitchedOff(name, member.toString()) || isConsent(name, member.toString()) || (values != null && repeatsMember(values[0], member));
-}
+    String[] values = queryNames.contains(name) ? query.get(name) : null;
+    return name.equals(REASON)
+        || member.isNull()
+        || isSwitchedOff(name, member.toString())
+        || isConsent(name, member.toString())
+        || (values != null && repeatsMember(values[0], member));
+  }
 
-/** Ignoring a caller's consent can only narrow the request. */
-private static boolean isConsent(String name, String value) { return CONSENTS.contains(name) && value.equalsIgnoreCase("true"); }
+  /** Ignoring a caller's consent can only narrow the request. */
+  private static boolean isConsent(String name, String value) {
+    return CONSENTS.contains(name) && value.equalsIgnoreCase("true");
+  }
 
-private void checkParameter(String name, List<String> values, JsonNode body) {
+  private void checkParameter(String name, List<String> values, JsonNode body) {
     if (isSafeguard(name) && Set.copyOf(values).size() > 1) {
       throw refusal("The query parameter '" + name + "' has several values", "Give one value.");
     }
@@ -115,7 +122,9 @@ private void checkParameter(String name, List<String> values, JsonNode body) {
       return;
     }
     for (String value : values) {
-      if (!isSwitchedOff(name, value) && !isConsent(name, value) && !repeatsMember(value, body.path(name))) {
+      if (!isSwitchedOff(name, value)
+          && !isConsent(name, value)
+          && !repeatsMember(value, body.path(name))) {
         QueryParameterCheck.refuseMisspelling(name, queryNames);
         throw refusal("This route has no query parameter '" + name + "'", placeOf(name));
       }

@@ -54,7 +54,12 @@ public record RetentionChange(
       changed.remove(TopicAttributes.MIN_COMPACTION_LAG_MS);
       changed.remove(TopicAttributes.DELETE_RETENTION_MS);
     }
-    set(changed, TopicAttributes.RESERVE_TIME, "retention", maxAge, it -> hours(it.toLowerCase(Locale.ROOT)));
+    set(
+        changed,
+        TopicAttributes.RESERVE_TIME,
+        "retention",
+        maxAge,
+        it -> hours(it.toLowerCase(Locale.ROOT)));
     set(changed, TopicAttributes.RETENTION_BYTES, "size limit", maxSize, RetentionChange::bytes);
     set(
         changed,
@@ -78,11 +83,15 @@ public record RetentionChange(
   }
 
   /** Warns about a valid age such as {@code 120M}, which released scripts may use for minutes. */
-public static Optional<String> noteOnAge(@Nullable String maxAge) {
- return Optional.ofNullable(maxAge).filter(DurationParser::canMeanMonths).map(it -> "The retention %s means minutes, not months: messages are deleted after %s. For months, write days, as in 90d.".formatted(it.strip(), RetentionView.format(DurationParser.parse(it))));
-}
+  public static Optional<String> noteOnAge(@Nullable String maxAge) {
+    return Optional.ofNullable(maxAge)
+        .filter(DurationParser::canMeanMonths)
+        .map(it ->
+            "The retention %s means minutes, not months: messages are deleted after %s. For months, write days, as in 90d."
+                .formatted(it.strip(), RetentionView.format(DurationParser.parse(it))));
+  }
 
-static void set(
+  static void set(
       Map<String, String> attributes,
       String attribute,
       String label,

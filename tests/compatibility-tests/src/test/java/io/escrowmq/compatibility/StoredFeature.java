@@ -113,7 +113,8 @@ interface StoredFeature {
     features.addAll(
         List.of(
             new StoredOutbox(clients),
-            new StoredOutboxBatches(clients), new StoredOutboxResend(clients),
+            new StoredOutboxBatches(clients),
+            new StoredOutboxResend(clients),
             new StoredCheckpoints(clients),
             new StoredPause(clients),
             new StoredRecoveryEvent(clients),

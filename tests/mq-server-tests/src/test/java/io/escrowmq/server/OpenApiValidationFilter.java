@@ -8,6 +8,7 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,9 +16,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.stream.Stream;
 import org.springframework.core.Ordered;
 import org.springframework.http.server.PathContainer;
 import org.springframework.web.filter.OncePerRequestFilter;
+import org.springframework.web.util.ContentCachingRequestWrapper;
 import org.springframework.web.util.ContentCachingResponseWrapper;
 import org.springframework.web.util.pattern.PathPattern;
 import org.springframework.web.util.pattern.PathPatternParser;
@@ -27,11 +30,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Compares each response of a server with the OpenAPI document: status, media type and body. An
- * undeclared member is a violation. The body of a streamed response is not checked.
+ * undeclared member is a violation. The body of a streamed response is not checked. An accepted
+ * request must have its required members.
  */
 final class OpenApiValidationFilter extends OncePerRequestFilter implements Ordered {
 
   private static final String DOCUMENT_ID = "urn:escrowmq:openapi";
+  private static final int MAX_REQUEST_BYTES = 1 << 16;
   private static final JsonMapper JSON = new JsonMapper();
   private static final JsonNode DOCUMENT = strictDocument();
   private static final List<PathPattern> PATHS =
@@ -88,7 +93,12 @@ final class OpenApiValidationFilter extends OncePerRequestFilter implements Orde
       check(operation, response, new byte[0]);
     } else {
       ContentCachingResponseWrapper cached = new ContentCachingResponseWrapper(response);
-      chain.doFilter(request, cached);
+      ContentCachingRequestWrapper read =
+          new ContentCachingRequestWrapper(request, MAX_REQUEST_BYTES);
+      chain.doFilter(read, cached);
+      if (cached.getStatus() < 300) {
+        checkRequest(operation, read.getContentAsByteArray());
+      }
       check(operation, cached, cached.getContentAsByteArray());
       cached.copyBodyToResponse();
     }
@@ -105,6 +115,20 @@ final class OpenApiValidationFilter extends OncePerRequestFilter implements Orde
                 .path(request.getMethod().toLowerCase(Locale.ROOT)))
         .filter(JsonNode::isObject)
         .findFirst();
+  }
+
+  private void checkRequest(JsonNode operation, byte[] body) {
+    JsonNode schema = operation.at("/requestBody/content/application~1json/schema");
+    if (!schema.has("$ref") || body.length == 0 || body.length >= MAX_REQUEST_BYTES) {
+      return;
+    }
+    // Finds the names in any character encoding, including UTF-16.
+    String text = new String(body, StandardCharsets.ISO_8859_1).replace("\0", "");
+    Stream.of(schema, DOCUMENT.at(schema.path("$ref").asString().substring(1)))
+        .flatMap(it -> it.path("required").valueStream())
+        .filter(it -> !text.contains(it.toString()))
+        .forEach(it ->
+            violations.add(operation.path("operationId").asString() + ": accepted without " + it));
   }
 
   private void check(JsonNode operation, HttpServletResponse response, byte[] body) {

@@ -165,9 +165,11 @@ final class OffsetResetFences {
   }
 
   /** A member that has just left can still send its last commit. */
-private boolean mayCommit(String group) { return consumers.online(group) || !consumers.modes().activeTopics(group).isEmpty(); }
+  private boolean mayCommit(String group) {
+    return consumers.online(group) || !consumers.modes().activeTopics(group).isEmpty();
+  }
 
-/** Whether a commit takes effect. Does not block. */
+  /** Whether a commit takes effect. Does not block. */
   boolean acceptsCommit(String group, QueueId queue, long offset) {
     Reader reader = new Reader(group, queue, WHOLE_GROUP);
     Fence fence = fences.get(reader);
@@ -178,9 +180,7 @@ private boolean mayCommit(String group) { return consumers.online(group) || !con
     boolean reconnecting = fence.restored() && time.steadyMs() - startedMs < RECONNECT_TIMEOUT_MS;
     // If no consumer pulls, the commit comes from an operator's tool.
     boolean pulls =
-        (reconnecting
-                || mayCommit(group))
-            && !consumers.modes().lastPopped(group, queue.topic());
+        (reconnecting || mayCommit(group)) && !consumers.modes().lastPopped(group, queue.topic());
     if (pulls && !progress) {
       return false;
     }

@@ -99,7 +99,8 @@ public final class ConsumeModeTracker {
   /** Counts a recorded pull as open until its answer, which this method returns, is complete. */
   public <T> CompletionStage<T> track(PullRequest pull, CompletionStage<T> answer) {
     // The derived stage would wrap a failure.
-var _ = track(pull.consumerGroup(), pull.queue().topic(), pull.connection(), answer); return answer;
+    var _ = track(pull.consumerGroup(), pull.queue().topic(), pull.connection(), answer);
+    return answer;
   }
 
   private <T> CompletionStage<T> track(

@@ -4,19 +4,16 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxReport.RejectedRow;
-import io.escrowmq.spi.protocol.outbox.OutboxReport.Resend;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * The rejected rows that relays have listed. They are kept only in memory, because the rows stay in the application's table and every report lists
- * them again. Thread-safe.
+ * The rejected rows that relays have listed. They are kept only in memory, because the rows stay in
+ * the application's table and every report lists them again. Thread-safe.
  */
 final class RejectedRowRegistry {
 
@@ -24,16 +21,17 @@ final class RejectedRowRegistry {
   private static final int MAX_ROWS = 20_000;
 
   private final Map<String, List<RejectedRow>> rowsBySource = new HashMap<>();
-  
 
   /** Replaces a source's rows. */
-synchronized void onReport(String source, OutboxReport report) {
-rowsBySource.remove(source);
-if (!report.rejected().isEmpty()) {
-int room = MAX_ROWS - rowsBySource.values().stream().mapToInt(List::size).sum();
-rowsBySource.put(source, report.rejected().stream().limit(room).toList());
-} else if (report.rejectedRows() == 0) { rowsBySource.put(source, List.of()); }
-}
+  synchronized void onReport(String source, OutboxReport report) {
+    rowsBySource.remove(source);
+    if (!report.rejected().isEmpty()) {
+      int room = MAX_ROWS - rowsBySource.values().stream().mapToInt(List::size).sum();
+      rowsBySource.put(source, report.rejected().stream().limit(room).toList());
+    } else if (report.rejectedRows() == 0) {
+      rowsBySource.put(source, List.of());
+    }
+  }
 
   synchronized List<RejectedRow> rowsOf(String source) {
     return rowsBySource.getOrDefault(source, List.of());
@@ -49,7 +47,7 @@ rowsBySource.put(source, report.rejected().stream().limit(room).toList());
           "Start the application, and repeat the request.");
     }
     // The stored report of a restarted broker can be older than the rejection.
-if (!rowsBySource.containsKey(source)) {
+    if (!rowsBySource.containsKey(source)) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "the relay of outbox " + source + " has not listed its rejected rows",
@@ -68,7 +66,6 @@ if (!rowsBySource.containsKey(source)) {
 
   synchronized void remove(String source) {
     rowsBySource.remove(source);
-    
   }
 
   Set<String> idsOf(String source) {

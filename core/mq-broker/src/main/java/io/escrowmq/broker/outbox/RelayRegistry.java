@@ -40,7 +40,8 @@ public final class RelayRegistry implements OutboxAdmin {
   private final TimeSource time;
   private final Map<String, Relay> relays = new ConcurrentHashMap<>();
   private final Map<String, Long> reportedMsByPosition = new ConcurrentHashMap<>();
-  private final RejectedRowRegistry rejectedRows = new RejectedRowRegistry(); private final PendingResends resends;
+  private final RejectedRowRegistry rejectedRows = new RejectedRowRegistry();
+  private final PendingResends resends;
 
   /** The times are those of {@link TimeSource#steadyMs}. */
   private record Relay(ReportRow row, WakeSignal signal, long heardMs, long nextPersistMs) {}
@@ -49,7 +50,8 @@ public final class RelayRegistry implements OutboxAdmin {
   public RelayRegistry(Storage storage, StoredAuditLog audit, TimeSource time) {
     this.storage = storage;
     this.audit = audit;
-    this.time = time; this.resends = new PendingResends(storage, time);
+    this.time = time;
+    this.resends = new PendingResends(storage, time);
     long nowMs = time.steadyMs();
     for (TableRow row : TableScan.all(storage.tables(), ReportRow.TABLE)) {
       relays.put(
@@ -200,7 +202,11 @@ public final class RelayRegistry implements OutboxAdmin {
     if (rows > 0) {
       Map<String, ?> details =
           Map.of("rows", rows, "ids", messageIds.isEmpty() ? "all" : String.join(",", messageIds));
-      resends.add(source, messageIds, rejectedRows.idsOf(source), audit.record("outbox.resend", source, Map.of(), details));
+      resends.add(
+          source,
+          messageIds,
+          rejectedRows.idsOf(source),
+          audit.record("outbox.resend", source, Map.of(), details));
     }
     return rows;
   }
@@ -265,10 +271,12 @@ public final class RelayRegistry implements OutboxAdmin {
         storage,
         WriteBatch.of(
             new Mutation.Delete(ReportRow.TABLE, Bytes.utf8(source)),
-            ResendRow.delete(source), audit.record("outbox.dismiss", source, before, Map.of())),
+            ResendRow.delete(source),
+            audit.record("outbox.dismiss", source, before, Map.of())),
         () -> {
           relays.remove(source);
-          rejectedRows.remove(source); resends.onDeleted(source);
+          rejectedRows.remove(source);
+          resends.onDeleted(source);
         });
     reportedMsByPosition.keySet().removeIf(key -> PositionRow.sourceOf(key).equals(source));
     return true;

@@ -59,7 +59,7 @@ public final class ReadableQueues {
   }
 
   /** Returns the configuration with at least this number of read queues. */
-public static TopicConfig atLeast(TopicConfig topic, int readQueues) {
+  public static TopicConfig atLeast(TopicConfig topic, int readQueues) {
     return new TopicConfig(
         topic.name(),
         Math.max(readQueues, topic.readQueues()),

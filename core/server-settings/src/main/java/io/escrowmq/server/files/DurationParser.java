@@ -79,9 +79,11 @@ public final class DurationParser {
   }
 
   /** Whether the text has only the unit {@code M}, which {@link #parse} reads as minutes. */
-public static boolean canMeanMonths(String text) { return TextFileReader.strip(text).matches("\\+?\\d+\\s*M"); }
+  public static boolean canMeanMonths(String text) {
+    return TextFileReader.strip(text).matches("\\+?\\d+\\s*M");
+  }
 
-private static Duration sum(String plain) {
+  private static Duration sum(String plain) {
     Duration sum = Duration.ZERO;
     int smallest = -1;
     Matcher part = PART.matcher(plain.startsWith("+") ? plain.substring(1) : plain);

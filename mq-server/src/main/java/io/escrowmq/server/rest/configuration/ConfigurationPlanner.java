@@ -84,7 +84,10 @@ final class ConfigurationPlanner {
                   String name = section.normalize(written);
                   value.requireFirst(seen.put(name, value));
                   Optional<CatalogObject<T>> stored = Optional.ofNullable(remaining.remove(name));
-                  T _ = section.parse(name, value, stored.map(CatalogObject::value)); section.warning(value).ifPresent(it -> notes.add(section.key() + "/" + name + ": " + it));
+                  T _ = section.parse(name, value, stored.map(CatalogObject::value));
+                  section
+                      .warning(value)
+                      .ifPresent(it -> notes.add(section.key() + "/" + name + ": " + it));
                   Optional<Set<Integer>> brokers = brokersOf(value);
                   if (brokers.isEmpty() || !Collections.disjoint(brokers.get(), shards)) {
                     planUpdate(
@@ -161,13 +164,14 @@ final class ConfigurationPlanner {
     }
   }
 
-  private static <T> Operation<T> estimated(ConfigurationSection<T> section, ListedObject<T> object, Map<Integer, T> wanted) {
- Map<Integer, T> result = new TreeMap<>(wanted);
- result.replaceAll((shard, it) -> section.estimateResult(it, object.storedOn(shard)));
- return unvalidated(result);
-}
+  private static <T> Operation<T> estimated(
+      ConfigurationSection<T> section, ListedObject<T> object, Map<Integer, T> wanted) {
+    Map<Integer, T> result = new TreeMap<>(wanted);
+    result.replaceAll((shard, it) -> section.estimateResult(it, object.storedOn(shard)));
+    return unvalidated(result);
+  }
 
-private static <T> Operation<T> unvalidated(Map<Integer, T> result) {
+  private static <T> Operation<T> unvalidated(Map<Integer, T> result) {
     return new Operation<>(
         result,
         result.isEmpty(),

@@ -65,11 +65,15 @@ interface ConfigurationSection<T> {
 
   T parse(String name, YamlValue value, Optional<T> stored);
 
-/** Warns about a valid entry that may not mean what its author expects. */
-default Optional<String> warning(YamlValue value) { return Optional.empty(); }
+  /** Warns about a valid entry that may not mean what its author expects. */
+  default Optional<String> warning(YamlValue value) {
+    return Optional.empty();
+  }
 
-/** Returns the settings that a change results in, as far as they are known without a preview. */
-default T estimateResult(T wanted, Optional<T> stored) { return wanted; }
+  /** Returns the settings that a change results in, as far as they are known without a preview. */
+  default T estimateResult(T wanted, Optional<T> stored) {
+    return wanted;
+  }
 
   /** Adds the parts of a stored object that the file omits, and that only pruning may delete. */
   default T withUnlisted(T stored, T listed) {

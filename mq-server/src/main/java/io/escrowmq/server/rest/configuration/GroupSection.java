@@ -213,20 +213,30 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
           "group " + name + " belongs to a link, a stream application or an SQL job",
           "Remove the group from the file.");
     }
-    boolean keepsLess = object.stored().entrySet().stream().anyMatch(it -> wanted.containsKey(it.getKey()) && keepsLess(it.getValue(), group));
-return Operation.update(wanted, keepsLess,
+    boolean keepsLess =
+        object.stored().entrySet().stream()
+            .anyMatch(it -> wanted.containsKey(it.getKey()) && keepsLess(it.getValue(), group));
+    return Operation.update(
+        wanted,
+        keepsLess,
         object.brokers().isPresent()
             ? new ConfigurationEdit.GroupOverride(group, wanted.keySet())
             : ConfigurationEdit.put(CatalogKind.GROUP, name, group));
   }
 
   private static boolean keepsLess(GroupConfig stored, GroupConfig wanted) {
- GroupRetentionPolicy before = GroupRetentionPolicy.of(stored);
- GroupRetentionPolicy after = GroupRetentionPolicy.of(GroupRetentionPolicy.inherit(wanted, stored));
- return (before.keepsUnfinished() && !after.keepsUnfinished()) || after.deadLetterMinAge().orElse(Duration.ZERO).compareTo(before.deadLetterMinAge().orElse(Duration.ZERO)) < 0;
-}
+    GroupRetentionPolicy before = GroupRetentionPolicy.of(stored);
+    GroupRetentionPolicy after =
+        GroupRetentionPolicy.of(GroupRetentionPolicy.inherit(wanted, stored));
+    return (before.keepsUnfinished() && !after.keepsUnfinished())
+        || after
+                .deadLetterMinAge()
+                .orElse(Duration.ZERO)
+                .compareTo(before.deadLetterMinAge().orElse(Duration.ZERO))
+            < 0;
+  }
 
-@Override
+  @Override
   public Operation<GroupConfig> planDeletion(CatalogObject<GroupConfig> stored) {
     String name = stored.name();
     GroupWriteService groups = new GroupWriteService(scope);

@@ -1,12 +1,12 @@
 package io.escrowmq.server.rest.configuration;
 
-import io.escrowmq.broker.topics.ReadableQueues;
 import static io.escrowmq.server.rest.configuration.ConfigurationSection.putUnless;
 
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.ReadableQueues;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.broker.topics.TopicChangeService;
 import io.escrowmq.server.rest.ApiException;
@@ -204,15 +204,18 @@ final class TopicSection implements ConfigurationSection<TopicConfig> {
   }
 
   @Override
-public Optional<String> warning(YamlValue value) { return value.find("retention").flatMap(it -> RetentionChange.noteOnAge(it.text())); }
+  public Optional<String> warning(YamlValue value) {
+    return value.find("retention").flatMap(it -> RetentionChange.noteOnAge(it.text()));
+  }
 
-/** Assumes that the present read queues have messages. */
-@Override
-public TopicConfig estimateResult(TopicConfig wanted, Optional<TopicConfig> stored) {
- return ReadableQueues.atLeast(ReadableQueues.includingWritable(wanted), stored.map(TopicConfig::readQueues).orElse(0));
-}
+  /** Assumes that the present read queues have messages. */
+  @Override
+  public TopicConfig estimateResult(TopicConfig wanted, Optional<TopicConfig> stored) {
+    return ReadableQueues.atLeast(
+        ReadableQueues.includingWritable(wanted), stored.map(TopicConfig::readQueues).orElse(0));
+  }
 
-private static Map<String, String> attributes(YamlValue topic) {
+  private static Map<String, String> attributes(YamlValue topic) {
     Map<String, String> raw = topic.textsByName("attributes");
     Map<String, String> attributes = new HashMap<>(raw);
     topic

@@ -1,8 +1,7 @@
 package io.escrowmq.server.rest.forwarding;
 
-import java.util.LinkedHashMap;
-import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.DestructiveRequestCheck;
+import io.escrowmq.server.rest.RestCaller;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletException;
@@ -12,6 +11,7 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -59,10 +59,13 @@ final class DestructiveRequestFilter extends OncePerRequestFilter {
     }
     byte[] body = request.getInputStream().readAllBytes();
     Map<String, String[]> parameters = new LinkedHashMap<>(request.getParameterMap());
-check.get().check(parameters, body).ifPresent(reason -> {
- new RestCaller(request).recordReason(reason);
- parameters.put(DestructiveRequestCheck.REASON, new String[] {reason});
-});
+    check
+        .get()
+        .check(parameters, body)
+        .ifPresent(reason -> {
+          new RestCaller(request).recordReason(reason);
+          parameters.put(DestructiveRequestCheck.REASON, new String[] {reason});
+        });
     ServletInputStream copy = new BufferedBody(body);
     chain.doFilter(
         new HttpServletRequestWrapper(request) {
@@ -71,7 +74,10 @@ check.get().check(parameters, body).ifPresent(reason -> {
             return copy;
           }
 
-@Override public Map<String, String[]> getParameterMap() { return parameters; }
+          @Override
+          public Map<String, String[]> getParameterMap() {
+            return parameters;
+          }
         },
         response);
   }

@@ -1,7 +1,5 @@
 package io.escrowmq.server.rest.topics;
 
-import java.util.stream.Stream;
-import java.util.Optional;
 import static java.util.Objects.requireNonNullElse;
 
 import io.escrowmq.broker.topics.TopicAttributes;
@@ -11,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,11 +60,14 @@ record TopicChangeRequest(
   }
 
   /** Adds the warning about this request's retention, if any, to the note of its result. */
-Optional<String> withWarning(Optional<String> note) {
- return Stream.concat(note.stream(), RetentionChange.noteOnAge(retention == null ? null : retention.maxAge()).stream()).reduce((a, b) -> a + " " + b);
-}
+  Optional<String> withWarning(Optional<String> note) {
+    return Stream.concat(
+            note.stream(),
+            RetentionChange.noteOnAge(retention == null ? null : retention.maxAge()).stream())
+        .reduce((a, b) -> a + " " + b);
+  }
 
-/** Returns the request that asks a broker for this configuration. */
+  /** Returns the request that asks a broker for this configuration. */
   static TopicChangeRequest of(TopicConfig topic) {
     return new TopicChangeRequest(
         null,

@@ -142,7 +142,8 @@ final class TopicWriteService {
     }
     Optional<String> placement = previewer.placementNote(edit, before);
     TopicChanges.Effect effect = apply(edit, options);
-    Optional<String> note = request.withWarning(effect.note().or(() -> readQueuesNote(request, effect.topic())));
+    Optional<String> note =
+        request.withWarning(effect.note().or(() -> readQueuesNote(request, effect.topic())));
     return new Update(
         !before.isEmpty(),
         effect.topic(),

@@ -241,24 +241,45 @@ final class ConfigurationPlannerTest {
 
   @Test
   void aGroupKeepsLessOnlyAfterAConfirmation() {
-apply("groups: {g: {keep-unfinished: true, dead-letter-retention: 90d}}");
-assertThat(List.of("keep-unfinished: false", "dead-letter-retention: 9d", "dead-letter-retention: default", "dead-letter-retention: 91d", "max-retries: 1"))
- .map(it -> plan("groups: {g: {" + it + "}}", false).preview().changes().getFirst().needsConfirmation()).containsExactly(true, true, true, false, false);
-}
+    apply("groups: {g: {keep-unfinished: true, dead-letter-retention: 90d}}");
+    assertThat(
+            List.of(
+                "keep-unfinished: false",
+                "dead-letter-retention: 9d",
+                "dead-letter-retention: default",
+                "dead-letter-retention: 91d",
+                "max-retries: 1"))
+        .map(it ->
+            plan("groups: {g: {" + it + "}}", false)
+                .preview()
+                .changes()
+                .getFirst()
+                .needsConfirmation())
+        .containsExactly(true, true, true, false, false);
+  }
 
-@Test
-void aReadOnlyDiffAcceptsQueuesThatStayReadable() {
-apply("topics: {orders: {queues: 4}}");
-send("orders", 3);
-String file = "topics: {orders: {queues: 1}, rates: {queues: 4, read-queues: 2}}";
-apply(file);
-assertThat(ConfigurationPlanner.readOnly(scope(), false).plan(file, sections()).preview().changes()).isEmpty();
-}
+  @Test
+  void aReadOnlyDiffAcceptsQueuesThatStayReadable() {
+    apply("topics: {orders: {queues: 4}}");
+    send("orders", 3);
+    String file = "topics: {orders: {queues: 1}, rates: {queues: 4, read-queues: 2}}";
+    apply(file);
+    assertThat(
+            ConfigurationPlanner.readOnly(scope(), false)
+                .plan(file, sections())
+                .preview()
+                .changes())
+        .isEmpty();
+  }
 
-@Test
-void aRetentionThatCanMeanMonthsGetsAWarning() {
-assertThat(apply("topics: {t: {retention: 120M}}").notes()).singleElement().asString().contains("not months", "after 2h");
-assertThatThrownBy(() -> apply("groups: {g: {dead-letter-retention: 120M}}")).hasMessageContaining("120M");
+  @Test
+  void aRetentionThatCanMeanMonthsGetsAWarning() {
+    assertThat(apply("topics: {t: {retention: 120M}}").notes())
+        .singleElement()
+        .asString()
+        .contains("not months", "after 2h");
+    assertThatThrownBy(() -> apply("groups: {g: {dead-letter-retention: 120M}}"))
+        .hasMessageContaining("120M");
     apply("topics: {t: {retention: 120m}, u: {retention: 3D, retention-size: 2Gb}}");
     assertThat(export()).contains("retention: 2h", "retention: 3d", "retention-size: 2GB");
   }

@@ -129,7 +129,7 @@ final class ApiDescription {
             "schemas",
             withProblem(),
             "parameters",
-            ordered("broker", broker()),
+            ordered("broker", broker(), "unmask", unmask()),
             "responses",
             ordered("problem", problem()),
             "securitySchemes",
@@ -151,6 +151,18 @@ final class ApiDescription {
         "description",
         "Limits the request to one broker of a cluster. Without it, entries have the member broker,"
             + " and an incomplete response has the list missingBrokers.",
+        "schema",
+        ordered("type", "string"));
+  }
+
+  private static Map<String, Object> unmask() {
+    return ordered(
+        "name",
+        "unmask",
+        "in",
+        "query",
+        "description",
+        "Shows masked fields and withheld errors. The value is the reason for the audit log. Needs the role `UNMASK`.",
         "schema",
         ordered("type", "string"));
   }
@@ -261,21 +273,29 @@ final class ApiDescription {
     List<Object> parameters = new ArrayList<>();
     for (Parameter parameter : method.getParameters()) {
       if (parameter.isAnnotationPresent(RequestBody.class)) {
-        operation.put(
-            "requestBody",
-            ordered("required", true, "content", json(schemas.of(parameter.getAnnotatedType()))));
+        operation.put("requestBody", requestBody(path, parameter));
       } else {
         parameters.addAll(parameters(parameter, comment));
       }
     }
     if (!OF_SERVER.matcher(path).matches()) {
       parameters.add(ordered("$ref", "#/components/parameters/broker"));
+      parameters.add(ordered("$ref", "#/components/parameters/unmask"));
     }
     if (!parameters.isEmpty()) {
       operation.put("parameters", parameters);
     }
     operation.put("responses", responses(verb, path, method));
     return operation;
+  }
+
+  private Map<String, Object> requestBody(String path, Parameter body) {
+    Map<String, Object> schema = new LinkedHashMap<>(schemas.of(body.getAnnotatedType()));
+    if (!RequiredMembers.ofPath(path).isEmpty()) {
+      schema.put("required", RequiredMembers.ofPath(path));
+    }
+    return ordered(
+        "required", body.getAnnotation(RequestBody.class).required(), "content", json(schema));
   }
 
   /** Describes the role that the route requires if authentication is enabled. */

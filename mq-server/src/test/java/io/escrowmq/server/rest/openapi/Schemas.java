@@ -192,7 +192,8 @@ final class Schemas {
       if (said.containsKey(component.getName())) {
         member.put("description", said.get(component.getName()));
       }
-      if (!isNullable(component)) {
+      if (!isNullable(component)
+          || RequiredMembers.ofSchema(nameOf(type)).contains(component.getName())) {
         required.add(component.getName());
       } else if (!leftOut && component.getAnnotation(JsonInclude.class) == null) {
         member = orNull(member);
