@@ -507,7 +507,8 @@ final class ConfigurationPlannerTest {
     apply("groups: {g: {max-retries: 1}}");
     assertThat(export()).contains("keep-unfinished: true", "dead-letter-retention: 90d");
 
-    apply("groups: {g: {keep-unfinished: false, dead-letter-retention: default}}");
+    plan("groups: {g: {keep-unfinished: false, dead-letter-retention: default}}", false)
+        .apply(confirming(Map.of("update groups/g", 0L)), time);
     assertThat(export()).contains("keep-unfinished: false").doesNotContain("letter");
     assertThat(apply(export()).changes()).isEmpty();
     assertThat(isValid("groups: {g: {dead-letter-retention: 5m}}")).isFalse();
