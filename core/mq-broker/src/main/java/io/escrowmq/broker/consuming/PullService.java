@@ -414,12 +414,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       }
       List<Message> readable = pullLimits.readable(pull, batch.messages());
       if (readable.isEmpty()) {
-        if (pull.nextOffset > offset) {
-          // The pull has passed a gap, whose end the consumer must be able to commit.
-          recordServed(pull, pull.nextOffset);
-        } else {
-          changes.served(pull.request, offset);
-        }
+        recordServed(pull, pull.nextOffset); // may have passed a gap
         return bounds;
       }
       FilterResult filterResult = applyFilter(pull, filter, readable, stopNanos);
