@@ -199,6 +199,20 @@ final class FailedMessageStatesTest {
   }
 
   @Test
+  void aClosedLetterDoesNotWaitAfterItsOriginalHasExpired() {
+    deadLetter("a");
+    reset(0);
+    assertThat(popAll()).containsExactly("a");
+    MessageDesk messages = fixture.broker.operations().messageAdmin();
+    Message letter = member.deadLetters().getFirst();
+    assertThat(messages.courses(letter).getFirst().state()).isEqualTo(MessageDesk.State.CONSUMED);
+
+    StoreWrites.atomic(fixture.storage, new Mutation.Trim(ORDERS, 1));
+
+    assertThat(messages.courses(letter).getFirst().state()).isEqualTo(MessageDesk.State.PASSED);
+  }
+
+  @Test
   void aResetEndsLeasedAndWaitingResends() {
     deadLetter("leased", "waiting");
     resend(0, 1);

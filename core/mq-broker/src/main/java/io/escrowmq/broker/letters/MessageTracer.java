@@ -33,6 +33,7 @@ import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldStatus;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -181,38 +182,50 @@ final class MessageTracer {
     }
     List<Message> valid =
         retries.stream().filter(it -> !CancelledRetries.isCancelled(storage.tables(), it)).toList();
-    // An unfinished resend lives as long as its original, but a consumed one can expire before its
-    // letter.
-    boolean resendsHaveEnded =
-        valid.size() < retries.size() || !MessageOrigin.isRetryOrDeadLetter(message.topic());
     Optional<Message> newest =
         Stream.concat(valid.stream(), copies.deadLetters().stream())
             .max(OLDEST_FIRST)
-            .filter(it -> !isClosedLetter(it, resendsHaveEnded));
+            .filter(it -> !isClosedLetter(it));
     if (newest.isPresent()) {
       return new Course(
           group, state(group, message, newest.get()), newest.get().reconsumeTimes(), steps);
     }
-    Course own = traceWithoutRetries(group, originalOf(message));
-    return new Course(
-        group, own.state(), own.attempts(), copies.all().findAny().isEmpty() ? own.steps() : steps);
+    if (copies.all().findAny().isEmpty()) {
+      return traceWithoutRetries(group, message);
+    }
+    Course own =
+        MessageOrigin.isRetryOrDeadLetter(message.topic())
+            ? traceOriginal(group, message)
+            : traceWithoutRetries(group, message);
+    return new Course(group, own.state(), own.attempts(), steps);
   }
 
-  /** Whether a copy is a dead letter that a reset has replayed, or whose resend has ended. */
-  private boolean isClosedLetter(Message copy, boolean resendsHaveEnded) {
+  /** Whether a copy is a dead letter that was resent to its group, or that a reset has replayed. */
+  private boolean isClosedLetter(Message copy) {
     return TopicNames.isDeadLetter(copy.topic())
         && deadLetterAdmin.resends(copy.queueId(), List.of(copy.queueOffset())).values().stream()
-            .anyMatch(it ->
-                (resendsHaveEnded && it.target() == DeadLetterDesk.Target.GROUP)
-                    || it.reason().startsWith(FailedMessageResetter.RESEND_REASON));
+            .anyMatch(it -> it.target() == DeadLetterDesk.Target.GROUP);
   }
 
-  private Message originalOf(Message message) {
-    return OriginalReference.find(storage, message)
-        .filter(it -> it.offset() >= storage.archivedBelow(it.queue()))
-        .flatMap(it -> MessageLookups.at(storage.log(), it.queue(), it.offset()))
-        .filter(it -> it.uniqueKey().equals(message.uniqueKey()))
-        .orElse(message);
+  /**
+   * Traces the original of a closed copy. The evidence of the outcome expires with the original.
+   */
+  private Course traceOriginal(String group, Message copy) {
+    Optional<OriginalReference> original =
+        OriginalReference.find(storage, copy)
+            .filter(it -> it.offset() >= storage.log().bounds(it.queue()).min());
+    try {
+      return original
+          .flatMap(it -> MessageLookups.at(storage.log(), it.queue(), it.offset()))
+          .filter(it -> it.uniqueKey().equals(copy.uniqueKey()))
+          .map(it -> traceWithoutRetries(group, it))
+          .orElse(course(group, State.PASSED));
+    } catch (StorageException e) {
+      if (original.filter(it -> it.offset() < storage.archivedBelow(it.queue())).isEmpty()) {
+        throw e;
+      }
+      return course(group, State.UNKNOWN);
+    }
   }
 
   private State state(String group, Message original, Message last) {
