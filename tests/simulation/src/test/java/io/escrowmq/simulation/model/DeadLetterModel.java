@@ -39,7 +39,7 @@ public final class DeadLetterModel {
     return endOffset;
   }
 
-  boolean isOpen(StoredMessage original) {
+  public boolean isOpen(StoredMessage original) {
     return letters.values().stream().anyMatch(it -> it.original().equals(original) && !it.resent());
   }
 

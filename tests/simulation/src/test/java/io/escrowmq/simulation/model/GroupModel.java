@@ -39,7 +39,10 @@ public final class GroupModel {
   /** The messages that a group that starts at the end may have passed at its start. */
   private final Set<StoredMessage> beforeStart = new HashSet<>();
 
-  /** The deliveries of deleted messages, whose leases still block an ordered queue. */
+  /**
+   * The deliveries of deleted messages and cancelled retries, whose leases still block an ordered
+   * queue.
+   */
   private final List<PendingDelivery> deletedInFlight = new ArrayList<>();
 
   private GroupSpec spec;
@@ -130,7 +133,7 @@ public final class GroupModel {
   public List<SentMessage> unfinished(long nowMs) {
     return Stream.concat(
             pending.stream().filter(it -> !it.retry()),
-            deletedInFlight.stream().filter(it -> it.availableAtMs() > nowMs))
+            deletedInFlight.stream().filter(it -> !it.retry() && it.availableAtMs() > nowMs))
         .map(it -> it.message().sent())
         .toList();
   }
@@ -167,6 +170,9 @@ public final class GroupModel {
       boolean reopened =
           !it.retry() && it.message().offset() < offset && deadLetters.reopen(it.message());
       end(it, reopened ? MessageState.DEAD : MessageState.SKIPPED);
+      if (it.retry() && spec.pops() && it.availableAtMs() > it.copiedAtMs()) {
+        deletedInFlight.add(it);
+      }
     }
     List<StoredMessage> replayed =
         topic.stored().stream().filter(it -> it.queue() == queue && it.offset() >= offset).toList();
@@ -505,6 +511,12 @@ public final class GroupModel {
   /** Whether any delivery of any copy of the message has ended in the state. */
   public boolean hasHadOutcome(StoredMessage message, MessageState state) {
     return allOutcomes.contains(new Outcome(message.id(), state));
+  }
+
+  /** Returns the messages that have a state, including those that the topic has deleted. */
+  public Stream<StoredMessage> messages() {
+    return Stream.concat(outcomes.keySet().stream(), pending.stream().map(PendingDelivery::message))
+        .distinct();
   }
 
   public boolean mayHaveStartedAfter(StoredMessage message) {

@@ -128,7 +128,8 @@ record FindMessages(String key, Pick message) implements Step {
   private static void checkStates(SimulatedBroker broker, LookupMatch match, List<Course> history) {
     if (COPIES.contains(match.state())) {
       GroupModel group = broker.model().group(TopicNames.groupOf(match.topic()));
-      failed(group)
+      group
+          .messages()
           .filter(it -> MessageCatalog.uniqueKey(it.sent()).equals(match.uniqueId()))
           .forEach(it -> HistoryCheck.check(broker, group, it, history));
     } else {

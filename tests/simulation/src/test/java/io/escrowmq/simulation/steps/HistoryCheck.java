@@ -59,10 +59,15 @@ final class HistoryCheck {
   private static Set<State> expectedStates(GroupModel group, StoredMessage message, long nowMs) {
     Set<State> states = statesOf(group.stateOf(message, nowMs));
     group.pendingOf(message).forEach(it -> states.addAll(statesOf(it)));
-    if (group.mayHaveStartedAfter(message)) {
+    // The evidence of an outcome expires with the message, which a closed copy can outlive.
+    boolean evidenceMayBeGone =
+        !group.topic().stored().contains(message)
+            && !group.deadLetters().isOpen(message)
+            && group.pendingOf(message).stream().noneMatch(PendingDelivery::required);
+    if (evidenceMayBeGone || group.mayHaveStartedAfter(message)) {
       states.add(State.PASSED);
     }
-    if (group.isDuplicated(message)) {
+    if (evidenceMayBeGone || group.isDuplicated(message)) {
       Stream.of(MessageState.values())
           .filter(it -> group.hasHadOutcome(message, it))
           .forEach(it -> states.addAll(statesOf(it)));
