@@ -137,6 +137,16 @@ final class MessageStateTest {
   }
 
   @Test
+  void aSkipKeepsTheOtherLeasesOfAGroupThatNoLongerPopsInOrder() throws Exception {
+    member.ackAll(new PopFixture(fixture, "g", "orders").ordered("").pop(1, 60_000));
+    assertThat(member.pop(2, 60_000)).hasSize(2);
+
+    assertThat(skip(1)).isTrue();
+
+    assertThat(member.pop(2, 60_000)).isEmpty();
+  }
+
+  @Test
   void aSkipKeepsLaterAcknowledgements() throws Exception {
     member.ackAll(member.pop(3, 1_000).subList(1, 3));
     fixture.restart();

@@ -139,6 +139,7 @@ final class PopQueue {
     private @Nullable PopQueueState loadedState;
     private boolean lazyWriteScheduled;
     private boolean ordered;
+    private boolean lastPopOrdered;
     private boolean wakeWaiters;
     private long expiryCheckAtMs = NEVER;
     private boolean expiryCheckFailed;
@@ -153,6 +154,7 @@ final class PopQueue {
       PopQueueState state = loaded(request.fromEnd());
       long now = runtime.time().steadyMs();
       ordered |= request.ordered();
+      lastPopOrdered = request.ordered();
       counts.requiresDurability |= request.ordered();
       if (request.ordered() && state.blocks(request.attemptId(), now)) {
         return QueuePopResult.EMPTY;
@@ -341,7 +343,7 @@ final class PopQueue {
       if (state.committed() < request.committed() || !state.skip(request.offset())) {
         return false;
       }
-      if (ordered) {
+      if (lastPopOrdered) {
         state.revokeLeases(runtime.time().nowMs(), runtime.time().steadyMs());
       }
       writer.addSkip(request);
