@@ -201,6 +201,10 @@ public final class GroupModel {
   public void changeMode(GroupSpec.Mode mode, Map<QueueId, Long> committed, long nowMs) {
     spec = new GroupSpec(spec.name(), spec.topic(), mode, spec.filter(), spec.fromEnd());
     changedMode = true;
+    pending.stream()
+        .filter(it -> it.retry() && unsynced.contains(it))
+        .toList()
+        .forEach(it -> unsynced.add(it.leased(it.attempts(), nowMs)));
     pending.replaceAll(it ->
         it.retry()
             ? it.leased(it.attempts(), nowMs)
