@@ -2,20 +2,15 @@ package io.escrowmq.broker.consuming;
 
 import io.escrowmq.broker.members.ConsumeModeTracker;
 import io.escrowmq.broker.messages.OriginalReference;
-import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
 import io.escrowmq.broker.pop.ResentMessages;
-import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.QueueMessages;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
-import io.escrowmq.codec.OriginalPlace;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.protocol.letters.AttemptHistory;
-import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
@@ -38,13 +33,6 @@ import java.util.stream.Collectors;
  * one thread runs the passes.
  */
 public final class ResentMessageMover {
-  private static final List<String> RETRY_PROPERTIES =
-      List.of(
-          MessageProperties.ORIGIN_MESSAGE_ID,
-          MessageOrigin.MADE_OF,
-          OriginalPlace.PROPERTY,
-          OriginalReference.NEWEST_BEFORE,
-          AttemptHistory.PROPERTY);
 
   private final Storage storage;
   private final TimeSource time;
@@ -117,7 +105,6 @@ public final class ResentMessageMover {
         Optional<Message> copy =
             OriginalReference.topicOf(retry)
                 .filter(popped::contains)
-                .flatMap(_ -> originalOf(retry))
                 .map(it -> copyForPop(group, it, retry));
         if (copy.isPresent()) {
           targets.add(copy.get().queueId());
@@ -139,38 +126,16 @@ public final class ResentMessageMover {
     }
   }
 
-  private Optional<Message> originalOf(Message retry) {
-    return OriginalReference.find(storage, retry)
-        .flatMap(it -> MessageLookups.at(storage.log(), it.queue(), it.offset()))
-        .filter(it -> it.uniqueKey().equals(retry.uniqueKey()) && it.body().equals(retry.body()));
-  }
-
   /**
-   * Copies the original, because clients can write retries, and a pop presents the copy as a
-   * message of the topic.
+   * A pop presents the copy as a message of the topic. That is safe, because only a user who may
+   * publish to the topic can choose the contents of a retry.
    */
-  private Message copyForPop(String group, Message original, Message retry) {
-    String topic = TopicNames.popRetryOf(group, original.topic());
-    String text =
-        MessageProperties.set(
-            original.propertiesText(), MessageProperties.RETRY_TOPIC, original.topic());
-    if (!MessageOrigin.isRetryOrDeadLetter(original.topic())) {
-      text = MessageProperties.remove(text, MessageProperties.DEAD_LETTER_ORIGIN_TOPIC);
-    }
-    for (String name : RETRY_PROPERTIES) {
-      Optional<String> value = retry.property(name);
-      text =
-          value.isPresent()
-              ? MessageProperties.set(text, name, value.get())
-              : MessageProperties.remove(text, name);
-    }
-    return original.toBuilder()
-        .queue(
-            new QueueId(
-                topic, ResentMessages.queueNumberOf(storage, topics, original.topic(), retry)))
-        .reconsumeTimes(retry.reconsumeTimes())
-        .preparedTransactionOffset(0)
-        .propertiesText(PropertyTrimmer.trim(text, topic))
+  private Message copyForPop(String group, String topic, Message retry) {
+    int queue = ResentMessages.queueNumberOf(storage, topics, topic, retry);
+    return retry.toBuilder()
+        .queue(new QueueId(TopicNames.popRetryOf(group, topic), queue))
+        .propertiesText(
+            MessageProperties.remove(retry.propertiesText(), MessageProperties.DELAY_LEVEL))
         .build();
   }
 

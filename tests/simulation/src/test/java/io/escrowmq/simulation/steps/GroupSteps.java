@@ -191,13 +191,7 @@ final class GroupSteps {
       broker.stopConsumer(model.spec());
       broker.deployment().advance(Recovery.QUIET_PERIOD);
       broker.deployment().inspect();
-      // A retry whose original is gone stays in the retry topic until the group pulls again.
-      if (!model.spec().pops()
-          && !model.pending().stream()
-              .map(PendingDelivery::message)
-              .allMatch(model.topic().stored()::contains)) {
-        return false;
-      }
+
       GroupSpec.Mode pop = popsInOrder ? GroupSpec.Mode.ORDERED_POP : GroupSpec.Mode.POP;
       model.changeMode(
           model.spec().pops() ? GroupSpec.Mode.PULL : pop,
