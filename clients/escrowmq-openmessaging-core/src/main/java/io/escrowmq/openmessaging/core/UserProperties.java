@@ -34,6 +34,7 @@ public final class UserProperties {
   public static Map<String, String> of(FetchedMessage message) {
     Map<String, String> properties = PropertyCodec.all(message.stored().properties());
     properties.keySet().removeIf(UserProperties::isReserved);
+    properties.keySet().removeAll(PropertyCodec.ORIGINAL_REFERENCE);
     return properties;
   }
 

@@ -86,6 +86,7 @@ final class ConsumerIT {
 
   @Test
   void reconsumeLaterAndExceptionsBringAMessageAgain() {
+    List<String> names = new CopyOnWriteArrayList<>();
     String topic = kit.topic(1);
     consumer("RETRY_DELAY", "200")
         .subscribe(
@@ -93,6 +94,9 @@ final class ConsumerIT {
             "*",
             (MessageListener)
                 (message, context) -> {
+                  if (message.getUserProperties() != null) {
+                    names.addAll(message.getUserProperties().stringPropertyNames());
+                  }
                   received.add(Kit.text(message) + message.getReconsumeTimes());
                   if (message.getReconsumeTimes() == 1) {
                     throw new IllegalStateException("the second time it goes wrong");
@@ -106,6 +110,7 @@ final class ConsumerIT {
 
     Kit.awaitReceived(received, "m0", "m1", "m2");
     Kit.assertStays(received, "m0", "m1", "m2");
+    assertThat(names).doesNotContain("EMQ_ORIGINAL_PLACE");
   }
 
   @Test

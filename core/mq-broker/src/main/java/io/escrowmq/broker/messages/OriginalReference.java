@@ -4,6 +4,7 @@ import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.codec.OriginalPlace;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import java.util.Comparator;
@@ -24,6 +25,17 @@ public record OriginalReference(QueueId queue, long offset, long storeMs) {
   public static final String NEWEST_BEFORE = "EMQ_NEWEST_BEFORE";
 
   private static final int MAX_CANDIDATES = 64;
+
+  /**
+   * Returns the properties without a reference, which is wrong for a new message that forwards a
+   * copy.
+   */
+  public static String removeFrom(String text) {
+    return text.contains("EMQ_")
+        ? MessageProperties.remove(
+            MessageProperties.remove(text, OriginalPlace.PROPERTY), NEWEST_BEFORE)
+        : text;
+  }
 
   /** Returns the reference to a stored message. */
   public static OriginalReference to(Message original) {

@@ -2,6 +2,7 @@ package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.layouts.LayoutFence;
 import io.escrowmq.broker.messages.DeliveryTimes;
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.messages.PropertyScan;
 import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.messages.SendRequestEncoder;
@@ -258,6 +259,8 @@ public final class MessageAdmission {
     String text = properties.of(withoutForgedSender(request.propertiesText(), origin), scan, key);
     if (MessageOrigin.isRetry(topic.name())) {
       text = PropertyTrimmer.trim(text, topic.name());
+    } else if (origin != SendOrigin.LINK && !MessageOrigin.isRetryOrDeadLetter(topic.name())) {
+      text = OriginalReference.removeFrom(text);
     }
     return new AdmittedMessage(request, queue, scan, key, text, deliverAtMs, encoder);
   }

@@ -202,7 +202,7 @@ public final class DeviceMessageCodec {
   private static void addUserProperties(
       Map<String, String> stored, List<PublishProperties.Property> properties) {
     stored.forEach((name, value) -> {
-      if (!PropertyNames.isReserved(name)) {
+      if (!PropertyNames.isSystem(name)) {
         properties.add(
             new PublishProperties.Property(
                 DeviceEnvelope.printable(name), DeviceEnvelope.printable(value)));
