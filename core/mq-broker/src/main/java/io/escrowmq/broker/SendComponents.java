@@ -56,7 +56,8 @@ public final class SendComponents {
             new SendBackDeduplicator(core.runtime().time()),
             DeliveryTimes.by(core.settings()),
             core.counters(),
-            new CancelledRetries(core.storage()));
+            new CancelledRetries(core.storage()),
+            core.offsets());
     canceller =
         new DelayedMessageCanceller(
             messageWriter, core.runtime().workers(), core.audit(), core.counters());

@@ -5,6 +5,8 @@ import io.escrowmq.broker.messages.OffsetIds;
 import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.messages.SendRequestEncoder;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
@@ -59,6 +61,7 @@ public final class RedeliveryService {
   private final DeliveryTimes deliveryTimes;
   private final BrokerCounters counters;
   private final CancelledRetries cancelled;
+  private final OffsetTable offsets;
 
   public RedeliveryService(
       BrokerRuntime runtime,
@@ -70,7 +73,9 @@ public final class RedeliveryService {
       SendBackDeduplicator sendBacks,
       DeliveryTimes deliveryTimes,
       BrokerCounters counters,
-      CancelledRetries cancelled) {
+      CancelledRetries cancelled,
+      OffsetTable offsets) {
+    this.offsets = offsets;
     this.cancelled = cancelled;
     this.runtime = runtime;
     this.topics = topics;
@@ -94,19 +99,34 @@ public final class RedeliveryService {
   /** Schedules a retry of a stored message, or appends a copy to the dead-letter topic. */
   public CompletionStage<Void> sendBack(SendBackRequest request) {
     TopicNames.checkGroup(request.consumerGroup());
-    CompletableFuture<Optional<Message>> original =
-        CompletableFuture.supplyAsync(
-            () -> messageWriter.storage().log().at(request.position()), runtime.workers());
     return BrokerExceptions.unwrapped(
-        original.thenCompose(found -> {
-          Message requested =
-              found
-                  .filter(message -> !TopicNames.isRepartitionTopic(message.topic()))
-                  .filter(message -> isRequestedMessage(request, message))
-                  .orElseThrow(() -> notFound(request));
-          return sendBacks.once(
-              request.consumerGroup(), request.position(), () -> sendBack(request, requested));
-        }));
+        CompletableFuture.supplyAsync(() -> lookUpAndSendBack(request), runtime.workers())
+            .thenCompose(written -> written));
+  }
+
+  /** Reads the store. */
+  private CompletionStage<Void> lookUpAndSendBack(SendBackRequest request) {
+    String group = request.consumerGroup();
+    Message requested =
+        messageWriter
+            .storage()
+            .log()
+            .at(request.position())
+            .filter(message -> !TopicNames.isRepartitionTopic(message.topic()))
+            .filter(message -> isRequestedMessage(request, message))
+            .orElseThrow(() -> notFound(request));
+    return isEndedByOperator(group, requested)
+        ? CompletableFuture.completedFuture(null)
+        : sendBacks.once(group, request.position(), () -> sendBack(request, requested));
+  }
+
+  /** Whether a skip or reset has ended the message while its consumer was processing it. */
+  private boolean isEndedByOperator(String group, Message message) {
+    QueueId queue = message.queueId();
+    return cancelled.contains(group, message)
+        || (offsets.history().at(group, queue, message.queueOffset())
+                instanceof RangeEvidence.Skipped
+            && offsets.find(group, queue).orElse(0) > message.queueOffset());
   }
 
   /**
@@ -186,9 +206,7 @@ public final class RedeliveryService {
   }
 
   private CompletionStage<Void> sendBack(SendBackRequest request, Message original) {
-    if (cancelled.contains(request.consumerGroup(), original)) {
-      return CompletableFuture.completedFuture(null);
-    }
+
     int max =
         request.maxReconsumeTimes().orElseGet(() -> groups.maxRetries(request.consumerGroup()));
     String text = withOrigin(original);
