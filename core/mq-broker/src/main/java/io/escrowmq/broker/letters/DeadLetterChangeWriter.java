@@ -209,10 +209,12 @@ final class DeadLetterChangeWriter {
 
   private Optional<Message> copyOf(Message deadLetter, SupersededDeadLetters values) {
     return switch (change.operation()) {
-      case ResendToGroup _ ->
+      case ResendToGroup(boolean superseded) ->
           Optional.of(
               copier.retry(
-                  deadLetter, retryQueues.select(deadLetter), values.checkedEnd(deadLetter)));
+                  deadLetter,
+                  retryQueues.select(deadLetter),
+                  superseded ? Optional.empty() : values.checkedEnd(deadLetter)));
       case Move(String topic) ->
           Optional.of(copier.moved(deadLetter, copier.requireMoveTarget(topic)));
       case Purge _ -> Optional.empty();

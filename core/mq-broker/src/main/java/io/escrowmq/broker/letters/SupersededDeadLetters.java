@@ -8,6 +8,7 @@ import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageLog;
+import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ final class SupersededDeadLetters {
   private final Storage storage;
   private final TopicManager topics;
   private final Map<Message, Long> checkedEnds = new HashMap<>();
+  private final Map<QueueId, QueueBounds> bounds = new HashMap<>();
 
   SupersededDeadLetters(Storage storage, TopicManager topics) {
     this.storage = storage;
@@ -65,17 +67,29 @@ final class SupersededDeadLetters {
         : deadLetters.stream().filter(it -> !superseded.contains(it)).toList();
   }
 
-  /** Returns the offset up to which {@link #excludeFrom} has searched for a newer value. */
+  /**
+   * Returns the offset up to which {@link #excludeFrom} has searched for a newer value, or 0 for a
+   * topic that may be compacted later. Empty if the original has expired, which does not show that
+   * its key has changed.
+   */
   Optional<Long> checkedEnd(Message deadLetter) {
-    return checkedEnds.isEmpty()
-        ? Optional.empty()
-        : Optional.ofNullable(checkedEnds.get(deadLetter));
+    Long checked = checkedEnds.isEmpty() ? null : checkedEnds.get(deadLetter);
+    if (checked != null) {
+      return Optional.of(checked);
+    }
+    boolean expired =
+        OriginalReference.in(deadLetter)
+            .filter(
+                it -> it.offset() < bounds.computeIfAbsent(it.queue(), storage.log()::bounds).min())
+            .isPresent();
+    return OriginalReference.topicOf(deadLetter).filter(_ -> !expired).map(_ -> 0L);
   }
 
   /** Returns the original of a resend whose key has changed since the operator's request. */
   Optional<OriginalReference> supersededOriginalOf(Message resend) {
     return resend
         .property(OriginalReference.NEWEST_BEFORE)
+        .filter(_ -> keyOf(OriginalReference.topicOf(resend).orElse(""), resend).isPresent())
         .filter(it -> it.matches("[0-9]{1,18}"))
         .map(Long::parseLong)
         .flatMap(from ->
@@ -88,7 +102,11 @@ final class SupersededDeadLetters {
     MessageLog log = storage.log();
     return key.isPresent()
         && (MessageLookups.at(log, queue, original.offset()).isEmpty()
-            || QueueMessages.between(log, queue, fromOffset, log.bounds(queue).max())
+            || QueueMessages.between(
+                    log,
+                    queue,
+                    Math.max(fromOffset, original.offset() + 1),
+                    log.bounds(queue).max())
                 .anyMatch(it -> keyOf(queue.topic(), it).equals(key)));
   }
 
