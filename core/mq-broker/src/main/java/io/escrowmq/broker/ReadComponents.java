@@ -45,6 +45,7 @@ public final class ReadComponents {
     TimeSource time = core.runtime().time();
     ReplayTracker replays =
         new ReplayTracker(core.storage(), core.topicManager(), core.offsets(), core.recovery());
+    core.offsets().history().setReplaySkips(replays::skipsInReplay);
     checks =
         new ReadChecks(
             core.registry().table(),

@@ -35,6 +35,7 @@ import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointResponse;
 import io.escrowmq.spi.protocol.checkpoints.InboxCheckpoint;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
+import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
@@ -317,11 +318,15 @@ final class CheckpointScenariosTest {
   }
 
   private void giveUpLast() {
+    sendBackLast(-1);
+  }
+
+  private void sendBackLast(int delayLevel) {
     long offset = storage.log().bounds(QUEUE).max() - 1;
     long position = broker.offsets().look(QUEUE, offset, 1).getFirst().position();
     broker
         .sending()
-        .sendBack(new SendBackRequest(GROUP, position, "", -1, OptionalInt.empty()))
+        .sendBack(new SendBackRequest(GROUP, position, "", delayLevel, OptionalInt.empty()))
         .toCompletableFuture()
         .join();
     broker.offsets().commit(GROUP, QUEUE, offset + 1);
@@ -436,6 +441,44 @@ final class CheckpointScenariosTest {
     instance.consume("");
 
     assertThat(database.entries()).isEqualTo("abc");
+  }
+
+  @Test
+  void skippedRetriesAndMessagesAreNeitherCreditedNorShownAsConsumed() throws SQLException {
+    Instance instance = new Instance(database).consume("a");
+    List<String> backup = database.backUp();
+    send("x");
+    sendBackLast(1);
+    send("y");
+    reset(3);
+    instance.consume("b");
+    database.restore(backup);
+
+    instance.consume("");
+
+    assertThat(database.entries()).isEqualTo("ab");
+    assertThat(broker.offsets().look(QUEUE, 0, 4))
+        .map(it -> broker.operations().messageAdmin().courses(it).getFirst().state())
+        .containsExactly(
+            MessageDesk.State.CONSUMED,
+            MessageDesk.State.SKIPPED,
+            MessageDesk.State.SKIPPED,
+            MessageDesk.State.CONSUMED);
+  }
+
+  @Test
+  void aMessageThatWasSkippedAfterAResetIsNotCredited() throws SQLException {
+    Instance instance = new Instance(database).consume("a");
+    List<String> backup = database.backUp();
+    sendAndGiveUp("x");
+    reset(1);
+    assertThat(BrokerAdmin.of(broker).groups().skip(GROUP, QUEUE, 1, false)).isTrue();
+    instance.consume("b");
+    database.restore(backup);
+
+    instance.consume("");
+
+    assertThat(database.entries()).isEqualTo("ab");
   }
 
   @Test

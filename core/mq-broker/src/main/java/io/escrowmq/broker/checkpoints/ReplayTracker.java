@@ -10,6 +10,7 @@ import io.escrowmq.broker.recovery.UnresolvedMessage;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.sagas.SagaReplies;
+import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
@@ -30,6 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -161,14 +164,24 @@ public final class ReplayTracker implements ReplayFilter.Source {
             .map(QueueResets::decode)
             .orElse(QueueResets.NONE);
     DeadLetterMatcher deadLetters = new DeadLetterMatcher(storage, topics, group);
+    Predicate<Message> skippedRetries = CancelledRetries.skippedBy(storage.tables(), group);
     return new ReplayFilter(
         subscribed,
         message ->
             message.queueOffset() < replay.endOffset()
                 && (resets.skips(message.queueOffset())
-                    || (!resets.repeats(message.queueOffset())
-                        && isGivenUp(deadLetters, message, replay))
+                    || skippedRetries.test(message)
+                    || (resets.repeats(message.queueOffset())
+                        ? deadLetters.isSkipped(message)
+                        : isGivenUp(deadLetters, message, replay))
                     || isExcludedBySaga(group, message, replay)));
+  }
+
+  /** Returns the offsets that a replay in the queue leaves out because a reset has skipped them. */
+  public Optional<LongPredicate> skipsInReplay(String group, QueueId queue) {
+    return isReplaying(group, queue)
+        ? Optional.of(resetsOf(group).apply(queue)::skips)
+        : Optional.empty();
   }
 
   private boolean isGivenUp(DeadLetterMatcher deadLetters, Message message, Replay replay) {

@@ -2,10 +2,13 @@ package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.letters.DeathReason;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Storage;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Matches the messages that a group has given up: their dead letters wait, or were removed. Blocks.
@@ -30,7 +33,14 @@ public final class DeadLetterMatcher implements Predicate<Message> {
 
   @Override
   public boolean test(Message message) {
-    return removed.test(message) || (hasDeadLetters && hasWaitingDeadLetter(message));
+    return removed.test(message) || waitingDeadLetters(message).findAny().isPresent();
+  }
+
+  /** Whether the message has an open dead letter because an operator has skipped it. */
+  public boolean isSkipped(Message message) {
+    return waitingDeadLetters(message)
+        .filter(it -> DeathReason.of(it.propertiesText()).equals(Optional.of(DeathReason.SKIPPED)))
+        .anyMatch(it -> !RemovedDeadLetters.contains(storage, it));
   }
 
   /** Whether a removed dead letter may have been another message, with the same id. */
@@ -43,13 +53,16 @@ public final class DeadLetterMatcher implements Predicate<Message> {
   }
 
   /** Bodies are compared, because an id that is reused for another body becomes a dead letter. */
-  private boolean hasWaitingDeadLetter(Message message) {
-    return message.uniqueKey().stream()
+  private Stream<Message> waitingDeadLetters(Message message) {
+    return message.uniqueKey().filter(_ -> hasDeadLetters).stream()
         .flatMap(id ->
             UnresolvedDeadLetters.copies(storage.index(), topic, id, message.storeTimeMs())
                 .stream())
         .filter(it -> it.body().equals(message.body()))
-        .map(it -> ResendRows.key(it.queueId(), it.queueOffset()))
-        .anyMatch(key -> storage.tables().get(ResendRows.TABLE, key).isEmpty());
+        .filter(it ->
+            storage
+                .tables()
+                .get(ResendRows.TABLE, ResendRows.key(it.queueId(), it.queueOffset()))
+                .isEmpty());
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
@@ -21,6 +22,13 @@ final class RemovedDeadLetters {
 
   static Mutation put(Bytes key) {
     return new Mutation.Put(TABLE, key, Bytes.EMPTY);
+  }
+
+  static boolean contains(Storage storage, Message deadLetter) {
+    return storage
+        .tables()
+        .get(TABLE, ResendRows.key(deadLetter.queueId(), deadLetter.queueOffset()))
+        .isPresent();
   }
 
   /** Returns the offsets of the removed dead letters that are still stored, in ascending order. */

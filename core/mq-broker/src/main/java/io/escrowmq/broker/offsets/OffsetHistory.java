@@ -10,7 +10,10 @@ import io.escrowmq.spi.storage.TableRow;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -69,6 +72,8 @@ public final class OffsetHistory {
 
   private final Storage storage;
   private final Map<OffsetKey, QueueHistory> queues = new ConcurrentHashMap<>();
+  private volatile BiFunction<String, QueueId, Optional<LongPredicate>> replaySkips =
+      (_, _) -> Optional.empty();
 
   /** Loads the rows. Blocks. */
   OffsetHistory(Storage storage) {
@@ -90,11 +95,30 @@ public final class OffsetHistory {
     return offset < get(new OffsetKey(group, queue)).readUntil();
   }
 
-  /** Records that a consumer receives the matching messages of a range. */
+  /** Sets the source of the offsets that a group's reads of a queue pass without a delivery. */
+  public void setReplaySkips(BiFunction<String, QueueId, Optional<LongPredicate>> source) {
+    replaySkips = source;
+  }
+
+  /** Records that a consumer receives the matching messages of a range. May block in a replay. */
   public void onRead(String group, QueueId queue, long from, long to, RangeEvidence.Read read) {
+    OffsetKey key = new OffsetKey(group, queue);
+    Optional<LongPredicate> skips = replaySkips.apply(group, queue);
+    long start = from;
+    for (long offset = from; skips.isPresent() && offset < to; offset++) {
+      if (skips.get().test(offset)) {
+        recordRead(key, start, offset, read);
+        long next = offset + 1;
+        update(key, it -> it.until(Math.max(it.readUntil(), next)));
+        start = next;
+      }
+    }
+    recordRead(key, start, to, read);
+  }
+
+  private void recordRead(OffsetKey key, long from, long to, RangeEvidence.Read read) {
     if (from < to) {
-      update(
-          new OffsetKey(group, queue), it -> it.jumpTo(from).read(new OffsetRange(from, to), read));
+      update(key, it -> it.jumpTo(from).read(new OffsetRange(from, to), read));
     }
   }
 

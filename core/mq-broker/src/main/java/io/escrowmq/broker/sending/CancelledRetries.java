@@ -23,6 +23,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -114,6 +115,14 @@ public final class CancelledRetries {
           return new Cancellation(
               in.bool() ? Cause.SUPERSEDED : Cause.SKIPPED, in.int64(), in.text(), in.text());
         });
+  }
+
+  /** Returns a test of whether a reset has skipped a message's retries. For one read. Blocks. */
+  public static Predicate<Message> skippedBy(Tables tables, String group) {
+    return tables.scan(TABLE, Bytes.utf8(ORIGINAL + group + "@"), Optional.empty(), 1).isEmpty()
+        ? _ -> false
+        : message ->
+            find(tables, group, message).filter(it -> it.cause() == Cause.SKIPPED).isPresent();
   }
 
   /** Whether the store has cancelled a message of a retry topic. Blocks. */
