@@ -16,6 +16,7 @@ import io.escrowmq.broker.layouts.TopicLayouts;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
 import io.escrowmq.broker.letters.DeadLetterCopier;
+import io.escrowmq.broker.letters.FailedMessageResetter;
 import io.escrowmq.broker.lookup.MessageFinder;
 import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.operating.AclCatalogTable;
@@ -87,6 +88,7 @@ final class BrokerComponents {
   private final SagaEngine sagas;
 
   private final TopicCleaner cleaner;
+  private final FailedMessageResetter resetter;
   private final List<BrokerFeature> features;
   private final BrokerFeature.QueueWatcher[] queueWatchers;
 
@@ -118,7 +120,9 @@ final class BrokerComponents {
     streams = streams();
     cleaner = core.newTopicCleaner(links.withUncopiedMessages(core.unread()));
 
-    operations = operations();
+    DeadLetterAdmin deadLetters = deadLetterAdmin();
+    resetter = deadLetters.resetter(sending.redelivery.cancelled(), reading.filters);
+    operations = operations(deadLetters);
     var readers =
         new ClusterReaders(core.runtime().peers(), time, ClusterReaders.MAX_AGE_FOR_CHANGES);
     core.topicManager()
@@ -233,8 +237,7 @@ final class BrokerComponents {
         forwarder);
   }
 
-  private Operations operations() {
-    DeadLetterAdmin deadLetters = deadLetterAdmin();
+  private Operations operations(DeadLetterAdmin deadLetters) {
     BrokerGroupDirectory directory =
         new BrokerGroupDirectory(
             core.registry(),
@@ -247,7 +250,7 @@ final class BrokerComponents {
             reading.deliveries,
             sending.redelivery,
             reading.pullService,
-            deadLetters.resetter(sending.redelivery.cancelled()),
+            resetter,
             streams.engine::requireNotStreamGroup);
     core.catalog().beforeJoining(core.authority().jobTable()::copyFrom);
     core.catalog().register(directory.catalogTables());
@@ -489,5 +492,6 @@ final class BrokerComponents {
     reading.membershipService.expire();
     reading.pullService.expire();
     reading.resentMessageMover.run();
+    resetter.resolveReplays();
   }
 }

@@ -228,7 +228,7 @@ final class DeadLetterChangeTest {
     assertThat(row.key().asUtf8())
         .isEqualTo("orders@" + deadMs / 86_400_000 + "@232152580a5b38667593ff2077f087ae");
     assertThat(HexFormat.of().formatHex(row.value().toArray()))
-        .isEqualTo("01%016x0200000267", deadMs);
+        .isEqualTo("01%016x02000002670000", deadMs);
 
     Bytes withoutOptionalFields =
         Bytes.wrap(HexFormat.of().parseHex("01%016x0200".formatted(deadMs)));

@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.PopFixture.Got;
 import io.escrowmq.broker.admin.BrokerAdmin;
@@ -24,6 +25,7 @@ import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TableRow;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -343,19 +345,119 @@ final class FailedMessageStatesTest {
   }
 
   @Test
-  void aRetryThatDiffersFromItsOriginalIsNotPresentedAsAMessageOfTheTopic() {
-    deadLetter("a");
-    fixture.send(
-        Requests.to(RETRIES.topic())
-            .key("a")
-            .property("RETRY_TOPIC", "orders")
-            .property(OriginalPlace.PROPERTY, "0 0 0 0")
-            .body("other"));
+  void aRetryWhoseOriginalIsGoneFollowsToPop() {
+    retry(ORDERS, "a");
+    StoreWrites.atomic(fixture.storage, new Mutation.Trim(ORDERS, 1));
+    assertThat(popAll()).isEmpty();
 
     fixture.pass(Duration.ofSeconds(30));
 
+    assertThat(popAll()).containsExactly("a");
+    assertThat(groups().status("g").lag()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLetterThatTheFilterOfItsReplayExcludesIsOpenAgain(boolean restarts) {
+    deadLetter("excluded", "consumed");
+    reset(0);
+    if (restarts) {
+      fixture.restart();
+    }
+
+    member.wanting("SQL92", "KEYS = 'consumed'");
+    assertThat(popAll()).containsExactly("consumed");
+    fixture.pass(Duration.ofSeconds(30));
+
+    assertThat(openLetters()).isEqualTo(1);
+    assertThat(state(0)).isEqualTo(MessageDesk.State.DEAD);
+    resend(0, 1);
+    assertThat(popAll()).containsExactly("excluded");
+  }
+
+  @Test
+  void aLetterWhoseReplayAToolCommitsPastIsOpenAgain() {
+    deadLetter("a");
+    reset(0);
+
+    fixture.broker.offsets().commit("g", ORDERS, 1);
+    fixture.pass(Duration.ofSeconds(30));
+
+    assertThat(openLetters()).isEqualTo(1);
+  }
+
+  @Test
+  void aLetterIsOpenAgainAfterACrashInTheResetThatSkipsItsReplay() {
+    deadLetter("a");
+    reset(0);
+    fixture.storage.meanwhile(
+        () -> fixture.storage.failWith(StorageException.fatal("stopped", "Restart.")));
+    assertThatThrownBy(() -> reset(1)).hasMessageContaining("stopped");
+    fixture.storage.meanwhile(() -> {});
+    fixture.storage.failWith(null);
+
+    fixture.restart();
+    fixture.pass(Duration.ofSeconds(30));
+
     assertThat(popAll()).isEmpty();
-    assertThat(pullRetries()).containsExactly("a");
+    assertThat(openLetters()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplayDecidesTheStateOfAMessageWhoseLetterWasRemoved(boolean moved) {
+    fixture.topic("parked", 1);
+    DeadLetterChange.Operation removal =
+        moved ? new DeadLetterChange.Move("parked") : new DeadLetterChange.Purge();
+    deadLetter("before", "truncated", "open", "stored", "fails");
+    remove(removal, 0, 1, 3, 4);
+    reset(1);
+    assertThat(state(3)).isEqualTo(MessageDesk.State.WAITING);
+
+    List<Got> replayed = member.pop(9, 1_000);
+    member.ackAll(replayed.subList(0, 3));
+    giveUp(replayed.getLast());
+    assertThat(state(4)).isEqualTo(MessageDesk.State.DEAD);
+    remove(removal, 5);
+
+    assertThat(List.of(state(1), state(2), state(3))).containsOnly(MessageDesk.State.CONSUMED);
+    assertThat(List.of(state(0), state(4))).containsOnly(MessageDesk.State.DEAD);
+  }
+
+  @Test
+  void aResendIsSupersededInATopicThatIsCompactedLater() {
+    deadLetter("a", "b");
+    fixture.send(Requests.to("orders").queue(0).property("KEYS", "a").body("newer"));
+    resend(0, 1);
+
+    configure("cleanup.policy", "COMPACTION");
+
+    assertThat(popAll()).containsExactly("b", "newer");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, -1})
+  void aFailureAfterTheSkipOfItsMessageMakesNoCopy(int level) {
+    fixture.send(Requests.to("orders").queue(0).key("a").body("a"));
+    assertThat(groups().skip("g", ORDERS, 0, false)).isTrue();
+
+    sendBack(first(), level);
+    fixture.pass(Duration.ofSeconds(1));
+
+    assertThat(pullRetries()).isEmpty();
+    assertThat(member.deadLetters()).hasSize(1);
+  }
+
+  @Test
+  void aForwardedRetryLosesItsReference() {
+    fixture.send(
+        Requests.to("orders")
+            .queue(0)
+            .property(OriginalPlace.PROPERTY, "0 1 7 0")
+            .property(OriginalReference.NEWEST_BEFORE, "8")
+            .body("a"));
+
+    assertThat(first().propertiesText()).doesNotContain("EMQ_");
   }
 
   @Test
@@ -451,6 +553,13 @@ final class FailedMessageStatesTest {
         .change(
             new DeadLetterChange(order, new DeadLetterChange.ResendToGroup(false), false, named))
         .count();
+  }
+
+  private void remove(DeadLetterChange.Operation operation, long... offsets) {
+    List<Letter> letters = LongStream.of(offsets).mapToObj(it -> new Letter(0, it)).toList();
+    BrokerAdmin.of(fixture.broker)
+        .deadLetters()
+        .change(new DeadLetterChange(new Order("g", letters, false, "ann", ""), operation, false));
   }
 
   private long openLetters() {

@@ -168,6 +168,16 @@ final class MessageStateTest {
     assertFirstWasSkipped();
   }
 
+  @Test
+  void aSkipRedirectsAPullingConsumerAlthoughALeaseRemainsFromPop() throws Exception {
+    member.pop(1, 60_000);
+    pull(0, "*");
+
+    assertThat(skip(0)).isTrue();
+
+    assertThat(pull(3, "*")).isEqualTo(PullAnswer.Status.OFFSET_MOVED);
+  }
+
   private void assertFirstWasSkipped() {
     assertThat(states()).containsExactly(DEAD, CONSUMED, CONSUMED);
     assertThat(fixture.bodies("%DLQ%g", 0)).containsExactly("a");

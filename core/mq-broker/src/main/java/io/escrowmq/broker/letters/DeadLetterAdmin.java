@@ -2,6 +2,7 @@ package io.escrowmq.broker.letters;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.letters.DeadLetterChange.Effect;
 import io.escrowmq.broker.letters.DeadLetterChange.ResendToGroup;
 import io.escrowmq.broker.members.MembershipService;
@@ -45,7 +46,9 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
   private final DeadLetterCopier copier;
   private final HandledDeadLetters handled;
 
-  /** Held during a change, so that the second of two equal requests finds nothing to do. */
+  /**
+   * Held during a change or a reset, so that the second of two equal requests finds nothing to do.
+   */
   private final Object changeLock = new Object();
 
   public DeadLetterAdmin(
@@ -163,8 +166,16 @@ public final class DeadLetterAdmin implements DeadLetterDesk, DeadLetterChanges 
   }
 
   /** Returns the service that applies offset resets to failed messages. */
-  public FailedMessageResetter resetter(CancelledRetries cancelled) {
-    return new FailedMessageResetter(storage, time, topics, offsetTable, cancelled, handled);
+  public FailedMessageResetter resetter(CancelledRetries cancelled, FilterCompiler filters) {
+    return new FailedMessageResetter(
+        storage,
+        time,
+        topics,
+        offsetTable,
+        cancelled,
+        handled,
+        new ReplayedDeadLetters(storage, time, offsetTable, filters, handled),
+        changeLock);
   }
 
   @Override

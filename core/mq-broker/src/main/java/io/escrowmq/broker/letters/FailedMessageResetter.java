@@ -14,22 +14,16 @@ import io.escrowmq.broker.sending.CancelledRetries.Cancellation;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.audit.Author;
-import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Letter;
-import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Resend;
-import io.escrowmq.spi.protocol.letters.DeadLetterDesk.Target;
-import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Outcome;
-import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteReceipt;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,14 +42,6 @@ import org.slf4j.LoggerFactory;
  * also counts as the resend of its dead letter. Blocks. Thread-safe.
  */
 public final class FailedMessageResetter {
-  /** The reason in the resend record of a dead letter whose original is read again. */
-  static final String RESEND_REASON = "offset reset";
-
-  /**
-   * Replaces that reason once a replay has finished the message, so that no skip reopens the
-   * letter.
-   */
-  private static final String REPEATED_REASON = RESEND_REASON + ", repeated";
 
   private static final Logger LOG = LoggerFactory.getLogger(FailedMessageResetter.class);
   private static final int RETRIES_PER_BATCH = 128;
@@ -70,6 +56,8 @@ public final class FailedMessageResetter {
   private final CancelledRetries cancelled;
   private final HandledDeadLetters handled;
   private volatile long archiveFailingUntilMs = Long.MIN_VALUE;
+  private final ReplayedDeadLetters replayed;
+  private final Object changeLock;
 
   /** A copy that is either held, or stored at the offset. */
   private record Retry(
@@ -81,13 +69,17 @@ public final class FailedMessageResetter {
       TopicManager topics,
       OffsetTable offsets,
       CancelledRetries cancelled,
-      HandledDeadLetters handled) {
+      HandledDeadLetters handled,
+      ReplayedDeadLetters replayed,
+      Object changeLock) {
     this.storage = storage;
     this.time = time;
     this.topics = topics;
     this.offsets = offsets;
     this.cancelled = cancelled;
     this.handled = handled;
+    this.replayed = replayed;
+    this.changeLock = changeLock;
   }
 
   public CancelledRetries cancelled() {
@@ -104,21 +96,51 @@ public final class FailedMessageResetter {
                 Collectors.mapping(OriginalReference::offset, Collectors.toSet())));
   }
 
+  /** Reopens the dead letters that their replays have not delivered. Called periodically. */
+  public void resolveReplays() {
+    synchronized (changeLock) {
+      replayed.resolveAll();
+    }
+  }
+
+  /**
+   * Runs a reset.
+   *
+   * @param writeOffsets stores the targets
+   * @param moveConsumers applies the stored targets to consumers; idempotent
+   */
+  public void reset(
+      String group, Map<QueueId, Long> targets, Runnable writeOffsets, Runnable moveConsumers) {
+    synchronized (changeLock) {
+      Runnable endCopies = prepare(group, targets);
+      StoreWrites.thenFinish(
+          writeOffsets,
+          () -> {
+            // After a late write, this step runs on another thread.
+            synchronized (changeLock) {
+              moveConsumers.run();
+              endCopies.run();
+            }
+          });
+    }
+  }
+
   /**
    * Selects the copies before a reset, so that failures of the replay are not among them. Returns
    * the idempotent step that ends the copies. That step must follow the write of the offsets, so
    * that a crash in between loses no message.
    */
-  public Runnable prepare(String group, Map<QueueId, Long> targets) {
+  private Runnable prepare(String group, Map<QueueId, Long> targets) {
     List<Retry> retries = retries(group, targets);
     RangeEvidence.Skipped by = RangeEvidence.Skipped.by(Author.current(), time.nowMs());
     Cancellation skip =
         new Cancellation(CancelledRetries.Cause.SKIPPED, by.atMs(), by.operator(), by.reason());
-    Map<Letter, Mutation> letters = new LinkedHashMap<>();
+    Map<QueueId, Map<Long, OriginalReference>> letters = new LinkedHashMap<>();
     for (QueueId queue : topics.readQueues(TopicNames.deadLetterOf(group))) {
-      letters.putAll(closeReplayed(queue, targets, skip));
-      letters.putAll(reopenSkipped(queue, targets, skip));
+      replayed.resolve(queue);
+      letters.put(queue, replayedOriginals(queue, targets));
     }
+    List<Mutation> removals = RemovalHistory.markReplayed(storage.tables(), group, targets);
     return () -> {
       cancelled.deleteFrom(group, targets);
       for (int from = 0; from < retries.size(); from += RETRIES_PER_BATCH) {
@@ -128,7 +150,11 @@ public final class FailedMessageResetter {
             targets,
             skip);
       }
-      write(group, letters);
+      letters.forEach((queue, originals) -> {
+        replayed.resolve(queue);
+        replayed.close(queue, originals, skip.atMs(), skip.operator());
+      });
+      StoreWrites.inChunks(storage, removals);
     };
   }
 
@@ -156,17 +182,6 @@ public final class FailedMessageResetter {
     if (!releasedMeanwhile.isEmpty()) {
       cancelled.write(releasedMeanwhile);
     }
-  }
-
-  private void write(String group, Map<Letter, Mutation> letters) {
-    List<Mutation> rows = List.copyOf(letters.values());
-    handled.track(
-        group,
-        List.copyOf(letters.keySet()),
-        () -> {
-          StoreWrites.inChunks(storage, rows);
-          return rows;
-        });
   }
 
   /** Reads the holds first, so that a retry that becomes due meanwhile is found in its queue. */
@@ -201,64 +216,18 @@ public final class FailedMessageResetter {
         .filter(it -> unacknowledged.test(it.queueOffset()) && !cancelled.contains(group, it));
   }
 
-  private Map<Letter, Mutation> closeReplayed(
-      QueueId queue, Map<QueueId, Long> targets, Cancellation reset) {
+  /** Returns, by the offset of its open dead letter, each original that is read again. */
+  private Map<Long, OriginalReference> replayedOriginals(
+      QueueId queue, Map<QueueId, Long> targets) {
     List<Long> open = handled.firstUnhandled(queue, storage.log().bounds(queue), Integer.MAX_VALUE);
-    Resend resend = new Resend(reset.atMs(), Target.GROUP, reset.operator(), RESEND_REASON);
-    Map<Letter, Mutation> rows = new LinkedHashMap<>();
-    originalsOf(queue, open, targets)
-        .forEach((letter, original) -> {
-          if (!isSkipped(original, targets)) {
-            rows.put(letter, ResendRows.put(ResendRows.key(queue, letter.offset()), resend));
-          }
-        });
-    return rows;
-  }
-
-  /** Reopens the letters that an earlier reset has closed, if this reset skips their replay. */
-  private Map<Letter, Mutation> reopenSkipped(
-      QueueId queue, Map<QueueId, Long> targets, Cancellation reset) {
-    String group = TopicNames.groupOf(queue.topic());
-    QueueBounds bounds = storage.log().bounds(queue);
-    List<Long> closed =
-        ResendRows.rows(storage.tables(), ResendRows.TABLE, queue, bounds.min(), bounds.max())
-            .filter(row -> ResendRows.decode(row).reason().equals(RESEND_REASON))
-            .map(row -> ResendRows.offsetOf(row.key()))
-            .toList();
-    Resend repeated = new Resend(reset.atMs(), Target.GROUP, reset.operator(), REPEATED_REASON);
-    Map<QueueId, LongPredicate> unfinished = new HashMap<>();
-    Map<Letter, Mutation> rows = new LinkedHashMap<>();
-    originalsOf(queue, closed, targets)
-        .forEach((letter, original) -> {
-          Bytes key = ResendRows.key(queue, letter.offset());
-          boolean pending =
-              unfinished
-                  .computeIfAbsent(original.queue(), it -> unfinished(group, it))
-                  .test(original.offset());
-          if (pending && isSkipped(original, targets)) {
-            rows.put(letter, new Mutation.Delete(ResendRows.TABLE, key));
-          } else if (!pending && !isSkipped(original, targets)) {
-            rows.put(letter, ResendRows.put(key, repeated));
-          }
-        });
-    return rows;
-  }
-
-  private LongPredicate unfinished(String group, QueueId queue) {
-    long committed = offsets.find(group, queue).orElse(0);
-    return PopDeliveryStatus.unacknowledged(storage, time, group, queue).and(it -> it >= committed);
-  }
-
-  private Map<Letter, OriginalReference> originalsOf(
-      QueueId queue, List<Long> sortedOffsets, Map<QueueId, Long> targets) {
-    Map<Letter, OriginalReference> originals = new LinkedHashMap<>();
-    if (!sortedOffsets.isEmpty()) {
-      messagesFrom(queue, sortedOffsets.getFirst())
-          .filter(it -> Collections.binarySearch(sortedOffsets, it.queueOffset()) >= 0)
+    Map<Long, OriginalReference> originals = new LinkedHashMap<>();
+    if (!open.isEmpty()) {
+      messagesFrom(queue, open.getFirst())
+          .filter(it -> Collections.binarySearch(open, it.queueOffset()) >= 0)
           .forEach(letter ->
               affectedOriginal(letter, targets)
-                  .ifPresent(
-                      it -> originals.put(new Letter(letter.queue(), letter.queueOffset()), it)));
+                  .filter(it -> !isSkipped(it, targets))
+                  .ifPresent(it -> originals.put(letter.queueOffset(), it)));
     }
     return originals;
   }

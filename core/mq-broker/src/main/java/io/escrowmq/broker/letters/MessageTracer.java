@@ -132,17 +132,16 @@ final class MessageTracer {
     if (cancellation.isPresent()) {
       return cancelled(course, cancellation.get());
     }
-    return RemovalHistory.find(storage.tables(), group, message)
-        .map(dead ->
-            new Course(
-                group,
-                State.DEAD,
-                dead.attempt(),
-                Stream.concat(course.steps().stream(), Stream.of(dead)).toList()))
-        .orElse(
-            search.isComplete()
-                ? course
-                : new Course(group, State.UNKNOWN, course.attempts(), course.steps()));
+    Optional<RemovalHistory.Removal> removal =
+        RemovalHistory.find(storage.tables(), group, message);
+    List<Step> steps =
+        Stream.concat(course.steps().stream(), removal.stream().map(RemovalHistory.Removal::step))
+            .toList();
+    if (removal.isPresent() && (!removal.get().replayed() || course.state() == State.PASSED)) {
+      return new Course(group, State.DEAD, removal.get().step().attempt(), steps);
+    }
+    return new Course(
+        group, search.isComplete() ? course.state() : State.UNKNOWN, course.attempts(), steps);
   }
 
   private static Course cancelled(Course course, CancelledRetries.Cancellation end) {
@@ -185,7 +184,7 @@ final class MessageTracer {
     Optional<Message> newest =
         Stream.concat(valid.stream(), copies.deadLetters().stream())
             .max(OLDEST_FIRST)
-            .filter(it -> !isClosedLetter(it));
+.filter(it -> !isClosedLetter(it) && !isReplayedAfterRemoval(group, it));
     if (newest.isPresent()) {
       return new Course(
           group, state(group, message, newest.get()), newest.get().reconsumeTimes(), steps);
@@ -204,7 +203,18 @@ final class MessageTracer {
   private boolean isClosedLetter(Message copy) {
     return TopicNames.isDeadLetter(copy.topic())
         && deadLetterAdmin.resends(copy.queueId(), List.of(copy.queueOffset())).values().stream()
+
             .anyMatch(it -> it.target() == DeadLetterDesk.Target.GROUP);
+
+  }
+
+  private boolean isReplayedAfterRemoval(String group, Message copy) {
+    return TopicNames.isDeadLetter(copy.topic())
+        && RemovedDeadLetters.contains(storage, copy)
+        && RemovalHistory.find(storage.tables(), group, copy)
+            .filter(RemovalHistory.Removal::replayed)
+            .isPresent();
+
   }
 
   /**

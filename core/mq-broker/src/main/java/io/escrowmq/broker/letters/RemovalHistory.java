@@ -1,5 +1,6 @@
 package io.escrowmq.broker.letters;
 
+import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
@@ -19,6 +20,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -56,8 +58,14 @@ final class RemovalHistory {
     }
   }
 
-  /** The value of a row. The group is empty if the row does not name it. */
-  private record Removal(Step step, String group) {}
+  /**
+   * The value of a row.
+   *
+   * @param group empty if the row does not name it
+   * @param queue the original's queue, or -1 if the row does not name it
+   * @param replayed whether a later reset has moved the group before the original
+   */
+  record Removal(Step step, String group, int queue, long offset, boolean replayed) {}
 
   private RemovalHistory() {}
 
@@ -81,6 +89,9 @@ final class RemovalHistory {
             .text(target)
             .bool(expired)
             .text(group);
+    OriginalReference.in(deadLetter)
+        .filter(it -> !MessageOrigin.isRetryOrDeadLetter(it.queue().topic()))
+        .ifPresent(it -> value.number(it.queue().queue()).number(it.offset()));
     return keyOf(topics, deadLetter)
         .map(key -> new Mutation.Put(TABLE, key, Bytes.wrap(value.toArray())));
   }
@@ -92,6 +103,31 @@ final class RemovalHistory {
   /** Deletes the row of a dead letter that is resent between the plan and the end of its expiry. */
   static Optional<Mutation> delete(TopicManager topics, Message deadLetter) {
     return keyOf(topics, deadLetter).map(key -> new Mutation.Delete(TABLE, key));
+  }
+
+  /** Returns the changed rows of the messages that a reset to these offsets delivers again. */
+  static List<Mutation> markReplayed(Tables tables, String group, Map<QueueId, Long> targets) {
+    return targets.keySet().stream()
+        .map(QueueId::topic)
+        .distinct()
+        .sorted()
+        .flatMap(topic ->
+            TableScan.rows(tables, TABLE, Bytes.utf8(topic + "@"), Optional.empty(), PAGE_SIZE))
+        .filter(row -> {
+          Removal it = decode(row);
+          return it.group().equals(group)
+              && it.queue() >= 0
+              && !it.replayed()
+              && it.offset()
+                  >= targets.getOrDefault(
+                      new QueueId(TopicDay.of(row).topic(), it.queue()), Long.MAX_VALUE);
+        })
+        .<Mutation>map(row ->
+            new Mutation.Put(
+                TABLE,
+                row.key(),
+                Bytes.wrap(new ByteWriter().raw(row.value().toArray()).bool(true).toArray())))
+        .toList();
   }
 
   /** Deletes a group's rows. Scans the table. */
@@ -111,8 +147,8 @@ final class RemovalHistory {
             topic -> new TopicDay(topic, deadLetter.storeTimeMs() / DAY_MS).key(group, deadLetter));
   }
 
-  /** Returns the step at which the message became a dead letter that has since been removed. */
-  static Optional<Step> find(Tables tables, String group, Message message) {
+  /** Returns the removal of the message's newest removed dead letter. */
+  static Optional<Removal> find(Tables tables, String group, Message message) {
     String topic = MessageOrigin.of(message).orElse(message.topic());
     return find(tables, group, message, days(tables, topic + "@"));
   }
@@ -134,12 +170,12 @@ final class RemovalHistory {
     };
   }
 
-  private static Optional<Step> find(
+  private static Optional<Removal> find(
       Tables tables, String group, Message message, Stream<TopicDay> days) {
     return days.flatMap(day -> tables.get(TABLE, day.key(group, message)).stream())
-        .map(row -> decode(row).step())
-        .filter(step -> step.atMs() >= message.storeTimeMs())
-        .findFirst();
+        .map(RemovalHistory::decode)
+        .filter(it -> it.step().atMs() >= message.storeTimeMs())
+        .max(Comparator.comparingLong(it -> it.step().atMs()));
   }
 
   private static Removal decode(TableRow row) {
@@ -153,7 +189,10 @@ final class RemovalHistory {
     return new Removal(
         new Step(
             Event.DEAD, atMs, attempts, "the dead letter " + (expired ? "has expired" : removal)),
-        in.hasMore() ? in.text() : "");
+        in.hasMore() ? in.text() : "",
+        in.hasMore() ? (int) in.number() : -1,
+        in.hasMore() ? in.number() : -1,
+        in.hasMore() && in.bool());
   }
 
   /** Deletes the rows of the days from which their topic has no message left. */

@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,8 +49,16 @@ public final class ResendRetention {
     return ResendRows.handled(tables, deadLetterQueue, range).count();
   }
 
-  /** Returns the offsets that {@link #countResent} counts. Blocks. */
-  public static Set<Long> handledIn(Tables tables, QueueId queue, QueueBounds range) {
+  /** Returns the offsets of the handled dead letters that no replay can open again. Blocks. */
+  public static Set<Long> resolvedIn(Tables tables, QueueId queue, QueueBounds range) {
+    Set<Long> resolved = new HashSet<>(handledIn(tables, queue, range));
+    if (!resolved.isEmpty()) {
+      ReplayedDeadLetters.pendingIn(tables, queue, range).forEach(resolved::remove);
+    }
+    return resolved;
+  }
+
+  private static Set<Long> handledIn(Tables tables, QueueId queue, QueueBounds range) {
     return TopicNames.isDeadLetter(queue.topic())
         ? ResendRows.handled(tables, queue, range).boxed().collect(Collectors.toSet())
         : Set.of();

@@ -3,7 +3,7 @@ package io.escrowmq.broker.letters;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.OffsetTable;
-import io.escrowmq.broker.pop.PopDeliveryStatus;
+import io.escrowmq.broker.pop.ConsumeModeResolver;
 import io.escrowmq.broker.pop.ResentMessages;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.ReadChecks;
@@ -14,9 +14,7 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -33,6 +31,7 @@ final class RetryQueueSelector {
   private final OffsetTable offsets;
   private final ReadChecks checks;
   private final ConsumerGroups consumers;
+  private final ConsumeModeResolver modes;
   private final String group;
   private final QueueId pulledRetries;
   private final Map<String, QueueId> byOrigin = new HashMap<>();
@@ -50,6 +49,7 @@ final class RetryQueueSelector {
     this.offsets = offsets;
     this.checks = checks;
     this.consumers = consumers;
+    this.modes = new ConsumeModeResolver(storage, topics, offsets, consumers);
     this.group = group;
     // One queue keeps the resent messages in the order in which they failed.
     this.pulledRetries = new QueueId(TopicNames.retryOf(group), 0);
@@ -60,7 +60,9 @@ final class RetryQueueSelector {
     String origin = OriginalReference.topicOf(deadLetter).orElse("");
     QueueId first =
         byOrigin.computeIfAbsent(
-            origin, it -> pops(it) ? poppedRetries(it) : requirePulledRetries());
+            origin,
+            it ->
+                !isStream() && modes.pops(group, it) ? poppedRetries(it) : requirePulledRetries());
     QueueId queue =
         first.equals(pulledRetries)
             ? first
@@ -73,29 +75,6 @@ final class RetryQueueSelector {
   /** Creates the selected queues, and the group's offsets from which its lag is counted. */
   void createQueues() {
     selected.forEach(queue -> ResentMessages.createQueue(storage, topics, offsets, queue));
-  }
-
-  private boolean pops(String topic) {
-    if (consumers.modes().lastPopped(group, topic)) {
-      return true;
-    }
-    if (subscribesToRetries()) {
-      return false;
-    }
-    // The group may have popped only queues that have been removed since.
-    Set<QueueId> queues = new HashSet<>(topics.readQueues(topic));
-    offsets.all(group).keySet().stream()
-        .filter(it -> it.topic().equals(topic))
-        .forEach(queues::add);
-    boolean hasCursor = false;
-    for (QueueId queue : queues) {
-      OptionalLong cursor = PopDeliveryStatus.cursor(storage, group, queue);
-      if (cursor.isPresent() && offset(queue) > cursor.getAsLong() && offset(pulledRetries) >= 0) {
-        return false; // The group has pulled since its last pop.
-      }
-      hasCursor |= cursor.isPresent();
-    }
-    return hasCursor;
   }
 
   private QueueId poppedRetries(String topic) {
@@ -116,7 +95,7 @@ final class RetryQueueSelector {
   private QueueId requirePulledRetries() {
     // Members that assign their queues declare no subscriptions, so a consumed retry counts too.
     long minOffset = consumers.all(group).isEmpty() ? 0 : 1;
-    if (!subscribesToRetries() && offset(pulledRetries) < minOffset) {
+    if (!isStream() && !modes.subscribesToRetries(group) && offset(pulledRetries) < minOffset) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "no consumer of group "
@@ -129,11 +108,8 @@ final class RetryQueueSelector {
     return pulledRetries;
   }
 
-  private boolean subscribesToRetries() {
-    return checks.readsAsStream().test(group, pulledRetries.topic())
-        || consumers.all(group).stream()
-            .flatMap(member -> member.membership().subscriptions().stream())
-            .anyMatch(subscription -> subscription.topic().equals(pulledRetries.topic()));
+  private boolean isStream() {
+    return checks.readsAsStream().test(group, pulledRetries.topic());
   }
 
   private long offset(QueueId queue) {

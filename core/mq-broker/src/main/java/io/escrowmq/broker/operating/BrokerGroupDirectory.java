@@ -9,6 +9,7 @@ import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.pop.ConsumeModeResolver;
 import io.escrowmq.broker.pop.QueueOrder;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.StoreWrites;
@@ -206,7 +207,13 @@ public final class BrokerGroupDirectory implements GroupDirectory {
         failed,
         progress(),
         new MessageSkipper(
-            storage, time, offsets, redelivery, pulls, registry.consumers().modes(), progress()),
+            storage,
+            time,
+            offsets,
+            redelivery,
+            pulls,
+            new ConsumeModeResolver(storage, topics, offsets, registry.consumers()),
+            progress()),
         requireNotStream.andThen(BrokerGroupDirectory::requireNoLink));
   }
 
@@ -292,14 +299,14 @@ public final class BrokerGroupDirectory implements GroupDirectory {
       target.forEach(
           (queue, offset) -> BrokerOffsetService.check(topics, consumerGroup, queue, offset));
       requireNoLink(consumerGroup);
-      Runnable endRetries = BrokerExceptions.translate(() -> failed.prepare(consumerGroup, target));
       BrokerExceptions.run(() ->
-          StoreWrites.thenFinish(
+          failed.reset(
+              consumerGroup,
+              target,
               () -> offsets.reset(consumerGroup, target),
               () -> {
                 redelivery.sendBacks().forget(consumerGroup);
                 pulls.changes().afterReset(consumerGroup, target);
-                endRetries.run();
               }));
     }
 

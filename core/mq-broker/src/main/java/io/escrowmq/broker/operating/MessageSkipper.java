@@ -1,18 +1,17 @@
 package io.escrowmq.broker.operating;
 
 import io.escrowmq.broker.consuming.PullService;
-import io.escrowmq.broker.members.ConsumeModeTracker;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RangeEvidence;
+import io.escrowmq.broker.pop.ConsumeModeResolver;
 import io.escrowmq.broker.pop.SkipRequest;
+import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.spi.protocol.GroupProgress;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
@@ -31,7 +30,7 @@ final class MessageSkipper {
   private final OffsetTable offsets;
   private final RedeliveryService redelivery;
   private final PullService pulls;
-  private final ConsumeModeTracker modes;
+  private final ConsumeModeResolver modes;
   private final GroupProgress progress;
 
   MessageSkipper(
@@ -40,7 +39,7 @@ final class MessageSkipper {
       OffsetTable offsets,
       RedeliveryService redelivery,
       PullService pulls,
-      ConsumeModeTracker modes,
+      ConsumeModeResolver modes,
       GroupProgress progress) {
     this.storage = storage;
     this.time = time;
@@ -54,7 +53,10 @@ final class MessageSkipper {
   /** See {@link GroupAdmin#skip}. */
   boolean skip(String group, QueueId queue, long offset, boolean preview) {
     long committed = offsets.find(group, queue).orElse(0);
-    Optional<Message> first = firstFrom(queue, committed).filter(it -> it.queueOffset() == offset);
+    long from = Math.max(committed, storage.log().bounds(queue).min());
+    Optional<Message> first =
+        MessageLookups.firstFrom(storage.log(), queue, from, Message::copy)
+            .filter(it -> it.queueOffset() == offset);
     if (first.isEmpty() || preview) {
       return first.isPresent();
     }
@@ -74,7 +76,7 @@ final class MessageSkipper {
         List.of(
             redelivery.skippedLetterOf(group, message),
             offsets.audit().record("group.skip", group, Map.of(), details));
-    if (pops(group, queue, committed)) {
+    if (modes.pops(group, queue.topic())) {
       RangeEvidence.Skipped skip = RangeEvidence.Skipped.by(Author.current(), time.nowMs());
       return pulls.popping().skip(group, queue, new SkipRequest(committed, offset, rows, skip));
     }
@@ -85,23 +87,5 @@ final class MessageSkipper {
       progress.announce(group, queue.topic(), next);
     }
     return skipped;
-  }
-
-  private boolean pops(String group, QueueId queue, long committed) {
-    return modes.lastPopped(group, queue.topic())
-        || pulls
-            .popping()
-            .snapshot(Optional.of(List.of(group)))
-            .of(group, queue)
-            .filter(it -> it.unacknowledged().firstKey() >= committed)
-            .isPresent();
-  }
-
-  private Optional<Message> firstFrom(QueueId queue, long offset) {
-    long from = Math.max(offset, storage.log().bounds(queue).min());
-    try (MessageBatch batch =
-        storage.log().read(queue, from, new ReadLimits(1, Integer.MAX_VALUE))) {
-      return batch.messages().stream().findFirst().map(Message::copy);
-    }
   }
 }

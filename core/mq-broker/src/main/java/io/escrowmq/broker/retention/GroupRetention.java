@@ -144,7 +144,7 @@ public final class GroupRetention {
     while (!page.isEmpty()) {
       QueueBounds range =
           new QueueBounds(page.getFirst().queueOffset(), page.getLast().queueOffset() + 1);
-      Set<Long> handled = ResendRetention.handledIn(storage.tables(), queue, range);
+      Set<Long> handled = ResendRetention.resolvedIn(storage.tables(), queue, range);
       for (Message copy : page) {
         if (!handled.contains(copy.queueOffset()) && needed.test(copy)) {
           return copy.queueOffset();

@@ -19,14 +19,13 @@ public final class DeadLetterModel {
   /** The messages whose dead letter a reset has closed, until their replay has an outcome. */
   private final Set<StoredMessage> replaying = new HashSet<>();
 
-  private final Set<StoredMessage> removedWhileOpen = new HashSet<>();
   private long endOffset;
 
   void copyFrom(DeadLetterModel other) {
     letters.putAll(other.letters);
     newestOffsets.putAll(other.newestOffsets);
     replaying.addAll(other.replaying);
-    removedWhileOpen.addAll(other.removedWhileOpen);
+
     endOffset = other.endOffset;
   }
 
@@ -86,18 +85,7 @@ public final class DeadLetterModel {
     endOffset = letter.offset() + 1;
   }
 
-  boolean wasRemovedWhileOpen(StoredMessage original) {
-    return removedWhileOpen.contains(original);
-  }
-
-  void removeByOperator(DeadLetter letter) {
-    if (!letter.resent()) {
-      removedWhileOpen.add(letter.original());
-    }
-    remove(letter);
-  }
-
-  private void remove(DeadLetter letter) {
+  void remove(DeadLetter letter) {
     letters.remove(letter.offset());
   }
 

@@ -179,8 +179,6 @@ public final class GroupModel {
     replayed.forEach(it -> owe(it, true));
     replayed.forEach(beforeStart::remove);
     replayed.forEach(deadLetters::closeForReplay);
-    // A history keeps showing a purged or moved dead letter beside the outcome of its replay.
-    replayed.stream().filter(deadLetters::wasRemovedWhileOpen).forEach(duplicated::add);
   }
 
   /** A reset to the start of a queue spares the retries whose originals have been deleted. */
@@ -418,7 +416,7 @@ public final class GroupModel {
       duplicated.add(letter.original());
     }
     PendingDelivery.Kind kind =
-        force || !topic.settings().cleanup().compacted()
+        force || topic.startsAfter(letter.original())
             ? PendingDelivery.Kind.RETRY
             : PendingDelivery.Kind.RESEND;
     deadLetters.markResent(letter);
@@ -428,7 +426,7 @@ public final class GroupModel {
   /** Records that an operator has moved or purged a dead letter. */
   public void remove(DeadLetter letter) {
 
-    deadLetters.removeByOperator(letter);
+    deadLetters.remove(letter);
   }
 
   public void markConsumed(DeadLetter letter) {

@@ -94,6 +94,12 @@ public final class TopicModel {
     return List.copyOf(stored);
   }
 
+  /** Whether the message and all earlier ones of its queue have been deleted. */
+  boolean startsAfter(StoredMessage message) {
+    return stored.stream()
+        .noneMatch(it -> it.queue() == message.queue() && it.offset() <= message.offset());
+  }
+
   /** Whether the topic is compacted, and the message is not the current value of its key. */
   public boolean isOutdated(StoredMessage message) {
     return settings.cleanup().compacted()
