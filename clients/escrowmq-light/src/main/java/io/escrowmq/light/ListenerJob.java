@@ -91,35 +91,43 @@ final class ListenerJob {
       } else if (begin(slice)) {
         proceed = process(slice);
       } else if (!listenerPool.isAbandoned()) {
+        int dropped = listenerPool.listening().isOrdered() ? remaining() : slice.size();
         if (listenerPool.listening().isPop()) {
           log.warn(
               "{} is skipping {} messages because a lease has expired or was lost; they"
                   + " will be redelivered",
               listenerPool,
-              remaining());
+              dropped);
         }
-        settle(remaining(), InFlightMessage::drop);
+        settle(dropped, InFlightMessage::drop);
       }
     }
   }
 
   /**
    * Whether the messages may be processed. A skip or reset gives an ordered queue to the next
-   * consumer at once, so a job that has waited first confirms its lease.
+   * consumer at once, so a job that has waited first confirms its lease. So does each message of a
+   * slow batch that has failed.
    */
   private boolean begin(List<InFlightMessage> slice) {
     Listening listening = listenerPool.listening();
-    if (listening.isOrdered()
-        && listening.isPop()
-        && (retrying || listenerPool.clock().nanos() - confirmedNanos > CONFIRMATION_INTERVAL_NANOS)
-        && slice.get(0).isValid()) {
+    if (needsConfirmation(listening) && slice.get(0).isValid()) {
       slice.get(0).confirm(listening.leaseTime());
-      confirmedNanos = listenerPool.clock().nanos();
+      if (listening.isOrdered()) { // an ordered queue loses all its leases together
+        confirmedNanos = listenerPool.clock().nanos();
+      }
       if (listenerPool.isAbandoned()) {
         return false;
       }
     }
     return slice.stream().allMatch(InFlightMessage::begin);
+  }
+
+  private boolean needsConfirmation(Listening listening) {
+    return listening.isPop()
+        && (listening.isOrdered() || batchSize < listenerPool.batchSize())
+        && (retrying
+            || listenerPool.clock().nanos() - confirmedNanos > CONFIRMATION_INTERVAL_NANOS);
   }
 
   /** Whether the job's next message waits for a local retry. */

@@ -442,6 +442,30 @@ final class ReceivingTest {
   }
 
   @Test
+  void aFailedBatchIsRepeatedWithoutTheMessageThatAnOperatorHasSkipped() throws Exception {
+    client.listen(
+        ORDERS,
+        2,
+        messages -> {
+          if (messages.size() > 1) {
+            mayEnd.acquire();
+            clock.advance(Duration.ofSeconds(2));
+            throw new IllegalStateException("timed out");
+          }
+          begun.add(messages.get(0).text());
+        });
+    hand(60_000, "skipped", "b");
+    mayEnd.release();
+
+    server.next(ProtocolCodes.CHANGE_LEASE).answer(ProtocolCodes.NO_MESSAGE);
+    server
+        .next(ProtocolCodes.CHANGE_LEASE)
+        .answer(ProtocolCodes.SUCCESS, new byte[0], lease(2, 60_000));
+
+    assertThat(begun.take()).isEqualTo("b");
+  }
+
+  @Test
   void aListenerMayCloseItsOwnClient() throws Exception {
     client.listen(
         ORDERS,

@@ -184,7 +184,7 @@ final class MessageTracer {
     Optional<Message> newest =
         Stream.concat(valid.stream(), copies.deadLetters().stream())
             .max(OLDEST_FIRST)
-.filter(it -> !isClosedLetter(it) && !isReplayedAfterRemoval(group, it));
+            .filter(it -> !isClosedLetter(it) && !isReplayedAfterRemoval(group, it));
     if (newest.isPresent()) {
       return new Course(
           group, state(group, message, newest.get()), newest.get().reconsumeTimes(), steps);
@@ -203,9 +203,7 @@ final class MessageTracer {
   private boolean isClosedLetter(Message copy) {
     return TopicNames.isDeadLetter(copy.topic())
         && deadLetterAdmin.resends(copy.queueId(), List.of(copy.queueOffset())).values().stream()
-
             .anyMatch(it -> it.target() == DeadLetterDesk.Target.GROUP);
-
   }
 
   private boolean isReplayedAfterRemoval(String group, Message copy) {
@@ -214,7 +212,6 @@ final class MessageTracer {
         && RemovalHistory.find(storage.tables(), group, copy)
             .filter(RemovalHistory.Removal::replayed)
             .isPresent();
-
   }
 
   /**

@@ -85,8 +85,6 @@ final class ReplayedDeadLetters {
     this.handled = handled;
   }
 
-  
-
   /** Returns the offsets of a range's letters that may be opened again. */
   static Stream<Long> pendingIn(Tables tables, QueueId queue, QueueBounds range) {
     return ResendRows.rows(tables, ResendRows.TABLE, queue, range.min(), range.max())
