@@ -117,7 +117,7 @@ public final class TableSchema {
     return "/escrowmq/flyway/" + file.formatted(vendor.id());
   }
 
-  private static String read(String path) {
+  static String read(String path) {
     try (InputStream script = TableSchema.class.getResourceAsStream(path)) {
       Objects.requireNonNull(script, () -> "the class path lacks " + path + " of escrowmq-inbox");
       return new String(script.readAllBytes(), StandardCharsets.UTF_8);

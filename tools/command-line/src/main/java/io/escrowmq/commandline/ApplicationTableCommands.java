@@ -7,6 +7,7 @@ import io.escrowmq.journal.Journal;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.SqlRoutines;
 import io.escrowmq.tables.TableSchema;
 import java.util.Arrays;
 import java.util.List;
@@ -44,6 +45,7 @@ final class ApplicationTableCommands {
       JOURNAL,
       SAGA,
       RECOVERY,
+      ROUTINES,
       INTAKE;
 
       /** Returns the name as users type it. */
@@ -59,7 +61,8 @@ final class ApplicationTableCommands {
         arity = "0..1",
         paramLabel = "TABLE",
         description =
-            "outbox, inbox, journal, saga or recovery; by default all five. Or intake, which needs --schema"
+            "outbox, inbox, journal, saga or recovery; by default all five. Or routines: the stored"
+                + " procedures for these tables, on postgresql, mysql or mariadb. Or intake, which needs --schema"
                 + " and the vendor postgresql, postgresql-plain or h2.")
     private @Nullable Table table;
 
@@ -88,6 +91,7 @@ final class ApplicationTableCommands {
             case SAGA -> script(ApplicationTable.STEP);
             case RECOVERY ->
                 script(ApplicationTable.OUTBOX_SENT, ApplicationTable.INBOX_CHECKPOINT);
+            case ROUTINES -> SqlRoutines.script(parsedVendor(), TableSchema.of(schema));
             case INTAKE -> intakeScript();
           });
     }

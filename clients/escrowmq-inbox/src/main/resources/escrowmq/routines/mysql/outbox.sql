@@ -1,0 +1,169 @@
+-- All routines are procedures, because a server with a binary log lets only SUPER create functions.
+create procedure ${schema}escrow_internal_now_ms(out now_ms bigint)
+sql security invoker
+begin
+  set now_ms = timestampdiff(microsecond, '1970-01-01 00:00:00', utc_timestamp(3)) div 1000;
+end$$
+
+-- Raises the problem unless the condition is true. A null condition also fails.
+create procedure ${schema}escrow_internal_require(valid boolean, problem ${text})
+sql security invoker
+begin
+  if valid is not true then
+    set problem = left(problem, 128);
+    signal sqlstate '22023' set message_text = problem;
+  end if;
+end$$
+
+-- Returns the text of a JSON scalar that may become part of a property.
+create procedure ${schema}escrow_internal_text(subject ${text}, scalar ${text}, out plain ${text})
+sql security invoker
+begin
+  set plain = json_unquote(scalar);
+  call escrow_internal_require(
+    json_type(scalar) not in ('OBJECT', 'ARRAY', 'NULL') and length(plain) > 0 and plain not regexp '[[:cntrl:]]',
+    concat(left(subject, 70), ' must be a non-empty text without control characters'));
+end$$
+
+create procedure ${schema}escrow_internal_append(inout encoded ${text}, property_name ${text}, plain ${text})
+sql security invoker
+begin
+  set encoded = concat(encoded, property_name, char(1 using utf8mb4), plain, char(2 using utf8mb4));
+end$$
+
+create procedure ${schema}escrow_internal_properties(inout encoded ${text}, properties ${text})
+sql security invoker
+begin
+  declare all_names, all_values, property_name, plain ${text};
+  declare i integer default 0;
+  call escrow_internal_require(json_type(properties) = 'OBJECT', 'properties must be a JSON object');
+  set all_names = json_keys(properties), all_values = json_extract(properties, '$.*');
+  call escrow_internal_require(json_length(all_names) = json_length(properties), 'a property occurs twice; remove one');
+  while i < json_length(all_names) do
+    call escrow_internal_text('the name of a property', json_extract(all_names, concat('$[', i, ']')), property_name);
+    call escrow_internal_require(
+      property_name not regexp '${reservedProperties}',
+      concat('the property name ', left(property_name, 70), ' is reserved; choose another name'));
+    call escrow_internal_text(concat('the property ', property_name), json_extract(all_values, concat('$[', i, ']')), plain);
+    call escrow_internal_append(encoded, property_name, plain);
+    set i = i + 1;
+  end while;
+end$$
+
+create procedure ${schema}escrow_internal_keys(inout encoded ${text}, message_keys ${text})
+sql security invoker
+begin
+  declare message_key, joined ${text};
+  declare i integer default 0;
+  call escrow_internal_require(json_type(message_keys) = 'ARRAY', 'keys must be a JSON array');
+  while i < json_length(message_keys) do
+    call escrow_internal_text('a key', json_extract(message_keys, concat('$[', i, ']')), message_key);
+    call escrow_internal_require(locate(' ', message_key) = 0, 'a key must not contain spaces');
+    set joined = concat_ws(' ', joined, message_key), i = i + 1;
+  end while;
+  if joined is not null then
+    call escrow_internal_append(encoded, 'KEYS', joined);
+  end if;
+end$$
+
+create procedure ${schema}escrow_internal_delivery_ms(option_name ${text}, given ${text}, out due_ms bigint)
+sql security invoker
+begin
+  declare now_ms bigint;
+  call escrow_internal_now_ms(now_ms);
+  if given regexp '^[0-9]{1,18}$' then
+    set due_ms = cast(given as signed) + if(option_name = 'delayMs', now_ms, 0);
+  elseif option_name = 'deliverAt' and given regexp '${isoTime}' then
+    set given = replace(given, 'Z', '+00:00');
+    set due_ms = timestampdiff(microsecond, '1970-01-01 00:00:00', left(given, least(23, length(given) - 6))) div 1000
+      - time_to_sec(right(given, 5)) * if(substr(given, -6, 1) = '-', -1000, 1000);
+  end if;
+  call escrow_internal_require(due_ms in (0, 1) or due_ms >= 100000000000,
+    'delayMs must be a whole number from 0, and deliverAt epoch milliseconds or ISO-8601 with an offset');
+  call escrow_internal_require(due_ms <= now_ms + 31536000000,
+    'the delivery time is more than 365 days ahead; choose an earlier time');
+  set due_ms = greatest(due_ms, 1);
+end$$
+
+-- Encodes one option of a message as properties.
+create procedure ${schema}escrow_internal_option(inout encoded ${text}, inout ordering_key ${text}, option_name ${text}, options ${text})
+sql security invoker
+begin
+  declare given, plain ${text};
+  call escrow_internal_require(
+    cast(option_name as binary) in ('tag', 'keys', 'orderingKey', 'priority', 'delayMs', 'deliverAt', 'properties'),
+    concat('unknown option ', left(option_name, 38), '; use tag, keys, orderingKey, priority, delayMs, deliverAt or properties'));
+  set given = json_extract(options, concat('$.', option_name));
+  if given <> 'null' then
+    case option_name
+      when 'properties' then
+        call escrow_internal_properties(encoded, given);
+      when 'keys' then
+        call escrow_internal_keys(encoded, given);
+      when 'tag' then
+        call escrow_internal_text(option_name, given, plain);
+        call escrow_internal_append(encoded, 'TAGS', plain);
+      when 'orderingKey' then
+        call escrow_internal_text(option_name, given, ordering_key);
+        call escrow_internal_append(encoded, '__SHARDINGKEY', ordering_key);
+      when 'priority' then
+        call escrow_internal_require(given regexp '^"?[0-9]{1,9}"?$', 'priority must be a whole number from 0');
+        call escrow_internal_append(encoded, '_SYS_MSG_PRIORITY_', json_unquote(given));
+      else
+        call escrow_internal_delivery_ms(option_name, json_unquote(given), plain);
+        call escrow_internal_append(encoded, 'TIMER_DELIVER_MS', plain);
+    end case;
+  end if;
+end$$
+
+-- Inserts a valid message. The key hash is the low half of a version 3 UUID, as in Java.
+create procedure ${schema}escrow_internal_insert(topic ${text}, body longblob, properties ${text}, ordering_key ${text}, out message_id ${text})
+sql security invoker
+begin
+  declare digits ${text} default sha2(concat(uuid(), rand()), 256);
+  declare nonce, key_hash, now_ms bigint;
+  set message_id = upper(left(digits, 32));
+  set nonce = conv(right(digits, 16), 16, -10);
+  set key_hash = conv(right(md5(concat(topic, ' ', ordering_key)), 16), 16, -10);
+  set key_hash = cast(key_hash & 4611686018427387903 as signed) - 9223372036854775807 - 1;
+  call escrow_internal_now_ms(now_ms);
+  call escrow_internal_append(properties, 'UNIQ_KEY', message_id);
+  insert into escrow_outbox (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body)
+    values (nonce, message_id, topic, coalesce(key_hash, nonce), now_ms, length(body), properties, body);
+end$$
+
+-- The form of escrow_send for triggers and routines.
+create procedure ${schema}escrow_outbox_add(topic ${text}, body longblob, options ${text}, out message_id ${text})
+sql security invoker
+begin
+  declare properties ${text} default '';
+  declare ordering_key ${text};
+  declare i integer default 0;
+  call escrow_internal_require(topic not regexp '[^A-Za-z0-9_|%-]|^%' and length(topic) between 1 and 127,
+    'the name of a topic has 1 to 127 letters, digits, - and _, and no dots');
+  call escrow_internal_require(length(body) <= 4194304,
+    'the body is null or exceeds 4194304 bytes; store large data elsewhere and send a reference');
+  if options <> 'null' then
+    call escrow_internal_require(json_valid(options) and json_type(options) = 'OBJECT', 'the options must be a JSON object or null');
+    while i < json_length(json_keys(options)) do
+      call escrow_internal_option(properties, ordering_key, json_unquote(json_extract(json_keys(options), concat('$[', i, ']'))), options);
+      set i = i + 1;
+    end while;
+    call escrow_internal_require(
+      (json_type(json_extract(options, '$.priority')) <> 'NULL' and ordering_key is not null
+        or json_type(json_extract(options, '$.delayMs')) <> 'NULL' and json_type(json_extract(options, '$.deliverAt')) <> 'NULL') is not true,
+      'priority excludes orderingKey, and delayMs excludes deliverAt; omit one of them');
+    call escrow_internal_require(length(properties) <= 32500,
+      'the tag, keys and properties exceed 32500 bytes; move data into the body');
+  end if;
+  call escrow_internal_insert(topic, body, properties, ordering_key, message_id);
+end$$
+
+-- Sends a message if the transaction of the caller commits.
+create procedure ${schema}escrow_send(topic ${text}, body longblob, options ${text})
+sql security invoker
+begin
+  declare message_id varchar(32);
+  call escrow_outbox_add(topic, body, options, message_id);
+  select message_id;
+end$$

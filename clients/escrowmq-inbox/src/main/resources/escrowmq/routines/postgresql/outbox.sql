@@ -1,0 +1,175 @@
+create or replace function ${schema}escrow_internal_now_ms() returns bigint
+language sql as $$
+  select floor(date_part('epoch', clock_timestamp()) * 1000)::bigint
+$$;
+
+-- Raises the problem unless the condition is true. A null condition also fails.
+create or replace function ${schema}escrow_internal_require(valid boolean, problem text) returns void
+language plpgsql as $$
+begin
+  if valid is not true then
+    raise using errcode = '22023', message = problem;
+  end if;
+end
+$$;
+
+-- Returns the text of a JSON scalar that may become part of a property.
+create or replace function ${schema}escrow_internal_text(subject text, scalar jsonb) returns text
+language plpgsql as $$
+begin
+  perform ${schema}escrow_internal_require(
+    jsonb_typeof(scalar) in ('string', 'number', 'boolean') and scalar #>> '{}' !~ E'^$|[\\x01-\\x1f\\x7f-\\x9f]',
+    subject || ' must be a non-empty text without control characters');
+  return scalar #>> '{}';
+end
+$$;
+
+create or replace function ${schema}escrow_internal_properties(properties jsonb) returns text
+language plpgsql as $$
+declare
+  property record;
+  encoded  text := '';
+begin
+  perform ${schema}escrow_internal_require(jsonb_typeof(properties) = 'object', 'properties must be a JSON object');
+  for property in select * from jsonb_each(properties) loop
+    perform ${schema}escrow_internal_require(
+      property.key !~ '${reservedProperties}',
+      'the property name ' || property.key || ' is reserved; choose another name');
+    encoded := encoded || ${schema}escrow_internal_text('the name of a property', to_jsonb(property.key)) || chr(1)
+      || ${schema}escrow_internal_text('the property ' || property.key, property.value) || chr(2);
+  end loop;
+  return encoded;
+end
+$$;
+
+create or replace function ${schema}escrow_internal_keys(message_keys jsonb) returns text
+language plpgsql as $$
+declare
+  message_key jsonb;
+  joined      text;
+begin
+  perform ${schema}escrow_internal_require(jsonb_typeof(message_keys) = 'array', 'keys must be a JSON array');
+  for message_key in select jsonb_array_elements(message_keys) loop
+    joined := concat_ws(' ', joined, ${schema}escrow_internal_text('a key', message_key));
+    perform ${schema}escrow_internal_require(message_key #>> '{}' !~ ' ', 'a key must not contain spaces');
+  end loop;
+  return coalesce('KEYS' || chr(1) || joined || chr(2), '');
+end
+$$;
+
+create or replace function ${schema}escrow_internal_delivery_ms(option_name text, given text) returns bigint
+language plpgsql as $$
+declare
+  now_ms bigint := ${schema}escrow_internal_now_ms();
+  due_ms bigint;
+begin
+  if given ~ '^[0-9]{1,18}$' then
+    due_ms := given::bigint + case option_name when 'delayMs' then now_ms else 0 end;
+  elsif option_name = 'deliverAt' and given ~ '${isoTime}' then
+    due_ms := date_part('epoch', date_trunc('milliseconds', given::timestamptz)) * 1000;
+  end if;
+  perform ${schema}escrow_internal_require(due_ms in (0, 1) or due_ms >= 100000000000,
+    'delayMs must be a whole number from 0, and deliverAt epoch milliseconds or ISO-8601 with an offset');
+  perform ${schema}escrow_internal_require(due_ms <= now_ms + 31536000000,
+    'the delivery time is more than 365 days ahead; choose an earlier time');
+  return greatest(due_ms, 1);
+end
+$$;
+
+-- Encodes one option of a message as properties.
+create or replace function ${schema}escrow_internal_option(option_name text, given jsonb) returns text
+language plpgsql as $$
+begin
+  perform ${schema}escrow_internal_require(
+    option_name in ('tag', 'keys', 'orderingKey', 'priority', 'delayMs', 'deliverAt', 'properties'),
+    'unknown option ' || option_name || '; use tag, keys, orderingKey, priority, delayMs, deliverAt or properties');
+  if given = 'null' then
+    return '';
+  end if;
+  case option_name
+    when 'properties' then
+      return ${schema}escrow_internal_properties(given);
+    when 'keys' then
+      return ${schema}escrow_internal_keys(given);
+    when 'tag' then
+      return 'TAGS' || chr(1) || ${schema}escrow_internal_text(option_name, given) || chr(2);
+    when 'orderingKey' then
+      return '__SHARDINGKEY' || chr(1) || ${schema}escrow_internal_text(option_name, given) || chr(2);
+    when 'priority' then
+      perform ${schema}escrow_internal_require(given #>> '{}' ~ '^[0-9]{1,9}$', 'priority must be a whole number from 0');
+      return '_SYS_MSG_PRIORITY_' || chr(1) || (given #>> '{}') || chr(2);
+    else
+      return 'TIMER_DELIVER_MS' || chr(1) || ${schema}escrow_internal_delivery_ms(option_name, given #>> '{}') || chr(2);
+  end case;
+end
+$$;
+
+-- Inserts a valid message, and returns its id. The key hash is the low half of a version 3 UUID, as in Java.
+create or replace function ${schema}escrow_internal_insert(topic text, body bytea, properties text, ordering_key text) returns text
+language plpgsql as $$
+declare
+  digits     text := encode(sha256(uuid_send(gen_random_uuid())), 'hex');
+  message_id text := upper(left(digits, 32));
+  nonce      bigint := ('x' || right(digits, 16))::bit(64)::bigint;
+  key_bits   bit(64) := ('x' || right(md5(convert_to(topic || ' ' || ordering_key, 'UTF8')), 16))::bit(64);
+begin
+  insert into ${schema}escrow_outbox (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body)
+    values (nonce, message_id, topic, coalesce(overlay(key_bits placing b'10' from 1)::bigint, nonce),
+      ${schema}escrow_internal_now_ms(), octet_length(body),
+      convert_to(properties || 'UNIQ_KEY' || chr(1) || message_id || chr(2), 'UTF8'), body);
+  return message_id;
+end
+$$;
+
+-- The form of escrow_send for triggers, routines and queries.
+create or replace function ${schema}escrow_outbox_add(topic text, body bytea, options jsonb default null) returns text
+language plpgsql as $$
+declare
+  properties text := '';
+begin
+  perform ${schema}escrow_internal_require(topic !~ '[^A-Za-z0-9_|%-]|^%' and length(topic) between 1 and 127,
+    'the name of a topic has 1 to 127 letters, digits, - and _, and no dots');
+  perform ${schema}escrow_internal_require(octet_length(body) <= 4194304,
+    'the body is null or exceeds 4194304 bytes; store large data elsewhere and send a reference');
+  if options <> 'null' then
+    perform ${schema}escrow_internal_require(jsonb_typeof(options) = 'object', 'the options must be a JSON object or null');
+    select coalesce(string_agg(${schema}escrow_internal_option(key, value), ''), '') into properties from jsonb_each(options);
+    perform ${schema}escrow_internal_require(
+      num_nulls(options ->> 'priority', options ->> 'orderingKey') > 0
+        and num_nulls(options ->> 'delayMs', options ->> 'deliverAt') > 0,
+      'priority excludes orderingKey, and delayMs excludes deliverAt; omit one of them');
+    perform ${schema}escrow_internal_require(octet_length(convert_to(properties, 'UTF8')) <= 32500,
+      'the tag, keys and properties exceed 32500 bytes; move data into the body');
+  end if;
+  return ${schema}escrow_internal_insert(topic, body, properties, options ->> 'orderingKey');
+end
+$$;
+
+-- Sends a message if the caller's transaction commits. A body without a type is text.
+create or replace procedure ${schema}escrow_send(topic text, body text, options text default null, inout message_id text default null)
+language plpgsql as $$
+begin
+  message_id := ${schema}escrow_outbox_add(topic, convert_to(body, 'UTF8'), options::jsonb);
+end
+$$;
+
+create or replace procedure ${schema}escrow_send(topic text, body bytea, options text default null, inout message_id text default null)
+language plpgsql as $$
+begin
+  message_id := ${schema}escrow_outbox_add(topic, body, options::jsonb);
+end
+$$;
+
+create or replace procedure ${schema}escrow_send(topic text, body json, options text default null, inout message_id text default null)
+language plpgsql as $$
+begin
+  message_id := ${schema}escrow_outbox_add(topic, convert_to(body::text, 'UTF8'), options::jsonb);
+end
+$$;
+
+create or replace procedure ${schema}escrow_send(topic text, body jsonb, options text default null, inout message_id text default null)
+language plpgsql as $$
+begin
+  message_id := ${schema}escrow_outbox_add(topic, convert_to(body::text, 'UTF8'), options::jsonb);
+end
+$$;
