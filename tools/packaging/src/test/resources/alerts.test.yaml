@@ -239,6 +239,22 @@ tests:
               summary: only 2 shards of the cluster have a server
               runbook: docs/operating/alerts.md#escrowmqshardsunserved
 
+  - name: a kept backlog is summed over the servers, and clears when the group has caught up
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_consumer_kept_backlog_messages{job="escrowmq",instance="a",consumer_group="billing"}', values: '3x30 stale'}
+      - {series: 'escrowmq_consumer_kept_backlog_messages{job="escrowmq",instance="b",consumer_group="billing"}', values: '4x30 stale'}
+    alert_rule_test:
+      - {eval_time: 10m, alertname: EscrowMQKeptBacklog, exp_alerts: []}
+      - eval_time: 20m
+        alertname: EscrowMQKeptBacklog
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: escrowmq, consumer_group: billing}
+            exp_annotations:
+              summary: group billing keeps an old backlog of 7 messages
+              runbook: docs/operating/alerts.md#escrowmqkeptbacklog
+      - {eval_time: 35m, alertname: EscrowMQKeptBacklog, exp_alerts: []}
+
   - name: servers that do not tell single groups are understood, and nobody to ask is an alarm
     interval: 1m
     input_series:
