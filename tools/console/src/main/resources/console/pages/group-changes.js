@@ -1,5 +1,5 @@
 // @ts-check
-import {path, request} from '../app/api.js';
+import {ApiError, path, request} from '../app/api.js';
 import {command} from '../app/commands.js';
 import {t} from '../app/i18n.js';
 import {html, useState} from '../app/preact.js';
@@ -136,6 +136,7 @@ export function EditRetries({name, settings, close}) {
   const [delays, setDelays] = useState(before);
   const [keepUnfinished, setKeepUnfinished] = useState(/** @type {boolean | undefined} */ (undefined));
   const [retention, setRetention] = useState(/** @type {string | undefined} */ (undefined));
+  const [confirm, setConfirm] = useState(/** @type {true | undefined} */ (undefined));
   const deadLetterRetention = retention === '' ? 'default' : retention;
   const [reason, setReason] = useState('');
   const retryDelays = delays === before ? undefined : delays.split(',').map((it) => it.trim()).filter(Boolean);
@@ -147,11 +148,18 @@ export function EditRetries({name, settings, close}) {
     reason: reason || undefined,
   };
   const run = async () => {
-    const body = {maxRetries: Number(retries), retryDelays, keepUnfinished, deadLetterRetention, reason: options.reason};
-    await request('PUT', path('groups', name), {body});
+    const body = {maxRetries: Number(retries), retryDelays, keepUnfinished, deadLetterRetention, confirm, reason: options.reason};
+    try {
+      await request('PUT', path('groups', name), {body});
+    } catch (error) {
+      if (error instanceof ApiError && error.code === 'CONFIRMATION_REQUIRED') {
+        setConfirm(true);
+      }
+      throw error;
+    }
     return t('group.edit.done', {name});
   };
-  return html`<${Change} title=${t('group.edit.title', {name})} action=${t('group.edit.save')}
+  return html`<${Change} title=${t('group.edit.title', {name})} action=${t(confirm ? 'group.keep.confirm' : 'group.edit.save')} danger=${confirm}
       command=${command(['group', 'update'], [name], options)} run=${run} close=${close}>
     <${Field} label=${t('group.retries.max')} name="max-retries" type="number" min="0" value=${retries}
       onChange=${setRetries} hint=${t('group.retries.hint')} required focus />

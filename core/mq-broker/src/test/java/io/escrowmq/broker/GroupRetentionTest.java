@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.blocks.KeptMessagesMarker;
 import io.escrowmq.broker.letters.DeadLetterChange;
+import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Heartbeat;
@@ -57,6 +59,7 @@ final class GroupRetentionTest {
         .containsExactly(tuple("other", 1L));
     fixture.restart();
     passDays(6);
+    assertThat(KeptMessagesMarker.isSet(fixture.storage)).isTrue();
 
     assertThat(stored("t")).isEqualTo(new QueueBounds(1, 3));
     assertThat(fixture.storage.log().bounds(QUEUE).size()).isZero();
@@ -76,6 +79,7 @@ final class GroupRetentionTest {
     passDays(1);
     assertThat(stored("t").size()).isZero();
     assertThat(fixture.broker.statistics()).containsEntry("block-messages", 0L);
+    assertThat(KeptMessagesMarker.isSet(fixture.storage)).isFalse();
   }
 
   @Test
@@ -85,6 +89,87 @@ final class GroupRetentionTest {
     commit(new QueueId("t", 1), 0);
     passDays(4);
     assertThat(stored("t")).isEqualTo(new QueueBounds(0, 3));
+  }
+
+  @Test
+  void aGroupKeepsATopicInWhichItsStoppedMemberNeverCommitted() {
+    prepare(KEEP, Map.of());
+    fixture.broker.groups().connectionClosed(subscribe());
+
+    passDays(4);
+
+    assertThat(stored("t")).isEqualTo(new QueueBounds(0, 3));
+  }
+
+  @Test
+  void aShardThatTheGroupHasNeverReadReportsAndDeliversItsKeptMessages() {
+    try (var cluster = new CatalogCluster(2)) {
+      cluster.settle();
+      for (MessageBroker broker : List.of(cluster.broker(0), cluster.broker(1))) {
+        broker.topics().createOrUpdate(TopicConfig.of("t", 1));
+        broker.operations().groups().createOrUpdate(GroupConfig.of("g", 1).withAttributes(KEEP));
+      }
+      cluster.broker(0).offsets().commit("g", QUEUE, 0);
+      MessageBroker unread = cluster.broker(1);
+      BrokerFixture.get(unread.sending().send(Requests.to("t").body("a").build()));
+      passDays(cluster, 5);
+      assertThat(unread.statistics()).containsEntry("block-messages", 1L);
+      long lag = BrokerAdmin.of(unread).groups().status("g").lag();
+
+      unread
+          .groups()
+          .heartbeat(new FakeConnection("c"), BrokerFixture.consumer("c", "g", "t", "*"));
+
+      assertThat(unread.offsets().committed("g", QUEUE, true)).hasValue(0);
+      assertThat(lag).isOne();
+    }
+  }
+
+  @Test
+  void anEarlierServerIsReportedWhileItRunsAndLockedOutAfterwards() {
+    try (var cluster = new CatalogCluster(1, BrokerSettings.DEFAULT, false)) {
+      MessageBroker broker = cluster.broker(0);
+      broker.topics().createOrUpdate(TopicConfig.of("t", 1));
+      broker.operations().groups().createOrUpdate(GroupConfig.of("g", 1).withAttributes(KEEP));
+      broker.offsets().commit("g", QUEUE, 0);
+      BrokerFixture.get(broker.sending().send(Requests.to("t").body("a").build()));
+      passDays(cluster, 5);
+      assertThat(broker.statistics()).containsEntry("group-retention-unsupported", 1L);
+      assertThat(KeptMessagesMarker.isSet(cluster.storage(0))).isFalse();
+
+      cluster.upgraded = true;
+      passDays(cluster, 1);
+
+      assertThat(broker.statistics()).containsEntry("group-retention-unsupported", 0L);
+      assertThat(KeptMessagesMarker.isSet(cluster.storage(0))).isTrue();
+    }
+  }
+
+  @Test
+  void deletingTheOffsetsOfAnUnsubscribedTopicEndsItsKeeping() {
+    prepare(KEEP, Map.of());
+    fixture.topic("t2", 1);
+    fixture.send("t2", "other");
+    assertThat(new PopFixture(fixture, "g", "t2").pop(1, 60_000)).hasSize(1);
+    GroupAdmin admin = BrokerAdmin.of(fixture.broker).groups();
+    FakeConnection member = subscribe();
+    assertThatThrownBy(() -> admin.deleteOffsets("g", "t", true))
+        .hasMessageContaining("still reads");
+    fixture.broker.groups().connectionClosed(member);
+    PopFixture consumer = new PopFixture(fixture, "g", "t");
+    assertThat(consumer.pop(1, 60_000)).hasSize(1);
+    assertThatThrownBy(() -> admin.deleteOffsets("g", "t", false))
+        .hasMessageContaining("still reads");
+    passDays(4);
+
+    admin.deleteOffsets("g", "t", false);
+    passDays(1);
+
+    assertThat(stored("t").size()).isZero();
+    assertThat(stored("t2").size()).isOne();
+    assertThat(consumer.committed()).isEqualTo(-1);
+    fixture.send("t", "d");
+    assertThat(PopFixture.bodies(consumer.pop(9, 60_000))).containsExactly("d");
   }
 
   @ParameterizedTest
@@ -134,6 +219,7 @@ final class GroupRetentionTest {
     assertThat(report().endangered()).containsExactly(new Unread("g", "%RETRY%g", 1, 0));
     assertThat(stored("%RETRY%g")).isEqualTo(new QueueBounds(1, 2));
     assertThat(stored("%DLQ%g").size()).isOne();
+    assertThat(KeptMessagesMarker.isSet(fixture.storage)).isFalse();
 
     passDays(3);
     assertThat(report().deleted())
@@ -199,6 +285,17 @@ final class GroupRetentionTest {
     }
   }
 
+  private FakeConnection subscribe() {
+    var connection = new FakeConnection("c");
+    fixture
+        .broker
+        .groups()
+        .heartbeat(
+            connection,
+            BrokerFixture.consumer("c", "g", Heartbeat.ConsumeFrom.FIRST_OFFSET, "t", "*"));
+    return connection;
+  }
+
   private void prepare(Map<String, String> ofGroup, Map<String, String> ofTopic) {
     fixture
         .broker
@@ -249,6 +346,13 @@ final class GroupRetentionTest {
     for (int day = 0; day < days; day++) {
       fixture.time.advance(Duration.ofDays(1));
       fixture.pass(Duration.ofMinutes(2));
+    }
+  }
+
+  private static void passDays(CatalogCluster cluster, int days) {
+    for (int day = 0; day < days; day++) {
+      cluster.manual.advance(Duration.ofDays(1));
+      cluster.pass(Duration.ofMinutes(1));
     }
   }
 

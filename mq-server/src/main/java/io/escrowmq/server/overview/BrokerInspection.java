@@ -99,6 +99,7 @@ public final class BrokerInspection {
     new LinkInspection(broker, inspection).run();
     CatalogInspection.run(broker, statistics, inspection);
     OutboxInspection.run(broker, inspection);
+    new GroupRetentionInspection(broker, inspection).inspectServers(statistics);
     losses.retention();
     losses.clockJump(statistics);
     new EncryptionInspection(inspection).secrets(statistics);
@@ -402,9 +403,8 @@ public final class BrokerInspection {
                 it.lastDay(),
                 it.group(),
                 it.sinceMs(),
-                new DetailsLink(
-                    "dead-letters/" + DetailsLink.urlEncode(it.group()),
-                    "dead-letter show " + DetailsLink.shellQuote(it.group()))));
+                DetailsLink.deadLetters(it.group())));
+    new GroupRetentionInspection(broker, this).inspectDeadLetters(counts);
     return counts.stream().mapToLong(DeadLetterCount::all).sum();
   }
 

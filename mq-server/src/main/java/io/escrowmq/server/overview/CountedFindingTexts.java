@@ -38,8 +38,11 @@ public final class CountedFindingTexts {
               "%s has %s to consume and has had no consumer for days: delete the group if it is no longer needed"
                   .formatted(subject, messages);
           case GROUP_KEEPS_BACKLOG ->
-              "%s keeps an old backlog of %s, which the store cannot delete: start or repair its consumers, or delete the group"
+              "%s keeps an old backlog of %s, which the store cannot delete: start or repair its consumers, or delete the group or its offsets in an obsolete topic"
                   .formatted(subject, messages);
+          case GROUP_KEEPS_DEAD_LETTERS ->
+              "%s has kept %s for over a day, which delays inbox cleaning: resend or purge its dead letters"
+                  .formatted(subject, countOf(count, "open dead letter"));
           case GROUP_WITHOUT_MEMBER -> subject + " has " + messages + " to consume and no consumer";
           case DEAD_LETTERS -> subject + " dead-lettered " + messages + " in the last 24 hours";
           case OVERLOADED ->

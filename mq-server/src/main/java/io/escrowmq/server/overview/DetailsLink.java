@@ -28,6 +28,17 @@ record DetailsLink(String page, String command) {
     return new DetailsLink("groups/" + urlEncode(name), "group show " + shellQuote(name));
   }
 
+  static DetailsLink deadLetters(String group) {
+    return new DetailsLink(
+        "dead-letters/" + urlEncode(group), "dead-letter show " + shellQuote(group));
+  }
+
+  static DetailsLink offsetDeletion(String group, String topic) {
+    return new DetailsLink(
+        group(group).page(),
+        "group reset %s %s --delete-offsets".formatted(shellQuote(group), shellQuote(topic)));
+  }
+
   static DetailsLink stream(String name) {
     return new DetailsLink("streams/" + urlEncode(name), "streams show " + shellQuote(name));
   }
@@ -48,7 +59,7 @@ record DetailsLink(String page, String command) {
    */
   String commandFor(String broker) {
     return command.matches(
-            "(?s)(cluster differences|doctor|device|group update|link|outbox|recovery|streams|user keys)\\b.*")
+            "(?s)(cluster differences|doctor|device|group reset|group update|link|outbox|recovery|streams|user keys)\\b.*")
         ? command
         : command + " --broker " + broker;
   }

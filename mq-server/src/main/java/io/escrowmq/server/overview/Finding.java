@@ -197,8 +197,13 @@ public record Finding(
     UNREAD_EXPIRING(Severity.ACT),
     /** A group keeps old unfinished messages, which fill the store. */
     GROUP_KEEPS_BACKLOG(Severity.ACT),
+    /** A group keeps old messages of a topic to which none of its running consumers subscribes. */
+    GROUP_KEEPS_UNSUBSCRIBED(Severity.LOOK),
+    /** A group keeps open dead letters that are over a day old, which delays inbox cleaning. */
+    GROUP_KEEPS_DEAD_LETTERS(Severity.LOOK),
     /**
-     * The group of a listener with an inbox, or of a saga step, does not keep unfinished messages.
+     * The group of a listener with an inbox, or of a saga step, does not keep unfinished messages;
+     * or a server of an earlier release ignores a group's retention.
      */
     GROUP_NOT_KEEPING(Severity.LOOK),
     /** A compacted topic has a key in more than one queue, and keeps the key's old value. */

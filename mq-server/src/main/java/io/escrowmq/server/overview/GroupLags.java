@@ -218,15 +218,25 @@ public final class GroupLags {
    * message is a day old or has outlasted the retention; 0 for any other group.
    */
   public long keptBacklog(String group, long nowMs) {
+    return keptQueues(group, nowMs).mapToLong(QueueStatus::lag).sum();
+  }
+
+  /** Returns the topics of the {@link #keptBacklog} to which no running consumer subscribes. */
+  Stream<String> keptUnsubscribedTopics(String group, long nowMs) {
+    return keptQueues(group, nowMs)
+        .map(it -> it.queue().topic())
+        .distinct()
+        .filter(topic -> !TopicNames.isRetry(topic) && !isSubscribed(group, topic));
+  }
+
+  private Stream<QueueStatus> keptQueues(String group, long nowMs) {
     if (lag(group) == 0
         || !GroupRetentionPolicy.of(broker.operations().groups().find(group).orElse(null))
             .keepsUnfinished()) {
-      return 0;
+      return Stream.empty();
     }
     return lagging(group)
-        .filter(it -> nowMs - oldestMs(it).orElse(nowMs) > unreportedKeepingMs(it.queue().topic()))
-        .mapToLong(QueueStatus::lag)
-        .sum();
+        .filter(it -> nowMs - oldestMs(it).orElse(nowMs) > unreportedKeepingMs(it.queue().topic()));
   }
 
   private long unreportedKeepingMs(String topic) {

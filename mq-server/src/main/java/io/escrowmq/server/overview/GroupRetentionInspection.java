@@ -2,6 +2,7 @@ package io.escrowmq.server.overview;
 
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,61 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
                 DetailsLink.group(it.getKey())));
     BrokerInspection.worst(groups.stream().filter(this::shouldKeep), lags::lag)
         .forEach(this::suggestKeeping);
+    groups.stream()
+        .flatMap(group ->
+            lags.keptUnsubscribedTopics(group, nowMs)
+                .map(it -> new GroupLags.GroupTopic(group, it)))
+        .limit(BrokerInspection.MAX_FINDINGS_PER_CODE)
+        .forEach(this::suggestDeletingOffsets);
+  }
+
+  /** Reports the kept dead letters that are too old for the finding {@code DEAD_LETTERS}. */
+  void inspectDeadLetters(List<DeadLetterCount> counts) {
+    BrokerInspection.worst(
+            counts.stream()
+                .filter(it -> it.all() > it.lastDay() && policyOf(it.group()).keepsUnfinished()),
+            DeadLetterCount::all)
+        .forEach(it ->
+            inspection.addCounted(
+                Finding.Code.GROUP_KEEPS_DEAD_LETTERS,
+                it.all() - it.lastDay(),
+                it.group(),
+                null,
+                DetailsLink.deadLetters(it.group())));
+  }
+
+  /** Reports the groups whose retention a server of an earlier release would ignore. */
+  void inspectServers(Map<String, Long> statistics) {
+    if (statistics.getOrDefault(BrokerStatistics.GROUP_RETENTION_UNSUPPORTED, 0L) > 0) {
+      VisibleGroups.names(broker).stream()
+          .filter(group -> policyOf(group).isCustom())
+          .limit(BrokerInspection.MAX_FINDINGS_PER_CODE)
+          .forEach(group ->
+              inspection.add(
+                  Finding.Code.GROUP_NOT_KEEPING,
+                  null,
+                  group,
+                  null,
+                  "A server of an earlier release deletes the expired messages that "
+                      + group
+                      + " should keep: upgrade all servers",
+                  DetailsLink.CLUSTER));
+    }
+  }
+
+  private GroupRetentionPolicy policyOf(String group) {
+    return GroupRetentionPolicy.of(broker.operations().groups().find(group).orElse(null));
+  }
+
+  private void suggestDeletingOffsets(GroupLags.GroupTopic kept) {
+    inspection.add(
+        Finding.Code.GROUP_KEEPS_UNSUBSCRIBED,
+        null,
+        kept.group(),
+        null,
+        "%s keeps messages of %s, to which none of its consumers subscribes: if the group no longer needs that topic, delete its offsets there"
+            .formatted(kept.group(), kept.topic()),
+        DetailsLink.offsetDeletion(kept.group(), kept.topic()));
   }
 
   /** Whether a member asks for keeping, and no operator has decided for or against keeping. */

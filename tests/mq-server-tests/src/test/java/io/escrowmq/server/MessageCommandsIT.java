@@ -167,12 +167,32 @@ final class MessageCommandsIT {
     succeed("", "group create --keep-unfinished keeping");
     assertThat(succeed("", "group update keeping --dead-letter-retention 2d"))
         .contains("keep.unfinished=true", "reserve.time=48");
-    assertThat(succeed("", "group update keeping --keep-unfinished false"))
+    assertThat(mq("", "group update keeping --keep-unfinished false").err())
+        .contains("would delete", "--yes");
+    assertThat(mq("", "group update keeping --dead-letter-retention 1d").err())
+        .contains("would delete", "--yes");
+    assertThat(succeed("", "group update keeping --keep-unfinished false --yes"))
         .contains("keep.unfinished=false", "reserve.time=48");
     assertThat(succeed("", "group update keeping --keep-unfinished"))
         .contains("keep.unfinished=true");
     assertThat(mq("", "group update keeping --dead-letter-retention 5m").err())
         .contains("whole hours");
+  }
+
+  @Test
+  void theOffsetsOfOneTopicAreDeleted() throws Exception {
+    topic("retired", 1);
+    succeed("a\nb\n", "message send retired");
+    succeed("", "group create moved-on --keep-unfinished");
+    succeed("", "group reset moved-on retired --earliest --yes");
+    String delete = "group reset moved-on retired --delete-offsets";
+    assertThat(mq("", delete + " --queue 0 --yes").err()).contains("all queues");
+    assertThat(succeed("", delete + " --preview")).contains("would delete", "2 unread");
+    assertThat(succeed("", "group show moved-on")).contains("retired");
+
+    succeed("", delete + " --yes");
+
+    assertThat(succeed("", "group show moved-on")).doesNotContain("retired");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.commandline.CliRun;
 import io.escrowmq.server.overview.BrokerInspection;
+import io.escrowmq.server.overview.Finding;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.server.overview.Overview;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -188,6 +189,23 @@ final class OperatorApiIT {
         .filteredOn(it -> it.code() == Code.GROUP_KEEPS_BACKLOG)
         .singleElement()
         .satisfies(it -> assertThat(it.subject()).isEqualTo("keepers"));
+    giveBack("keepers", "unfinished", 0, -1);
+    assertThat(inDays(0).findings()).noneMatch(it -> it.code() == Code.GROUP_KEEPS_DEAD_LETTERS);
+    assertThat(inDays(2).findings())
+        .noneMatch(it -> it.code() == Code.GROUP_KEEPS_UNSUBSCRIBED)
+        .anyMatch(it -> it.text().startsWith("keepers has kept 1 open dead letter "));
+    try (SampleClient _ = SampleClient.consuming(broker, "keeper-1", "keepers", "successor")) {
+      assertThat(inDays(2).findings())
+          .filteredOn(it -> it.code() == Code.GROUP_KEEPS_UNSUBSCRIBED)
+          .map(Finding::command)
+          .containsExactly("./mq group reset keepers unfinished --delete-offsets");
+      server.request(
+          "POST",
+          "/api/v1/groups/keepers/offset-resets",
+          "{\"topic\":\"unfinished\",\"to\":\"NONE\"}");
+      send("unfinished", 1);
+      assertThat(inDays(2).findings()).noneMatch(it -> it.code() == Code.GROUP_KEEPS_BACKLOG);
+    }
     server.request("DELETE", "/api/v1/groups/keepers", "");
   }
 

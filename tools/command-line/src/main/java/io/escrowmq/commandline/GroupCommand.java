@@ -1,5 +1,7 @@
 package io.escrowmq.commandline;
 
+import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
@@ -117,6 +119,7 @@ final class GroupCommand extends ParentCommand {
   int update(
       @Mixin AdminApiClient api,
       @Mixin Reason reason,
+      @Mixin ConfirmationOption confirmation,
       @Parameters(paramLabel = "GROUP") String group,
       @ArgGroup(exclusive = false, multiplicity = "1") Settings settings) {
     List<String> delays =
@@ -134,7 +137,7 @@ final class GroupCommand extends ParentCommand {
             "reason",
             reason.text);
     body.putAll(settings.fields());
-    JsonNode answer = api.send("PUT", path(group), body);
+    JsonNode answer = sendUpdate(api, confirmation, group, body);
     return api.print(
         answer,
         out -> {
@@ -143,6 +146,24 @@ final class GroupCommand extends ParentCommand {
             out.println(CLIENT_PRECEDENCE);
           }
         });
+  }
+
+  /** Confirms only on the server's request, because earlier servers refuse that member. */
+  private static JsonNode sendUpdate(
+      AdminApiClient api, ConfirmationOption confirmation, String group, Map<String, Object> body) {
+    try {
+      return api.send("PUT", path(group), body);
+    } catch (CliException e) {
+      if (!e.errorCode().equals("CONFIRMATION_REQUIRED")) {
+        throw e;
+      }
+      String loss = "the expired messages or dead letters that " + group + " keeps";
+      confirmation.require(
+          "let retention delete " + loss + "?",
+          "nothing was changed, because retention would delete " + loss);
+      body.put("confirm", true);
+      return api.send("PUT", path(group), body);
+    }
   }
 
   @Command(
@@ -192,7 +213,16 @@ final class GroupCommand extends ParentCommand {
         description = "Start at this offset; needs --queue")
     @Nullable Long offset;
 
+    @Option(
+        names = "--delete-offsets",
+        description =
+            "Skip all messages, and delete the offsets of a topic that the group no longer reads")
+    boolean deleteOffsets;
+
     String name() {
+      if (deleteOffsets) {
+        return "NONE";
+      }
       if (offset != null) {
         return "OFFSET";
       }
@@ -226,18 +256,22 @@ final class GroupCommand extends ParentCommand {
             + " in topic "
             + topic
             + (queue == null ? "" : ", queue " + queue);
+    String verb = resetTarget.deleteOffsets ? "delete " : "reset ";
     body.put("preview", true);
     JsonNode preview = api.send("POST", path, body);
     if (changeOptions.preview) {
-      return printReset(api, preview, "would reset " + subject);
+      return printReset(api, preview, "would " + verb + subject);
     }
     if (changeOptions.confirmation.prompts()) {
-      String question = "reset " + subject + " (" + resetEffect(preview) + ")?";
+      String question = verb + subject + " (" + resetEffect(preview) + ")?";
       changeOptions.confirmation.require(question, subject + " were not reset");
       body.put("expected", preview.path("skipped").asLong());
     }
     body.put("preview", false);
-    return printReset(api, api.send("POST", path, body), "reset " + subject);
+    return printReset(
+        api,
+        api.send("POST", path, body),
+        (resetTarget.deleteOffsets ? "deleted " : verb) + subject);
   }
 
   @Command(

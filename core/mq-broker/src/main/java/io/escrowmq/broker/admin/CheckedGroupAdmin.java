@@ -71,6 +71,13 @@ final class CheckedGroupAdmin implements GroupAdmin {
   }
 
   @Override
+  public void deleteOffsets(String group, String topic, boolean preview) {
+    permissionChecker.requireGroup(group, PermissionChecker.UPDATE);
+    permissionChecker.requireTopic(topic, PermissionChecker.UPDATE);
+    permissionChecker.runAsAuthor(() -> admin.deleteOffsets(group, topic, preview));
+  }
+
+  @Override
   public void setPaused(String group, boolean paused) {
     permissionChecker.requireGroup(group, PermissionChecker.UPDATE);
     permissionChecker.runAsAuthor(() -> admin.setPaused(group, paused));

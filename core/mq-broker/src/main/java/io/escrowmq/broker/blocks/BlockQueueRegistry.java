@@ -27,7 +27,8 @@ final class BlockQueueRegistry {
 
   BlockQueueRegistry(Storage engine) {
     this.engine = engine;
-    TableScan.all(engine.tables(), BlockQueue.TABLE)
+    TableScan.all(engine.tables(), BlockQueue.TABLE).stream()
+        .filter(row -> !row.key().equals(KeptMessagesMarker.KEY))
         .forEach(row -> publish(BlockQueue.decode(row)));
     TrimRow.scan(engine.tables(), Bytes.EMPTY).forEach(this::publish);
   }

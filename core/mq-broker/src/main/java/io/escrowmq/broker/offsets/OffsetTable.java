@@ -372,8 +372,8 @@ public final class OffsetTable implements AutoCloseable {
   }
 
   /**
-   * Deletes the group's offsets in the matching topics, which the group no longer reads. Only for
-   * groups that do not use POP. Blocks.
+   * Deletes the group's offsets in the matching topics, which the group no longer reads. The caller
+   * deletes any POP state first. Blocks.
    */
   public void delete(String group, Predicate<String> topics) {
     synchronized (writeLock) {

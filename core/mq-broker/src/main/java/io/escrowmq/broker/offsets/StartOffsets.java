@@ -54,17 +54,23 @@ public final class StartOffsets {
 
   /**
    * Starts a new group that wants only new messages. Without stored offsets, a client that
-   * restarted before its first commit would start at the new end, and skip messages.
+   * restarted before its first commit would start at the new end, and skip messages. Also starts a
+   * group that keeps unfinished messages, because only offsets name its topics while it is down.
    */
   public void subscribed(Heartbeat.Consumer consumer, Subscription subscription) {
-    if (consumer.from() == Heartbeat.ConsumeFrom.LAST_OFFSET
-        && consumer.model() == Heartbeat.MessageModel.CLUSTERING
-        && !TopicNames.isRetry(subscription.topic())) {
+    if (consumer.model() != Heartbeat.MessageModel.CLUSTERING
+        || TopicNames.isRetry(subscription.topic())) {
+      return;
+    }
+    boolean fromEnd = consumer.from() == Heartbeat.ConsumeFrom.LAST_OFFSET;
+    boolean keeps = checks.groups().retentionPolicy(consumer.group()).keepsUnfinished();
+    if (fromEnd || (keeps && consumer.from() == Heartbeat.ConsumeFrom.FIRST_OFFSET)) {
       checks.requireNotStreamInput(consumer.group(), subscription.topic());
       // A pull consumer may keep its offsets itself, and offsets of 0 would show a false lag.
-      if (consumer.type() != Heartbeat.ConsumeType.ACTIVELY
+      if (keeps
+          || consumer.type() != Heartbeat.ConsumeType.ACTIVELY
           || !trimmedQueues(subscription.topic()).isEmpty()) {
-        start(consumer.group(), subscription.topic(), true);
+        start(consumer.group(), subscription.topic(), fromEnd);
       }
     }
   }

@@ -6,6 +6,7 @@ import io.escrowmq.broker.letters.FailedMessageResetter;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
+import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
@@ -38,6 +39,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
   private final PullService pulls;
   private final FailedMessageResetter failed;
   private final GroupProgress progress;
+  private final OffsetTable offsetTable;
   private final MessageSkipper skipper;
   private final Consumer<String> requireChangeable;
 
@@ -50,6 +52,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
       PullService pulls,
       FailedMessageResetter failed,
       GroupProgress progress,
+      OffsetTable offsetTable,
       MessageSkipper skipper,
       Consumer<String> requireChangeable) {
     this.storage = storage;
@@ -60,6 +63,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
     this.pulls = pulls;
     this.failed = failed;
     this.progress = progress;
+    this.offsetTable = offsetTable;
     this.skipper = skipper;
     this.requireChangeable = requireChangeable;
   }
@@ -116,6 +120,30 @@ final class BrokerGroupAdmin implements GroupAdmin {
     requireChangeable.accept(group);
     BrokerOffsetService.check(topicManager, group, queue, offset);
     return BrokerExceptions.translate(() -> skipper.skip(group, queue, offset, preview));
+  }
+
+  @Override
+  public void deleteOffsets(String group, String topic, boolean preview) {
+    requireChangeable.accept(group);
+    if (isRetryOf(group, topic) || isReading(group, topic)) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "group " + group + " still reads topic " + topic,
+          "Stop the consumers of that topic, and repeat the request after a minute. A group always reads its retry topics.");
+    }
+    if (!preview) {
+      BrokerExceptions.run(() -> {
+        pulls.popping().deleteState(group, topic::equals);
+        offsetTable.delete(group, topic::equals);
+      });
+    }
+  }
+
+  private boolean isReading(String group, String topic) {
+    return registry.consumers().modes().activeTopics(group).contains(topic)
+        || registry.consumers().all(group).stream()
+            .flatMap(it -> it.membership().subscriptions().stream())
+            .anyMatch(it -> it.topic().equals(topic));
   }
 
   @Override

@@ -206,6 +206,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
         pulls,
         failed,
         progress(),
+        offsets,
         new MessageSkipper(
             storage,
             time,

@@ -38,6 +38,14 @@ public interface GroupAdmin {
   boolean skip(String group, QueueId queue, long offset, boolean preview);
 
   /**
+   * Deletes a group's offsets and leases in a topic, so that the group neither lags nor keeps
+   * messages there. Rejects a topic that the group's consumers still read.
+   *
+   * @param preview true to check the request without changing anything
+   */
+  void deleteOffsets(String group, String topic, boolean preview);
+
+  /**
    * Pauses or resumes a group, durably. The pulls and pops of a paused group wait as if there were
    * no messages; its acknowledgements, commits and resets are accepted.
    */

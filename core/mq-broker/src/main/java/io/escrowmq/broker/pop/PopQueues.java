@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Holds a {@link PopQueue} for every group and queue requested since startup. Each takes a few
@@ -122,15 +123,15 @@ final class PopQueues {
     resets.forEach(reset -> reset.toCompletableFuture().join());
   }
 
-  void deleteGroup(String group) {
+  void deleteGroup(String group, Predicate<String> topics) {
     List<CompletableFuture<Boolean>> unloaded = new ArrayList<>();
     queues.forEach((key, queue) -> {
-      if (key.group().equals(group)) {
+      if (key.group().equals(group) && topics.test(key.queue().topic())) {
         unloaded.add(queue.submit(PopQueue.Round::unload).toCompletableFuture());
       }
     });
     CompletableFuture.allOf(unloaded.toArray(CompletableFuture[]::new)).join();
-    List<Mutation> deletions = PopRows.deletionsOf(storage.tables(), group);
+    List<Mutation> deletions = PopRows.deletionsOf(storage.tables(), group, topics);
     leaseRows.write(deletions, () -> StoreWrites.inChunks(storage, deletions));
   }
 }

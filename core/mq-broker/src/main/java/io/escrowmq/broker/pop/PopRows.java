@@ -17,6 +17,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Encodes the POP rows of one group in one queue. Group and topic names cannot contain the
@@ -96,12 +97,13 @@ final class PopRows {
     return new Mutation.Delete(LEASES, key(id));
   }
 
-  /** Returns the mutations that delete all POP rows of a group. Reads the store. */
-  static List<Mutation> deletionsOf(Tables tables, String group) {
+  /** Returns the mutations that delete a group's rows in some topics. Reads the store. */
+  static List<Mutation> deletionsOf(Tables tables, String group, Predicate<String> topics) {
     List<Mutation> deletions = new ArrayList<>();
     Bytes prefix = Bytes.utf8(group + "@");
     for (String table : List.of(CURSORS, LEASES)) {
-      TableScan.all(tables, table, prefix)
+      TableScan.all(tables, table, prefix).stream()
+          .filter(row -> topics.test(row.key().asUtf8().split("@", -1)[1]))
           .forEach(row -> deletions.add(new Mutation.Delete(table, row.key())));
     }
     return deletions;

@@ -43,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -156,7 +157,12 @@ public final class PopService implements PopServices, PopLeases {
   }
 
   public void onOffsetsDeleted(String group) {
-    queues.deleteGroup(group);
+    deleteState(group, _ -> true);
+  }
+
+  /** Deletes a group's cursors and leases in the matching topics. Blocks. */
+  public void deleteState(String group, Predicate<String> topics) {
+    queues.deleteGroup(group, topics);
   }
 
   /** Returns the unacknowledged deliveries of some groups, or of all groups. Blocks. */

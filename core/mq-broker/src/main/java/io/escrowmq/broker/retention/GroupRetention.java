@@ -1,21 +1,23 @@
 package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.blocks.KeptMessagesMarker;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.MessageLookups;
+import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.QueueMessages;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageException;
 import java.util.HashMap;
@@ -39,6 +41,8 @@ public final class GroupRetention {
   private final OffsetTable offsets;
   private final RetentionClock clock;
   private final ClusterReaders cluster;
+  private final PeerShards peers;
+  private final KeepingGroupStarter starter;
 
   public GroupRetention(
       BlockStorage storage,
@@ -54,6 +58,35 @@ public final class GroupRetention {
     this.clock = clock;
     this.cluster =
         new ClusterReaders(runtime.peers(), runtime.time(), ClusterReaders.MAX_AGE_FOR_RETENTION);
+    this.peers = runtime.peers();
+    this.starter = new KeepingGroupStarter(storage.log(), topics, offsets, cluster);
+  }
+
+  /** Runs a pass of the {@link KeepingGroupStarter}. Only one thread may call this method. */
+  void startKeepingGroups() {
+    starter.run(registry.table().keepingUnfinished());
+  }
+
+  /**
+   * Updates the {@link KeptMessagesMarker}, given the topics whose expired messages are needed.
+   * Only a group's setting may prevent a rollback, and an earlier server that still runs must be
+   * able to take over the shard.
+   */
+  void markKept(Set<String> neededTopics) {
+    boolean requested =
+        neededTopics.stream()
+            .anyMatch(it ->
+                !MessageOrigin.isRetryOrDeadLetter(it)
+                    || registry.table().retentionPolicy(TopicNames.groupOf(it)).isCustom());
+    if (!requested || peers.areServersUpgraded()) {
+      KeptMessagesMarker.set(storage, requested);
+    }
+  }
+
+  /** Adds the values for metrics. Served from memory. */
+  void addTo(Map<String, Long> statistics) {
+    statistics.put(
+        BrokerStatistics.GROUP_RETENTION_UNSUPPORTED, peers.areServersUpgraded() ? 0L : 1L);
   }
 
   /**
@@ -171,10 +204,7 @@ public final class GroupRetention {
     return storage
         .archive()
         .estimatedStoreMs(queue, first)
-        .orElseGet(() -> {
-          try (MessageBatch batch = storage.log().read(queue, first, new ReadLimits(1, 1 << 20))) {
-            return batch.messages().isEmpty() ? 0 : batch.messages().getFirst().storeTimeMs();
-          }
-        });
+        .orElseGet(() ->
+            MessageLookups.firstFrom(storage.log(), queue, first, Message::storeTimeMs).orElse(0L));
   }
 }

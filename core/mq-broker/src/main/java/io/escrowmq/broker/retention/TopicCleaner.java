@@ -107,6 +107,8 @@ public final class TopicCleaner {
     if (storage.capabilities().contains(Capability.RETENTION_GUARD)) {
       compactQueues(queues);
     }
+    runIsolated(
+        "storing the start offsets of keeping groups", retention.groups()::startKeepingGroups);
     retention.run(queues, this::runIsolated);
     splitKeys.removeObsolete();
     queues
@@ -210,5 +212,6 @@ public final class TopicCleaner {
     statistics.put("compaction-removed-messages-total", removedMessages.sum());
     statistics.put("topic-cleanup-failures", (long) failedInLastPass.size());
     retention.sizes().addTo(statistics);
+    retention.groups().addTo(statistics);
   }
 }

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -38,6 +39,9 @@ public final class TopicRetention {
   private final RetentionPolicy store;
   private final TopicSizes sizes;
   private final GroupRetention groups;
+
+  /** The topics in which groups needed expired messages when retention last succeeded there. */
+  private final Set<String> neededTopics = new HashSet<>();
 
   public TopicRetention(
       BlockStorage storage,
@@ -117,6 +121,8 @@ public final class TopicRetention {
       }
     });
     sizes.retainOnly(measured);
+    neededTopics.retainAll(queues.keySet());
+    runner.accept("marking the messages that groups keep", () -> groups.markKept(neededTopics));
   }
 
   /** Returns the first offset of the queue whose message was stored at or after the time. */
@@ -126,22 +132,27 @@ public final class TopicRetention {
   }
 
   private void enforce(String topic, List<QueueId> queues, CleanupPolicy policy) {
-    policy
-        .effectiveMaxAge(storage.archive().defaultPolicy(topic, store))
-        .ifPresent(age -> expire(topic, queues, age, policy));
+    Optional<Duration> maxAge =
+        policy.effectiveMaxAge(storage.archive().defaultPolicy(topic, store));
+    if (maxAge.isPresent() && expire(topic, queues, maxAge.get(), policy)) {
+      neededTopics.add(topic);
+    } else {
+      neededTopics.remove(topic);
+    }
     if (policy.maxBytes().isPresent()) {
       limitSize(topic, queues, policy);
     }
   }
 
-  private void expire(String topic, List<QueueId> queues, Duration age, CleanupPolicy policy) {
+  /** Returns whether groups need expired messages of the topic. */
+  private boolean expire(String topic, List<QueueId> queues, Duration age, CleanupPolicy policy) {
     long beforeMs = clock.storedBefore(age);
     Map<QueueId, Long> offsets = new HashMap<>();
     queues.forEach(queue -> offsets.put(queue, firstOffsetSince(storage.log(), queue, beforeMs)));
-    if (policy.maxAge().isEmpty()) {
-      offsets.putAll(groups.neededFrom(offsets));
-    }
+    Map<QueueId, Long> needed = policy.maxAge().isEmpty() ? groups.neededFrom(offsets) : Map.of();
+    offsets.putAll(needed);
     trim(topic, policy, offsets);
+    return !needed.isEmpty();
   }
 
   private void limitSize(String topic, List<QueueId> queues, CleanupPolicy policy) {

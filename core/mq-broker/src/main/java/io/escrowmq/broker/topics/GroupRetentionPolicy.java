@@ -46,6 +46,13 @@ public record GroupRetentionPolicy(boolean keepsUnfinished, Optional<Duration> d
     return keepsUnfinished || deadLetterMinAge.isPresent();
   }
 
+  /** Whether a change ends the keeping, or lowers the minimum age of dead letters. */
+  public static boolean shortens(GroupConfig before, GroupConfig after) {
+    Duration ageBefore = of(before).deadLetterMinAge.orElse(Duration.ZERO);
+    return (of(before).keepsUnfinished && !of(after).keepsUnfinished)
+        || of(after).deadLetterMinAge.orElse(Duration.ZERO).compareTo(ageBefore) < 0;
+  }
+
   /**
    * Adds the stored {@link #ATTRIBUTES} that a new configuration omits. A tool or file that does
    * not know these attributes would otherwise delete the kept messages.

@@ -10,12 +10,14 @@ import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.groups.GroupWriteService;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.server.rest.topics.TopicPreviewer;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
 import io.escrowmq.server.sessions.LoginSessionStore;
 import io.escrowmq.server.settings.EscrowSettings;
+import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.OwnCommand;
@@ -141,6 +143,8 @@ record DifferenceController(
     String name = difference.name();
     if (difference.kind().equals(CatalogKind.TOPIC)) {
       checkTopic(scope, name, shard, Boolean.TRUE.equals(request.confirm()));
+    } else if (difference.kind().equals(CatalogKind.GROUP)) {
+      checkGroup(scope, name, shard, Boolean.TRUE.equals(request.confirm()));
     }
     brokers.caller().recordReason(request.reason());
     if (!scope.reported(catalog(scope).resolve(difference.kind(), name, shard)).applied()) {
@@ -151,6 +155,15 @@ record DifferenceController(
     }
     if (difference.kind().equals(CatalogKind.USER)) {
       sessions.endAllOf(name);
+    }
+  }
+
+  private static void checkGroup(
+      ConfigurationScope scope, String name, int shard, boolean confirmed) {
+    SortedMap<Integer, GroupConfig> stored = scope.byShard(CatalogKind.GROUP, name);
+    GroupConfig kept = stored.get(shard);
+    if (kept != null) {
+      stored.values().forEach(it -> GroupWriteService.requireConfirmation(it, kept, confirmed));
     }
   }
 

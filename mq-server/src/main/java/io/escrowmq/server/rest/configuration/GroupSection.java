@@ -215,25 +215,15 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
     }
     boolean keepsLess =
         object.stored().entrySet().stream()
-            .anyMatch(it -> wanted.containsKey(it.getKey()) && keepsLess(it.getValue(), group));
+            .anyMatch(it ->
+                wanted.containsKey(it.getKey())
+                    && GroupRetentionPolicy.shortens(it.getValue(), group));
     return Operation.update(
         wanted,
         keepsLess,
         object.brokers().isPresent()
             ? new ConfigurationEdit.GroupOverride(group, wanted.keySet())
             : ConfigurationEdit.put(CatalogKind.GROUP, name, group));
-  }
-
-  private static boolean keepsLess(GroupConfig stored, GroupConfig wanted) {
-    GroupRetentionPolicy before = GroupRetentionPolicy.of(stored);
-    GroupRetentionPolicy after =
-        GroupRetentionPolicy.of(GroupRetentionPolicy.inherit(wanted, stored));
-    return (before.keepsUnfinished() && !after.keepsUnfinished())
-        || after
-                .deadLetterMinAge()
-                .orElse(Duration.ZERO)
-                .compareTo(before.deadLetterMinAge().orElse(Duration.ZERO))
-            < 0;
   }
 
   @Override

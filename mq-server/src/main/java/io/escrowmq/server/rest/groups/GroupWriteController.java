@@ -6,8 +6,6 @@ import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.members.GroupUse;
 import io.escrowmq.broker.operating.GroupAdmin;
-import io.escrowmq.broker.pop.QueueOrder;
-import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
@@ -18,17 +16,13 @@ import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.rest.scope.ScopeResolver;
-import io.escrowmq.server.retention.GroupRetentionChange;
-import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
-import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,7 +53,8 @@ record GroupWriteController(
    *
    * @param to {@code EARLIEST} to consume all retained messages, {@code LATEST} to skip them all,
    *     {@code TIME} to consume those stored at {@code at} or later, {@code OFFSET} to continue at
-   *     {@code offset}
+   *     {@code offset}, {@code NONE} to skip them all and delete the offsets of a topic that the
+   *     group no longer reads
    * @param queue the only queue to reset; all queues if absent. Required with {@code OFFSET}
    * @param at a time such as {@code 2026-12-01T00:00:00Z}
    * @param preview true to report the effect without changing anything
@@ -113,6 +108,10 @@ record GroupWriteController(
     int count = brokers.topic(topic).readQueues();
     Integer only = request.queue();
     requireQueue(topic, only, count);
+    boolean deletes = "NONE".equalsIgnoreCase(request.to());
+    if (deletes) {
+      requireDeletableOffsets(name, topic, only);
+    }
     Map<QueueId, Long> offsets =
         (only == null ? IntStream.range(0, count) : IntStream.of(only))
             .mapToObj(number -> new QueueId(topic, number))
@@ -136,9 +135,21 @@ record GroupWriteController(
       requireNoRewind(request, queues, skipped);
       BrokerAdmin.of(brokers.current()).groups().ensureExists(name);
       groups().progress().move(name, offsets);
-      groups().progress().announce(name, topic, offsets);
+      if (deletes) {
+        BrokerAdmin.of(brokers.current()).groups().deleteOffsets(name, topic, false);
+      } else {
+        groups().progress().announce(name, topic, offsets);
+      }
     }
     return new ResetResult(applied, again, skipped, queues);
+  }
+
+  private void requireDeletableOffsets(String group, String topic, @Nullable Integer queue) {
+    if (queue != null) {
+      throw ApiException.invalid(
+          "Offsets can only be deleted in all queues of a topic", "Omit 'queue'.");
+    }
+    BrokerAdmin.of(brokers.current()).groups().deleteOffsets(group, topic, true);
   }
 
   /** Rejects a reset that was meant to skip messages which the group has finished meanwhile. */
@@ -226,7 +237,7 @@ record GroupWriteController(
     }
     return switch (to) {
       case "EARLIEST" -> (_, bounds) -> bounds.min();
-      case "LATEST" -> (_, bounds) -> bounds.max();
+      case "LATEST", "NONE" -> (_, bounds) -> bounds.max();
       case "TIME" -> {
         if (request.at() == null || request.at().isBlank()) {
           throw invalid("'at' is required when 'to' is TIME");
@@ -235,7 +246,7 @@ record GroupWriteController(
         yield (queue, _) -> brokers.current().offsets().offsetAt(queue, atMs, false);
       }
       default ->
-          throw invalid("'to' must be EARLIEST, LATEST, TIME or OFFSET, not " + request.to());
+          throw invalid("'to' must be EARLIEST, LATEST, TIME, OFFSET or NONE, not " + request.to());
     };
   }
 
@@ -255,28 +266,6 @@ record GroupWriteController(
     return (_, _) -> offset;
   }
 
-  /**
-   * A change of a group's settings. Absent members keep their values.
-   *
-   * @param maxRetries the number of retries before a message becomes a dead letter, 0 to 10,000
-   * @param retryDelays durations such as {@code 10s}, of which the last repeats; empty for the
-   *     broker's defaults
-   * @param priorityFactor the percentage of pops that read a priority topic by priority
-   * @param keepUnfinished whether messages, retries and open dead letters outlast the store's
-   *     retention until the group has finished them
-   * @param deadLetterRetention the minimum time for which dead letters stay: whole hours or days
-   *     such as {@code 90d}, {@code forever} or {@code default}
-   * @param reason the reason, which is kept in the audit log
-   */
-  record GroupUpdate(
-      @Nullable Integer maxRetries,
-      @Nullable List<String> retryDelays,
-      @Nullable Boolean ordered,
-      @Nullable Integer priorityFactor,
-      @Nullable Boolean keepUnfinished,
-      @Nullable String deadLetterRetention,
-      @Nullable String reason) {}
-
   /** Changes a group's settings. A retry limit or delay that a client sends takes precedence. */
   @PutMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
@@ -285,44 +274,8 @@ record GroupWriteController(
       @PathVariable String name, GroupCreation options, @RequestBody GroupUpdate request) {
     requireGroup(name, options);
     caller.recordReason(request.reason());
-    var retention =
-        new GroupRetentionChange(request.keepUnfinished(), request.deadLetterRetention());
     return GroupSettingsView.of(
-        new GroupWriteService(scopes.current())
-            .update(name, old -> retention.applyTo(changed(old, request))));
-  }
-
-  private static GroupConfig changed(GroupConfig old, GroupUpdate request) {
-    Map<String, String> attributes = new HashMap<>(old.attributes());
-    if (request.priorityFactor() != null) {
-      attributes.put(QueueOrder.PRIORITY_FACTOR, request.priorityFactor().toString());
-    }
-    return new GroupConfig(
-        old.name(),
-        old.consumes(),
-        old.broadcasts(),
-        Objects.requireNonNullElse(request.ordered(), old.ordered()),
-        old.notifies(),
-        old.retryQueues(),
-        Objects.requireNonNullElse(request.maxRetries(), old.maxRetries()),
-        attributes,
-        old.others(),
-        request.retryDelays() == null ? old.retryPolicy() : retryPolicy(request.retryDelays()));
-  }
-
-  private static RetryPolicy retryPolicy(List<String> delays) {
-    try {
-      return delays.isEmpty()
-          ? RetryPolicy.LEVELS
-          : RetryPolicy.Customized.startingWith(
-              delays.stream()
-                  .map(it -> DurationParser.parse(String.valueOf(it)).toMillis())
-                  .toList());
-    } catch (IllegalArgumentException | ArithmeticException e) {
-      throw ApiException.invalid(
-          "The retry delays " + delays + " are invalid: " + e.getMessage(),
-          "Use durations with a unit, such as 10s, 5m or 2h.");
-    }
+        new GroupWriteService(scopes.current()).update(name, request::applyTo));
   }
 
   /**

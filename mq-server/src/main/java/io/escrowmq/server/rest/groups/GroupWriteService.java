@@ -5,6 +5,7 @@ import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
@@ -64,6 +65,20 @@ public final class GroupWriteService {
     return scope
         .update(CatalogKind.GROUP, name, it -> Optional.of(change.apply(it.orElse(model))))
         .orElseThrow();
+  }
+
+  /**
+   * Rejects an unconfirmed change after which retention can delete messages that the group keeps.
+   */
+  public static void requireConfirmation(GroupConfig before, GroupConfig after, boolean confirmed) {
+    if (!confirmed && GroupRetentionPolicy.shortens(before, after)) {
+      throw ApiException.conflict(
+          "CONFIRMATION_REQUIRED",
+          "Nothing was changed: the request lets retention delete the expired messages or dead letters that group "
+              + before.name()
+              + " keeps",
+          "Check the group's lag and dead letters, and repeat the request with \"confirm\":true (command line: --yes).");
+    }
   }
 
   /** Pauses a group from this time on, or resumes it if the time is empty. */

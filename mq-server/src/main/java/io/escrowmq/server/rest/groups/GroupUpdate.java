@@ -1,0 +1,80 @@
+package io.escrowmq.server.rest.groups;
+
+import io.escrowmq.broker.pop.QueueOrder;
+import io.escrowmq.server.files.DurationParser;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.retention.GroupRetentionChange;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.RetryPolicy;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A change of a group's settings. Absent members keep their values.
+ *
+ * @param maxRetries the number of retries before a message becomes a dead letter, 0 to 10,000
+ * @param retryDelays durations such as {@code 10s}, of which the last repeats; empty for the
+ *     broker's defaults
+ * @param priorityFactor the percentage of pops that read a priority topic by priority
+ * @param keepUnfinished whether messages, retries and open dead letters outlast the store's
+ *     retention until the group has finished them
+ * @param deadLetterRetention the minimum time for which dead letters stay: whole hours or days such
+ *     as {@code 90d}, {@code forever} or {@code default}
+ * @param confirm true to accept that a shorter retention deletes the expired messages
+ * @param reason the reason, which is kept in the audit log
+ */
+record GroupUpdate(
+    @Nullable Integer maxRetries,
+    @Nullable List<String> retryDelays,
+    @Nullable Boolean ordered,
+    @Nullable Integer priorityFactor,
+    @Nullable Boolean keepUnfinished,
+    @Nullable String deadLetterRetention,
+    @Nullable Boolean confirm,
+    @Nullable String reason) {
+
+  /** Returns the changed group, or rejects a change that lacks its confirmation. */
+  GroupConfig applyTo(GroupConfig old) {
+    GroupConfig changed =
+        new GroupRetentionChange(keepUnfinished, deadLetterRetention)
+            .applyTo(withDeliverySettings(old));
+    GroupWriteService.requireConfirmation(old, changed, Boolean.TRUE.equals(confirm));
+    return changed;
+  }
+
+  private GroupConfig withDeliverySettings(GroupConfig old) {
+    Map<String, String> attributes = new HashMap<>(old.attributes());
+    if (priorityFactor != null) {
+      attributes.put(QueueOrder.PRIORITY_FACTOR, priorityFactor.toString());
+    }
+    return new GroupConfig(
+        old.name(),
+        old.consumes(),
+        old.broadcasts(),
+        Objects.requireNonNullElse(ordered, old.ordered()),
+        old.notifies(),
+        old.retryQueues(),
+        Objects.requireNonNullElse(maxRetries, old.maxRetries()),
+        attributes,
+        old.others(),
+        retryDelays == null ? old.retryPolicy() : retryPolicy(retryDelays));
+  }
+
+  private static RetryPolicy retryPolicy(List<String> delays) {
+    try {
+      return delays.isEmpty()
+          ? RetryPolicy.LEVELS
+          : RetryPolicy.Customized.startingWith(
+              delays.stream()
+                  .map(it -> DurationParser.parse(String.valueOf(it)).toMillis())
+                  .toList());
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw ApiException.invalid(
+          "The retry delays " + delays + " are invalid: " + e.getMessage(),
+          "Use durations with a unit, such as 10s, 5m or 2h.");
+    }
+  }
+}
