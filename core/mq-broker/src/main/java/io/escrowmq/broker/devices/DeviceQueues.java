@@ -65,7 +65,7 @@ final class DeviceQueues implements DeviceLog {
     if (settings.topics().autoCreate()
         && topicManager.find(topic) == null
         && topicManager.isApplicationTopic(topic)) {
-      TopicConfig _ = BrokerExceptions.await(topicManager.createForDevices(topic));
+      topicManager.awaitCreation(topicManager.createForDevices(topic));
     }
   }
 

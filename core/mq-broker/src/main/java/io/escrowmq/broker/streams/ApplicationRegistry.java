@@ -3,7 +3,6 @@ package io.escrowmq.broker.streams;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
-import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -259,7 +258,7 @@ final class ApplicationRegistry {
     checks.ensure(row.name());
     for (String topic : plan.outputs()) {
       if (topics.find(topic) == null) {
-        TopicConfig _ = BrokerExceptions.await(topics.createForSend(topic, "", 0));
+        topics.awaitCreation(topics.createForSend(topic, "", 0));
       }
     }
   }

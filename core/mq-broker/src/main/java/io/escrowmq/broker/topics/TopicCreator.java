@@ -67,11 +67,17 @@ final class TopicCreator {
 
   /** Creates a missing topic, and blocks until the cache has it. */
   void createAndAwait(TopicConfig topic) {
-    TopicConfig _ = BrokerExceptions.await(create(topic, List.of()));
-    PendingTopicCreation running = creations.get(topic.name());
-    if (running != null) {
-      BrokerExceptions.await(running.ended());
-    }
+    TopicConfig _ = BrokerExceptions.await(whenCached(create(topic, List.of())));
+  }
+
+  /** A creation resumes its waiting sends before the cache has the topic, to keep their order. */
+  CompletionStage<TopicConfig> whenCached(CompletionStage<TopicConfig> creation) {
+    return creation.thenCompose(topic -> {
+      PendingTopicCreation running = creations.get(topic.name());
+      return running == null
+          ? CompletableFuture.completedFuture(topic)
+          : running.ended().thenApply(_ -> topic);
+    });
   }
 
   /** Starts the batch that stores a topic. */

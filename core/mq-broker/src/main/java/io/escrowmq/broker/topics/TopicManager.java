@@ -2,6 +2,7 @@ package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.layouts.TopicLayouts;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
@@ -326,6 +327,11 @@ public final class TopicManager implements TopicServices {
           "Start a consumer of the group, or create the group.");
     }
     return create(TopicConfig.of(topic, INTERNAL_QUEUES));
+  }
+
+  /** Blocks until a creation is complete, and {@link #find} returns its topic. */
+  public void awaitCreation(CompletionStage<TopicConfig> creation) {
+    TopicConfig _ = BrokerExceptions.await(creator.whenCached(creation));
   }
 
   /** Adds to the cache a topic whose row was written. */
