@@ -28,7 +28,7 @@ final class RequiredMembers {
               "LinkSkipRequest",
               List.of("direction", "sourceBroker", "topic", "queue", "position")),
           Map.entry("OutboxOwnerRequest", List.of("user")),
-          Map.entry("PermissionChange", List.of("subject", "entries")),
+          Map.entry("PermissionChange", List.of("subject")),
           Map.entry("RecoveryCloseRequest", List.of("reason")),
           Map.entry("ResendPlace", List.of("queue", "offset")),
           Map.entry("RightsWish", List.of("entries")),
@@ -47,6 +47,7 @@ final class RequiredMembers {
   private static final Map<String, List<String>> BY_PATH =
       Map.ofEntries(
           Map.entry("dead-letters/{group}/moves", List.of("targetTopic")),
+          Map.entry("permissions", List.of("entries")),
           Map.entry("topics", List.of("name")),
           Map.entry("transactions/{handle}/decision", List.of("decision", "reason")),
           Map.entry("transactions/{handle}/rearm", List.of("reason")),
