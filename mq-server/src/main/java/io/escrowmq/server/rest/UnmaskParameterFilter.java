@@ -4,21 +4,17 @@ import io.escrowmq.broker.masking.UnmaskScope;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.security.Role;
-import jakarta.servlet.FilterChain;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
+import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.stereotype.Component;
-import org.springframework.web.filter.OncePerRequestFilter;
 
 /** Runs a request that has the query parameter {@code unmask=REASON} in an {@link UnmaskScope}. */
 @Component
 @Order(Ordered.LOWEST_PRECEDENCE)
-public final class UnmaskParameterFilter extends OncePerRequestFilter {
+public final class UnmaskParameterFilter extends ScopeBindingFilter {
 
   static final String PARAMETER = "unmask";
 
@@ -43,29 +39,11 @@ public final class UnmaskParameterFilter extends OncePerRequestFilter {
   }
 
   @Override
-  protected void doFilterInternal(
-      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
-      throws ServletException, IOException {
+  protected <T> T callInScope(HttpServletRequest request, Callable<T> chain) throws Exception {
     // The query is tested first, because getParameter would consume a form-encoded body.
     String query = request.getQueryString();
     String reason =
         query != null && query.contains(PARAMETER) ? request.getParameter(PARAMETER) : null;
-    if (reason == null) {
-      chain.doFilter(request, response);
-      return;
-    }
-    try {
-      boolean _ =
-          UnmaskScope.call(
-              reason,
-              () -> {
-                chain.doFilter(request, response);
-                return true;
-              });
-    } catch (ServletException | IOException | RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new ServletException(e);
-    }
+    return reason == null ? chain.call() : UnmaskScope.call(reason, chain);
   }
 }

@@ -1,18 +1,15 @@
 package io.escrowmq.server.rest.guard;
 
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.ScopeBindingFilter;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.security.Principal;
-import jakarta.servlet.FilterChain;
-import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.stereotype.Component;
-import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
  * Makes the sender of a request the author of its changes in the audit log: the authenticated user
@@ -20,24 +17,11 @@ import org.springframework.web.filter.OncePerRequestFilter;
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 11)
-final class AuditAuthorFilter extends OncePerRequestFilter {
+final class AuditAuthorFilter extends ScopeBindingFilter {
 
   @Override
-  protected void doFilterInternal(
-      HttpServletRequest request, HttpServletResponse response, FilterChain chain)
-      throws ServletException, IOException {
-    try {
-      boolean _ =
-          new Sender(request)
-              .call(() -> {
-                chain.doFilter(request, response);
-                return true;
-              });
-    } catch (ServletException | IOException | RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new ServletException(e);
-    }
+  protected <T> T callInScope(HttpServletRequest request, Callable<T> chain) throws Exception {
+    return new Sender(request).call(chain);
   }
 
   /**
