@@ -66,6 +66,7 @@ final class LookupBenchmark {
           "%s: %,d stored and %,d delayed messages in %,d topics%n",
           storage, messages, pending, topics);
       fill(server);
+      setup.print("  the store is filled%n");
       double slowestMs =
           Collections.max(
               List.of(
@@ -100,6 +101,7 @@ final class LookupBenchmark {
   /** Looks up random keys, and returns the longest time in milliseconds. */
   private double measure(ServerProcess server, String prefix, int keys, String expected) {
     List<Double> times = new ArrayList<>();
+    Duration cpuBefore = server.cpuTime();
     for (int number : new Random(1).ints(ROUNDS, 0, keys).toArray()) {
       long start = System.nanoTime();
       String body = server.get("/api/v1/lookup?key=" + prefix + number);
@@ -110,8 +112,12 @@ final class LookupBenchmark {
     }
     double slowestMs = Collections.max(times);
     setup.print(
-        "  %-9s median %4.0f ms, first %4.0f ms, slowest %4.0f ms%n",
-        prefix + "N", RoundResults.median(times), times.getFirst(), slowestMs);
+        "  %-9s median %4.0f ms, first %4.0f ms, slowest %4.0f ms, mean server CPU %4d ms%n",
+        prefix + "N",
+        RoundResults.median(times),
+        times.getFirst(),
+        slowestMs,
+        server.cpuTime().minus(cpuBefore).toMillis() / ROUNDS);
     return slowestMs;
   }
 }

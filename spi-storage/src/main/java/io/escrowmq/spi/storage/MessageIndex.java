@@ -17,8 +17,8 @@ public interface MessageIndex {
 
   /**
    * Returns those of the topics in which {@link #find} may have a result for the value. An engine
-   * whose lookups are network requests should override this method, so that a search of all topics
-   * needs no request for each topic.
+   * whose lookups are expensive should override this method, so that a search of all topics shares
+   * their work.
    *
    * <p>Cost: at most a lookup for each topic in each partition of the index, without bodies.
    */

@@ -14,8 +14,11 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Looks up messages by key. The index stores only hashes of keys, so each message found is read and
@@ -27,10 +30,7 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   public Answer find(Query query) {
     long hash = IndexKeys.hash(query.topic(), query.field(), query.value());
     NavigableMap<KeyIndex.SearchPosition, Message> found = search(query, hash, List::of);
-    OptionalLong series =
-        query.field() == Field.UNIQUE_ID
-            ? MessageSeriesDetector.hash(query.topic(), query.value())
-            : OptionalLong.empty();
+    OptionalLong series = seriesHash(query.topic(), query.field(), query.value());
     series.ifPresent(it -> found.putAll(search(query, it, first -> inSeries(query, first))));
     List<Message> page = found.values().stream().limit(query.limit()).toList();
     Optional<Bytes> continuation =
@@ -38,6 +38,28 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
             ? Optional.of(KeyIndex.SearchPosition.of(page.getLast()).cursor(hash))
             : Optional.empty();
     return new Answer(page, continuation);
+  }
+
+  @Override
+  public Set<String> candidateTopics(Set<String> topics, Field field, String value) {
+    Set<Long> present =
+        keys.present(
+            topics.stream().flatMap(it -> hashesOf(it, field, value)).collect(Collectors.toSet()));
+    return topics.stream()
+        .filter(it -> hashesOf(it, field, value).anyMatch(present::contains))
+        .collect(Collectors.toSet());
+  }
+
+  private static Stream<Long> hashesOf(String topic, Field field, String value) {
+    return Stream.concat(
+        Stream.of(IndexKeys.hash(topic, field, value)),
+        seriesHash(topic, field, value).stream().boxed());
+  }
+
+  private static OptionalLong seriesHash(String topic, Field field, String value) {
+    return field == Field.UNIQUE_ID
+        ? MessageSeriesDetector.hash(topic, value)
+        : OptionalLong.empty();
   }
 
   /**

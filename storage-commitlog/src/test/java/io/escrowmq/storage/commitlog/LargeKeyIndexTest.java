@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -79,6 +80,8 @@ class LargeKeyIndexTest {
       page.messages().forEach(it -> found.add(Integer.valueOf(SampleMessages.textOf(it))));
       continuation = page.continuation();
     } while (continuation.isPresent());
+    Set<String> candidates = storage.index().candidateTopics(Set.of("t", "other"), field, value);
+    assertThat(candidates).isEqualTo(found.isEmpty() ? Set.of() : Set.of("t"));
     return found;
   }
 }

@@ -7,8 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +111,42 @@ public final class KeyIndex {
     while (key != null && visitor.test(~number(key, POSITION_AT))) {
       key = takeNewest(cursors);
     }
+  }
+
+  /**
+   * Returns those of the hashes that may have an entry. Scans the buffers once, instead of once for
+   * each hash.
+   */
+  public Set<Long> present(Set<Long> hashes) {
+    Set<Long> found = bufferedAmong(hashes);
+    for (KeyRowFormat format : KeyRowFormat.values()) {
+      StoredKeyCursor.StoredDays days = StoredKeyCursor.StoredDays.of(store, format);
+      for (long hash : hashes) {
+        byte[] from = key(hash, Long.MAX_VALUE, Long.MAX_VALUE);
+        if (!found.contains(hash)
+            && new StoredKeyCursor(store, format, hash, 0, from, days).peek() != null) {
+          found.add(hash);
+        }
+      }
+    }
+    return found;
+  }
+
+  private Set<Long> bufferedAmong(Set<Long> hashes) {
+    // The low 16 bits exclude nearly all rows without boxing their hashes.
+    BitSet lowBits = new BitSet();
+    hashes.forEach(hash -> lowBits.set(Short.toUnsignedInt(hash.shortValue())));
+    Set<Long> found = new HashSet<>();
+    for (RowBuffer rows : buffered.both()) {
+      rows.forEach(row -> {
+        long hash = rows.get(row, HASH);
+        if (lowBits.get(Short.toUnsignedInt((short) hash)) && hashes.contains(hash)) {
+          found.add(hash);
+        }
+        return true;
+      });
+    }
+    return found;
   }
 
   /**

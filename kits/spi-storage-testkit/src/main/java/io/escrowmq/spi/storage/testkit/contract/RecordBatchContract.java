@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -304,6 +305,8 @@ public abstract class RecordBatchContract extends StorageContract {
       found.addAll(page.messages());
       continuation = page.continuation();
     } while (continuation.isPresent());
+    assertThat(storage().index().candidateTopics(Set.of(ORDERS.topic()), field, value))
+        .containsAll(found.stream().map(Message::topic).toList());
     return found;
   }
 
