@@ -10,7 +10,6 @@ import io.escrowmq.tx.audit.AuditedMessage;
 import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,10 +18,6 @@ import java.util.Optional;
 public final class HeldMessageReader {
 
   private static final int MAX_BYTES = 1 << 20;
-  private static final int MAX_AUDITED_MESSAGES = 100;
-
-  /** At three bytes for each character, the keys still fit into the audit record's properties. */
-  private static final int MAX_AUDITED_KEY_CHARS = 8_000;
 
   private final Storage storage;
   private final HandleGenerator handleGenerator;
@@ -91,27 +86,20 @@ public final class HeldMessageReader {
     return added.isEmpty() ? List.of(handle.holdId()) : added;
   }
 
-  /** Returns the keys of the first messages that a decision discards, by sequence number. */
-  Map<Integer, List<String>> discardedKeys(
-      DecisionRequest request, MultiMessageRows.Register register) {
-    Map<Integer, List<String>> found = new HashMap<>();
-    int chars = 0;
-    for (Map.Entry<Integer, MultiMessageRows.Member> member : register.members().entrySet()) {
-      if (MultiMessageBatches.isCommitted(request, member.getKey())) {
-        continue;
-      }
-      List<String> keys =
-          read(handleGenerator.member(
-                  request.handle(), member.getKey(), member.getValue().generation()))
-              .map(it -> AuditedMessage.recordable(it.keys()))
-              .orElse(List.of());
-      chars += keys.stream().mapToInt(key -> key.length() + 1).sum();
-      if (chars > MAX_AUDITED_KEY_CHARS || found.size() == MAX_AUDITED_MESSAGES) {
-        break;
-      }
-      found.put(member.getKey(), keys);
-    }
-    return found;
+  /** Returns the hold that a message of a decided multi-message transaction has or had. */
+  public HoldId holdOf(TxHandle transaction, AuditedMessage member) {
+    return handleGenerator.member(transaction, member.sequence(), member.generation());
+  }
+
+  DiscardedKeys discardedKeys(DecisionRequest request, MultiMessageRows.Register register) {
+    return DiscardedKeys.read(
+        register.members().keySet().stream()
+            .filter(it -> !MultiMessageBatches.isCommitted(request, it))
+            .toList(),
+        sequence ->
+            Optional.ofNullable(register.members().get(sequence))
+                .flatMap(it ->
+                    read(handleGenerator.member(request.handle(), sequence, it.generation()))));
   }
 
   private static Part singlePart(HeldMessage held) {

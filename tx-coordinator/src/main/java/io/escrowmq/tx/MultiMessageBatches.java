@@ -23,6 +23,7 @@ import io.escrowmq.tx.requests.TxHandle;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -208,7 +209,7 @@ final class MultiMessageBatches {
       DecisionRequest request,
       TransactionState.Open anchor,
       MultiMessageRows.Register register,
-      Map<Integer, List<String>> discardedKeys,
+      DiscardedKeys discardedKeys,
       boolean mustWait,
       long nowMs) {
     TxHandle transaction = request.handle();
@@ -313,7 +314,7 @@ final class MultiMessageBatches {
       DecisionRequest request,
       TransactionState.Open anchor,
       MultiMessageRows.Register register,
-      Map<Integer, List<String>> discardedKeys,
+      DiscardedKeys discardedKeys,
       long nowMs) {
     List<Map<String, Object>> holds = new ArrayList<>();
     register
@@ -328,24 +329,25 @@ final class MultiMessageBatches {
           hold.put("deliverAt", member.deliverAtMs());
           hold.put(
               "decision", isCommitted(request, sequence) ? Decision.COMMIT : Decision.ROLLBACK);
-          List<String> keys = discardedKeys.getOrDefault(sequence, List.of());
-          if (!keys.isEmpty()) {
-            hold.put(AuditTrail.KEYS, keys);
-          }
+          hold.putAll(discardedKeys.fields().getOrDefault(sequence, Map.of()));
           holds.add(hold);
         });
     HoldAttributes attributes = anchor.attributes();
+    Map<String, Object> fields = new HashMap<>();
+    fields.put("decision", request.decision().orElseThrow().name());
+    fields.put("heldAt", attributes.heldAtMs());
+    fields.put("attempts", attributes.attempts());
+    fields.put("deliverAt", 0);
+    fields.put("holds", holds);
+    if (!discardedKeys.complete()) {
+      fields.put(AuditTrail.KEYS_OMITTED, true);
+    }
     return AuditTrail.append(
         AuditTrail.Event.DECIDED,
         TransactionStateMachine.subject(request.handle(), anchor),
         request.decider(),
         nowMs,
-        Map.of(
-            "decision", request.decision().orElseThrow().name(),
-            "heldAt", attributes.heldAtMs(),
-            "attempts", attributes.attempts(),
-            "deliverAt", 0,
-            "holds", holds));
+        fields);
   }
 
   /**

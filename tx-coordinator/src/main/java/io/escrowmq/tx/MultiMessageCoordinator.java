@@ -183,7 +183,9 @@ public final class MultiMessageCoordinator {
                 .filter(it -> MultiMessageBatches.commitsAll(request, it.register()))
                 .map(it ->
                     loop.run(
-                        new EndState(it.anchor(), it.register(), List.of(), Map.of()), read, rules))
+                        new EndState(it.anchor(), it.register(), List.of(), DiscardedKeys.NONE),
+                        read,
+                        rules))
                 .orElseGet(() -> loop.run(read, rules))
                 .whenComplete((_, failure) -> markIfInDoubt(handle, failure)));
   }
@@ -309,7 +311,7 @@ public final class MultiMessageCoordinator {
       TransactionState known,
       MultiMessageRows.Register register,
       List<Placed> placed,
-      Map<Integer, List<String>> discardedKeys) {}
+      DiscardedKeys discardedKeys) {}
 
   private EndState readState(DecisionRequest request) {
     // Read the list of added messages first. The decision's batch requires that list's version, and

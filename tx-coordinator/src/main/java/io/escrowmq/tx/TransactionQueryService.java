@@ -116,6 +116,11 @@ public final class TransactionQueryService {
     return MultiMessageBatches.transactionOf(hold.attributes()).or(() -> TxHandle.of(hold.id()));
   }
 
+  /** Returns a transaction's key as audit records have it: a long key is shortened. */
+  public static String recordedKey(String key) {
+    return HoldAttributes.shortened(key);
+  }
+
   private static void checkLimit(int limit) {
     if (limit < 1 || limit > MAX_LIMIT) {
       throw new IllegalArgumentException("the limit must be 1 to " + MAX_LIMIT + ": " + limit);

@@ -323,15 +323,17 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
             "attempts", attributes.attempts(),
             "deliverAt", attributes.deliverAtMs());
     // After a rollback, only the audit record has the keys.
-    List<String> keys =
-        decision == Decision.ROLLBACK || request.decider().kind() == DecisionMaker.Kind.OPERATOR
-            ? AuditedMessage.recordable(open.keys())
-            : List.of();
-    if (keys.isEmpty()) {
+    boolean rollback = decision == Decision.ROLLBACK;
+    if (open.keys().isEmpty()
+        || (!rollback && request.decider().kind() != DecisionMaker.Kind.OPERATOR)) {
       return fields;
     }
+    List<String> keys = AuditedMessage.recordable(open.keys());
     Map<String, Object> withKeys = new HashMap<>(fields);
     withKeys.put(AuditTrail.KEYS, keys);
+    if (rollback && keys.size() < open.keys().size()) {
+      withKeys.put(AuditTrail.KEYS_OMITTED, true);
+    }
     return withKeys;
   }
 

@@ -10,8 +10,6 @@ import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.forwarding.ForwardReceiver;
 import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.intake.IntakeManager;
-import io.escrowmq.broker.intake.IntakeRouter;
-import io.escrowmq.broker.intake.IntakeRowConverter;
 import io.escrowmq.broker.layouts.TopicLayouts;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
@@ -37,7 +35,6 @@ import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sagas.SagaMessageEncoder;
 import io.escrowmq.broker.sagas.SagaRouter;
-import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.streams.StreamComponents;
 import io.escrowmq.spi.protocol.BrokerIdentity;
@@ -82,6 +79,7 @@ final class BrokerComponents {
   final LinkFeature links;
   final OutboxComponents outboxes;
   final ShardForwarder forwarder;
+  final IntakeManager intakes;
   final DeviceSupport deviceSupport;
   private final PeriodicTaskRunner periodicTaskRunner;
   private final CounterRates rates;
@@ -120,6 +118,7 @@ final class BrokerComponents {
     streams = streams();
     cleaner = core.newTopicCleaner(links.withUncopiedMessages(core.unread()));
 
+    intakes = sending.newIntakes(new IdGenerator(random), forwarder);
     DeadLetterAdmin deadLetters = deadLetterAdmin();
     resetter = deadLetters.resetter(sending.redelivery.cancelled(), reading.filters);
     operations = operations(deadLetters);
@@ -203,6 +202,17 @@ final class BrokerComponents {
         core.counters());
   }
 
+  private MessageFinder messageFinder() {
+    return new MessageFinder(
+        core.storage(),
+        core.runtime().time(),
+        core.topicManager(),
+        core.coordinator(),
+        outboxes.service.admin(),
+        intakes,
+        forwarder);
+  }
+
   private ShardForwarder forwarder() {
     ForwardReceiver receiver =
         new ForwardReceiver(
@@ -279,12 +289,7 @@ final class BrokerComponents {
         new UncheckedBrokerAdmin(
             directory.admin(),
             core.history(),
-            new MessageFinder(
-                core.storage(),
-                core.runtime().time(),
-                core.topicManager(),
-                core.coordinator(),
-                outboxes.service.admin()),
+            messageFinder(),
             messages.deadLetters(),
             core.recovery().events(),
             new ClusterConfiguration(
@@ -423,26 +428,6 @@ final class BrokerComponents {
       all.addAll(watcher.watchedQueues());
     }
     return all;
-  }
-
-  /**
-   * Creates the component that moves rows from intake tables into queues. No table is registered
-   * yet.
-   */
-  IntakeManager intakes(IdGenerator idGenerator) {
-    MessageAdmission admission = sending.newAdmission(idGenerator);
-    IntakeRouter router =
-        new IntakeRouter(
-            core.runtime().peers(), core.catalog(), core.topicManager(), admission, forwarder);
-    IntakeRowConverter messages =
-        new IntakeRowConverter(core.settings(), core.topicManager(), sending.encoder, admission);
-    return new IntakeManager(
-        core.runtime().time(),
-        core.admissionControl(),
-        messages,
-        router,
-        core.writes(),
-        core.counters());
   }
 
   Map<String, Long> statistics() {

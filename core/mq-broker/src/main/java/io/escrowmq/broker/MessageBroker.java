@@ -9,7 +9,6 @@ import io.escrowmq.broker.quotas.QuotaManager;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.DelayScheduler;
-import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.ThreadScheduler;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.writes.BrokerWrites;
@@ -70,10 +69,9 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
   private final StreamServices streams;
   private final OutboxServices outboxes;
 
-  private MessageBroker(
-      BrokerComponents components, AutoCloseable threads, IntakeManager intakeManager) {
+  private MessageBroker(BrokerComponents components, AutoCloseable threads) {
     this.components = components;
-    this.intakeManager = intakeManager;
+    this.intakeManager = components.intakes;
     this.threads = threads;
     QuotaManager quotas = components.core.quotas().manager();
     this.sending = quotas.throttled(components.sending.service);
@@ -195,8 +193,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
     core.rewinds().load(settings.name());
     BrokerComponents components = new BrokerComponents(core, random, links);
     components.start();
-    IntakeManager intakeManager = components.intakes(new IdGenerator(random));
-    return new MessageBroker(components, threads, intakeManager);
+    return new MessageBroker(components, threads);
   }
 
   /**

@@ -4,8 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.audit.AccessAuditor;
 import io.escrowmq.broker.encryption.KeyRingSource;
+import io.escrowmq.broker.lookup.LookupMatch;
+import io.escrowmq.broker.lookup.LookupQuery;
+import io.escrowmq.broker.lookup.MatchState;
+import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.masking.BodyAccessPolicy;
 import io.escrowmq.broker.masking.UnmaskScope;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -14,11 +19,14 @@ import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.codec.CompressionFormat;
 import io.escrowmq.codec.ZlibCodec;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.audit.AuditEntry;
 import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.messages.MaskedCopy;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.BodyAccess;
@@ -105,12 +113,16 @@ final class BodyAccessTest {
   }
 
   private void allow(String user, String topic, Action action) {
+    addEntry(user, topic, action, PolicyEntry.Decision.ALLOW);
+  }
+
+  private void addEntry(String user, String topic, Action action, PolicyEntry.Decision decision) {
     PolicyEntry entry =
         new PolicyEntry(
             ResourcePattern.parse("Topic:" + topic).orElseThrow(),
             Set.of(action),
             List.of(),
-            PolicyEntry.Decision.ALLOW);
+            decision);
     as("admin").authority().acls().update(user, acl -> acl.plus(Acl.Policy.CUSTOM, entry));
   }
 
@@ -365,5 +377,60 @@ final class BodyAccessTest {
     fixture.topic(topic, 1);
     fixture.send(Requests.to(topic).body(body));
     return fixture.broker.offsets().look(new QueueId(topic, 0), 0, 1).getFirst();
+  }
+
+  private MessageLookup lookupWithoutWages() {
+    fixture.topic("wages", 1);
+    createUser("clerk", Role.LOOK);
+    addEntry("clerk", "wages", Action.ALL, PolicyEntry.Decision.DENY);
+    return BrokerAdmin.of(as("clerk")).lookup();
+  }
+
+  @Test
+  void deniedMatchesDoNotUseUpTheLimitOfALookup() {
+    MessageLookup lookup = lookupWithoutWages();
+    for (String topic : List.of("payments", "wages")) {
+      fixture.send(Requests.to(topic).property("KEYS", "k").body(STORED));
+      fixture.time.advance(Duration.ofMillis(1));
+    }
+
+    MessageLookup.Result result = lookup.find(new LookupQuery("k", Optional.empty(), 1, true));
+    assertThat(result.matches()).map(LookupMatch::topic).containsExactly("payments");
+    assertThat(result.more()).isFalse();
+  }
+
+  @Test
+  void aLookupHidesATransactionThatIncludesADeniedTopic() {
+    MessageLookup lookup = lookupWithoutWages();
+    addToTransaction("mixed", 0, "payments");
+    assertThat(lookup.find(LookupQuery.of("mixed")).matches()).hasSize(1);
+    addToTransaction("mixed", 1, "wages");
+    String blocked = addToTransaction("later", 0, "payments");
+    BrokerFixture.get(
+        fixture
+            .broker
+            .sending()
+            .multiMessageTransactions()
+            .end(
+                new JointServices.EndRequest(
+                    blocked, "producers", "c", Decision.COMMIT, Optional.empty(), false)));
+
+    assertThat(lookup.find(LookupQuery.of("mixed")).matches()).isEmpty();
+    LookupMatch match = lookup.find(LookupQuery.of("later")).matches().getFirst();
+    assertThat(match.state()).isEqualTo(MatchState.BLOCKED);
+    assertThat(((LookupMatch.InTransaction) match.location()).blockedBy()).isEmpty();
+  }
+
+  private String addToTransaction(String key, int sequence, String topic) {
+    Requests message =
+        Requests.to(topic).property(PropertyNames.ORDERING_KEY, "account").body(STORED);
+    return BrokerFixture.get(
+            fixture
+                .broker
+                .sending()
+                .multiMessageTransactions()
+                .addByKey(
+                    new JointServices.KeyedAddRequest(key, "c", sequence, true, message.build())))
+        .transactionId();
   }
 }

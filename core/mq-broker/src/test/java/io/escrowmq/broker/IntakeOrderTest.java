@@ -2,7 +2,9 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
+import io.escrowmq.broker.lookup.LookupQuery;
 import io.escrowmq.spi.storage.IntakeFigures;
 import io.escrowmq.spi.storage.IntakeRow;
 import io.escrowmq.spi.storage.MovedRows;
@@ -44,6 +46,18 @@ final class IntakeOrderTest {
     assertThat(fixture.bodies("orders", 0)).containsExactly("other key");
   }
 
+  @Test
+  void aLookupNamesAnIntakeWithRejectedRows() {
+    fixture.broker.addIntake("table", new FailingIntake(), IntakeTopicAllowlist.ALL);
+    fixture.time.advance(Duration.ofMinutes(1));
+    fixture.broker.runIntakes();
+
+    assertThat(BrokerAdmin.of(fixture.broker).lookup().find(LookupQuery.of("k")).notSearched())
+        .singleElement()
+        .asString()
+        .contains("escrow_intake_rejected");
+  }
+
   private void enqueue(String key, String body) {
     rows.add(
         new IntakeRow(
@@ -82,7 +96,7 @@ final class IntakeOrderTest {
 
     @Override
     public IntakeFigures figures() {
-      return IntakeFigures.NONE;
+      return new IntakeFigures(rows.size(), 0, 1);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.escrowmq.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,9 +22,12 @@ import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageBuilder;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.tx.audit.AuditTrail;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows a payment through the places that a lookup searches. */
 final class MessageLookupTest {
@@ -68,6 +73,23 @@ final class MessageLookupTest {
     }
   }
 
+  private void assertOnlyGap(String key, String detail) {
+    MessageLookup.Result result = find(LookupQuery.of(key));
+    assertThat(result.matches()).isEmpty();
+    assertThat(result.notSearched()).singleElement().asString().contains(detail);
+  }
+
+  private String sendAndDecide(Requests message, TransactionEntry.Decision decision) {
+    site.send(message.property("TRAN_MSG", "true"));
+    String handle = transactionOf("DE89").handle();
+    site.broker
+        .operations()
+        .transactionAdmin()
+        .pullChecks()
+        .answer(handle, "producers", decision, "c");
+    return handle;
+  }
+
   private String add(String transactionKey, int sequence, Requests message) {
     return BrokerFixture.get(
             site.broker
@@ -84,6 +106,10 @@ final class MessageLookupTest {
   }
 
   private void end(String handle, Decision decision) {
+    end(handle, decision, Set.of(0));
+  }
+
+  private void end(String handle, Decision decision, Set<Integer> sequences) {
     BrokerFixture.get(
         site.broker
             .sending()
@@ -94,7 +120,7 @@ final class MessageLookupTest {
                     "producers",
                     "c",
                     decision,
-                    Optional.of(new TreeSet<>(Set.of(0))),
+                    Optional.of(new TreeSet<>(sequences)),
                     false)));
   }
 
@@ -140,9 +166,9 @@ final class MessageLookupTest {
     assertState(MatchState.BLOCKED, "pay-B", "B", "second");
     assertThat(transactionOf("pay-B").blockedBy()).contains(first);
     end(first, Decision.ROLLBACK);
-    assertState(MatchState.ROLLED_BACK, "pay-A", "first");
+    assertState(MatchState.ROLLED_BACK, "pay-A", "A", "first");
     await().untilAsserted(() -> assertState(MatchState.STORED, "pay-B"));
-    assertState(MatchState.COMMITTED, "second");
+    assertState(MatchState.STORED, "second");
   }
 
   @Test
@@ -161,6 +187,7 @@ final class MessageLookupTest {
     }
     end(transactionOf("large").handle(), Decision.ROLLBACK);
     assertState(MatchState.ROLLED_BACK, longKey + 0);
+    assertOnlyGap(longKey + 59, "rollback");
   }
 
   @Test
@@ -248,5 +275,93 @@ final class MessageLookupTest {
         .satisfiesExactly(
             it -> assertThat(it).contains("debits", "not listed"),
             it -> assertThat(it).contains("debits", "wait"));
+  }
+
+  @Test
+  void aTransactionsKeyFindsEachCommittedMessage() {
+    FakeArchiveStorage archive = new FakeArchiveStorage(site.storage);
+    site.startOn(archive);
+    add("all", 0, payment("A"));
+    end(add("all", 1, payment("B")), Decision.COMMIT, Set.of(0, 1));
+    assertThat(states("all")).containsExactly(MatchState.STORED, MatchState.STORED);
+
+    archive.archivedBelow.put("payments", 1L);
+    assertThat(states("all")).containsExactlyInAnyOrder(MatchState.ARCHIVED, MatchState.STORED);
+
+    archive.archivedBelow.clear();
+    QueueId queue = site.messages("payments").getFirst().queueId();
+    BrokerFixture.get(site.storage.write(WriteBatch.of(new Mutation.Trim(queue, 2))));
+    assertThat(states("all")).containsExactly(MatchState.COMMITTED, MatchState.COMMITTED);
+  }
+
+  @Test
+  void aHandleFindsItsArchivedMessage() {
+    FakeArchiveStorage archive = new FakeArchiveStorage(site.storage);
+    site.startOn(archive);
+    String handle = sendAndDecide(payment("A"), TransactionEntry.Decision.COMMIT);
+    archive.archivedBelow.put("payments", 1L);
+    assertState(MatchState.ARCHIVED, handle);
+
+    archive.outage = true;
+    assertThat(find(LookupQuery.of(handle)).matches())
+        .map(LookupMatch::state)
+        .containsExactly(MatchState.COMMITTED);
+  }
+
+  @Test
+  void aRollbackIsFoundByALongId() {
+    String id = "x".repeat(220);
+    sendAndDecide(payment(id), TransactionEntry.Decision.ROLLBACK);
+    assertState(MatchState.ROLLED_BACK, id);
+  }
+
+  @Test
+  void aKeyThatARollbackOmitsIsNotReportedAsAbsent() {
+    String key = "x".repeat(300);
+    sendAndDecide(payment("A").property("KEYS", "DE89 " + key), TransactionEntry.Decision.ROLLBACK);
+    assertOnlyGap(key, "rollback");
+  }
+
+  @Test
+  void theOffsetIdOfAMovedMessageIsNotReportedAsAbsent() {
+    site.topic("rates", 1, Map.of("cleanup.policy", "COMPACTION"));
+    long position =
+        site.send(Requests.to("rates").property("KEYS", "EUR").body("1")).positions().getFirst();
+    site.scheduler.advance(Duration.ofMinutes(15));
+    assertOnlyGap(OffsetIds.of(BrokerFixture.ADDRESS, position), "offset message id");
+  }
+
+  /** The records of ab151b06 have neither the keys nor the ids of discarded messages. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'queue':'payments-0'",
+        "'queue':'EMQ_SYS_TX_JOINT-0','holds':[{'sequence':0,'queue':'payments-0','deliverAt':0,'decision':'ROLLBACK'}]"
+      })
+  void aRollbackInTheReleasedFormatIsFound(String messages) {
+    String handle = "0123456789abcdef".repeat(2);
+    String body =
+        """
+        {'v':1,'event':'DECIDED','at':2,'handle':'%s','group':'producers','key':'old','by':'PRODUCER',\
+        'identity':'c','reason':'','attempts':0,'decision':'ROLLBACK','deliverAt':0,'heldAt':1,%s}\
+        """
+            .formatted(handle, messages)
+            .replace('\'', '"');
+    Message record =
+        new MessageBuilder()
+            .queue(AuditTrail.QUEUE)
+            .body(body.getBytes(UTF_8))
+            .propertiesText(
+                MessageProperties.format(Map.of("KEYS", handle + " old", "TAGS", "DECIDED")))
+            .build();
+    BrokerFixture.get(
+        site.storage.write(WriteBatch.of(new Mutation.Append(AuditTrail.QUEUE, record))));
+    site.restart();
+
+    assertState(MatchState.ROLLED_BACK, "old", handle);
+    assertThat(find(LookupQuery.of("old")).matches().getFirst().topic()).isEqualTo("payments");
+    assertThat(
+            site.broker.operations().transactionAdmin().find(handle).orElseThrow().entry().state())
+        .isEqualTo(TransactionEntry.State.ROLLED_BACK);
   }
 }

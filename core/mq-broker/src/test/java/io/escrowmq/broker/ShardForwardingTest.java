@@ -2,8 +2,10 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
+import io.escrowmq.broker.lookup.LookupQuery;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -119,6 +121,9 @@ final class ShardForwardingTest {
         .containsEntry("forward-waiting-messages", 8L)
         .hasEntrySatisfying(
             "forward-oldest-ms", it -> assertThat(it).isGreaterThanOrEqualTo(20_000));
+    assertThat(BrokerAdmin.of(cluster.broker(0)).lookup().find(LookupQuery.of("k")).notSearched())
+        .asString()
+        .contains("to be forwarded");
 
     place("other", 1, 0);
     enqueue("3");

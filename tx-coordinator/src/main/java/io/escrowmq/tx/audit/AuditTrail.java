@@ -38,6 +38,17 @@ public final class AuditTrail {
    */
   public static final String KEYS = "keys";
 
+  /** The field of an entry in {@code holds} with the unique id of a discarded message. */
+  public static final String UNIQUE_ID = "id";
+
+  /**
+   * The field that is present if a key or id of a discarded message did not fit into the record.
+   */
+  public static final String KEYS_OMITTED = "keysOmitted";
+
+  /** The word by which the records with {@link #KEYS_OMITTED} are indexed. */
+  public static final String KEYS_OMITTED_WORD = "EMQ_KEYS_OMITTED";
+
   /** The kind of event that an audit record describes. */
   public enum Event {
     DECIDED,

@@ -31,7 +31,7 @@ final class CheckedBrokerAdmin implements BrokerAdmin {
 
   @Override
   public MessageLookup lookup() {
-    return new CheckedMessageLookup(admin.lookup(), permissionChecker);
+    return new CheckedMessageLookup(broker, admin.lookup(), permissionChecker);
   }
 
   @Override

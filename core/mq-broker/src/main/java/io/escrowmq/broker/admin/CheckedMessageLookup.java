@@ -3,19 +3,28 @@ package io.escrowmq.broker.admin;
 import io.escrowmq.broker.lookup.LookupMatch;
 import io.escrowmq.broker.lookup.LookupQuery;
 import io.escrowmq.broker.lookup.MessageLookup;
+import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.access.PermissionChecker;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.BodyAccess;
 import io.escrowmq.spi.protocol.security.Role;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/** Omits the matches in topics that the caller may not view, and applies the caller's masks. */
+/**
+ * Omits the matches in topics and transactions that the caller may not view, and applies the
+ * caller's masks.
+ */
 final class CheckedMessageLookup implements MessageLookup {
+  private final BrokerServices unchecked;
   private final MessageLookup lookup;
   private final PermissionChecker permissionChecker;
 
-  CheckedMessageLookup(MessageLookup lookup, PermissionChecker permissionChecker) {
+  CheckedMessageLookup(
+      BrokerServices unchecked, MessageLookup lookup, PermissionChecker permissionChecker) {
+    this.unchecked = unchecked;
     this.lookup = lookup;
     this.permissionChecker = permissionChecker;
   }
@@ -24,15 +33,28 @@ final class CheckedMessageLookup implements MessageLookup {
   public Result find(LookupQuery query) {
     permissionChecker.requireRole(Role.LOOK, "look up messages");
     query.topic().ifPresent(topic -> permissionChecker.throwIfRejected(denial(topic, List.of())));
-    Result result = lookup.find(query);
+    // Denied matches must not displace the allowed ones.
+    int limit = permissionChecker.hasDeniedTopics() ? LookupQuery.MAX_LIMIT : query.limit();
+    Result result =
+        lookup.find(new LookupQuery(query.key(), query.topic(), limit, query.archive()));
+    Map<String, Optional<String>> denials = new HashMap<>();
+    List<LookupMatch> allowed =
+        permissionChecker.filterAllowed(
+            result.matches(),
+            match ->
+                denial(match.topic(), match.origins())
+                    .or(() ->
+                        match.location() instanceof LookupMatch.InTransaction it
+                            ? denials.computeIfAbsent(it.handle(), this::transactionDenial)
+                            : Optional.empty()));
     return new Result(
-        permissionChecker
-            .filterAllowed(result.matches(), it -> denial(it.topic(), it.origins()))
-            .stream()
-            .map(this::masked)
-            .toList(),
-        result.more(),
+        allowed.stream().limit(query.limit()).map(this::masked).toList(),
+        result.more() || allowed.size() > query.limit(),
         result.notSearched());
+  }
+
+  private Optional<String> transactionDenial(String handle) {
+    return permissionChecker.transactionDenial(unchecked, handle);
   }
 
   private Optional<String> denial(String topic, List<String> origins) {
@@ -48,6 +70,15 @@ final class CheckedMessageLookup implements MessageLookup {
           match.with(
               new LookupMatch.InOutbox(
                   it.source(), bodies.showError(List.of(match.topic()), it.reason())));
+      case LookupMatch.InTransaction it
+          when it.blockedBy().flatMap(this::transactionDenial).isPresent() ->
+          match.with(
+              new LookupMatch.InTransaction(
+                  it.handle(),
+                  it.producerGroup(),
+                  it.decidedAtMs(),
+                  Optional.empty(),
+                  it.detail()));
       case LookupMatch.InSchedule _, LookupMatch.InOutbox _, LookupMatch.InTransaction _ -> match;
     };
   }

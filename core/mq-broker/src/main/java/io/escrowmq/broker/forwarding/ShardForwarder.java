@@ -98,6 +98,12 @@ public final class ShardForwarder implements BrokerFeature {
     return senderTo(shard).backlog().messages();
   }
 
+  /** Whether a message has waited for another shard for at least this time. */
+  public boolean hasBacklog(long minAgeMs) {
+    long latestMs = runtime.time().nowMs() - minAgeMs;
+    return senders.values().stream().anyMatch(it -> it.backlog().sinceMs() <= latestMs);
+  }
+
   /** Reports the rows that stay in an intake table, because their shard cannot take them yet. */
   public void setWaitingRows(String intake, int rows) {
     waitingRows.compute(

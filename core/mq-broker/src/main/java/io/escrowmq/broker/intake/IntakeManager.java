@@ -80,6 +80,16 @@ public final class IntakeManager implements AutoCloseable {
     movers.forEach(IntakeMover::runOnce);
   }
 
+  /** Whether a table is stalled, or has rejected rows or a waiting row of at least this age. */
+  public boolean hasUnsentRows(long minAgeMs) {
+    return movers.stream()
+        .map(IntakeMover::metrics)
+        .anyMatch(it ->
+            !it.currentError.isEmpty()
+                || it.figures.rejectedRows() > 0
+                || it.figures.oldestMs() >= minAgeMs);
+  }
+
   public void addTo(Map<String, Long> statistics) {
     if (movers.isEmpty()) {
       return;

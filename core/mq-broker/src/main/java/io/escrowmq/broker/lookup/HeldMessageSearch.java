@@ -57,10 +57,15 @@ final class HeldMessageSearch {
             transactions.undecided(key).stream().map(TransactionEntry::handle),
             Stream.of(key).filter(HANDLE.asMatchPredicate()))
         .flatMap(handle -> contents.holdsOf(TxHandle.parse(handle)).stream())
-        .forEach(id -> {
-          progress.checkDeadline(remedy(HoldKind.MEMBER));
-          escrow.get(id).ifPresent(it -> add(progress, it));
-        });
+        .forEach(id -> addIfHeld(progress, id));
+  }
+
+  /** Returns false if the hold has ended. */
+  boolean addIfHeld(LookupProgress progress, HoldId id) {
+    progress.checkDeadline(remedy(HoldKind.MEMBER));
+    Optional<HeldMessage> held = escrow.get(id);
+    held.ifPresent(it -> add(progress, it));
+    return held.isPresent();
   }
 
   void byKey(LookupProgress progress, HoldKind kind) {

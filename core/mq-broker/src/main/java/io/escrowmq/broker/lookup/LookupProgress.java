@@ -38,12 +38,13 @@ final class LookupProgress {
   /** Runs the search of one place with its own time limit, and records a failure as a gap. */
   void search(SearchGap.Place place, Runnable search) {
     deadlineNanos = time.nanos() + SEARCH_TIMEOUT.toNanos();
+    searchPart(place, search);
+  }
+
+  /** Runs a part of the current search, which continues if that part fails. */
+  void searchPart(SearchGap.Place place, Runnable search) {
     try {
-      boolean _ =
-          BrokerExceptions.translate(() -> {
-            search.run();
-            return true;
-          });
+      BrokerExceptions.run(search);
     } catch (BrokerException e) {
       addGap(place, "The search is incomplete: " + e.describe());
     }
@@ -68,6 +69,14 @@ final class LookupProgress {
 
   void addGap(SearchGap.Place place, String detail) {
     gaps.add(new SearchGap(place, detail));
+  }
+
+  boolean has(Object identity) {
+    return matches.containsKey(identity);
+  }
+
+  boolean hasMatches() {
+    return !matches.isEmpty();
   }
 
   void markTruncated() {

@@ -1,11 +1,14 @@
 package io.escrowmq.broker.lookup;
 
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.forwarding.ShardForwarder;
+import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.lookup.SearchGap.Place;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.outbox.OutboxAdmin;
 import io.escrowmq.spi.protocol.transactions.OrderingWaits;
 import io.escrowmq.spi.storage.HoldKind;
+import io.escrowmq.spi.storage.MessageIndex.Field;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.TransactionCoordinator;
 
@@ -25,15 +28,17 @@ public final class MessageFinder implements MessageLookup {
       TimeSource time,
       TopicManager topics,
       TransactionCoordinator coordinator,
-      OutboxAdmin outboxes) {
+      OutboxAdmin outboxes,
+      IntakeManager intakes,
+      ShardForwarder forwarder) {
     OrderingWaits waits = coordinator.multiMessage().orderingWaits();
     this.time = time;
-    this.outboxRows = new OutboxRowSearch(outboxes);
+    this.outboxRows = new OutboxRowSearch(outboxes, intakes, forwarder);
     this.held =
         new HeldMessageSearch(
             storage.escrow(), coordinator.register(), coordinator.contents(), waits);
     this.stored = new StoredMessageSearch(storage, topics);
-    this.decisions = new DecisionSearch(stored, waits);
+    this.decisions = new DecisionSearch(stored, held, coordinator.contents());
   }
 
   @Override
@@ -49,19 +54,22 @@ public final class MessageFinder implements MessageLookup {
           held.byKey(progress, HoldKind.MEMBER);
         });
     progress.search(Place.DELAYED, () -> held.byKey(progress, HoldKind.DELAY));
-    progress.search(Place.TOPICS, () -> stored.searchLocal(progress));
-    // These two searches read every hold, and are out of order because a match by key saves them.
+    progress.search(Place.TOPICS, () -> stored.searchLocal(progress, Field.KEY));
+    // These two searches read every hold, unless a match by key saves them.
     progress.search(
         Place.TRANSACTIONS, () -> held.byUniqueId(progress, HoldKind.MEMBER, Place.TRANSACTIONS));
     progress.search(Place.DELAYED, () -> held.byUniqueId(progress, HoldKind.DELAY, Place.DELAYED));
+    progress.search(Place.TOPICS, () -> stored.searchLocal(progress, Field.UNIQUE_ID));
+    progress.search(Place.ARCHIVE, () -> stored.searchArchive(progress));
+    progress.search(
+        Place.TRANSACTIONS, () -> decisions.search(progress, StoredMessageSearch.Tier.LOCAL));
+    progress.search(Place.TOPICS, () -> stored.byOffsetId(progress));
     progress.search(
         Place.ARCHIVE,
         () -> {
-          stored.searchArchive(progress);
           decisions.searchArchive(progress);
+          decisions.reportOmittedKeys(progress);
         });
-    progress.search(
-        Place.TRANSACTIONS, () -> decisions.search(progress, StoredMessageSearch.Tier.LOCAL));
     return progress.result();
   }
 }

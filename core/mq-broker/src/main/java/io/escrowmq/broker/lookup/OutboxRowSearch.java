@@ -1,20 +1,32 @@
 package io.escrowmq.broker.lookup;
 
+import io.escrowmq.broker.forwarding.ShardForwarder;
+import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.spi.protocol.outbox.OutboxAdmin;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
 import io.escrowmq.spi.storage.engine.KeyPhrase;
 import java.util.List;
 
-/** Searches the rejected rows that outbox relays have reported. Thread-safe. */
+/**
+ * Searches the rejected rows that outbox relays have reported, and names the tables with other
+ * unsent rows. Thread-safe.
+ */
 final class OutboxRowSearch {
   /** A relay under load always has a few rows that are about to be sent. */
   private static final long MIN_BACKLOG_AGE_MS = 1_000;
 
-  private final OutboxAdmin outboxes;
+  /** A shard learns only after a few seconds that its forwarded messages have arrived. */
+  private static final long MIN_FORWARD_AGE_MS = 5_000;
 
-  OutboxRowSearch(OutboxAdmin outboxes) {
+  private final OutboxAdmin outboxes;
+  private final IntakeManager intakes;
+  private final ShardForwarder forwarder;
+
+  OutboxRowSearch(OutboxAdmin outboxes, IntakeManager intakes, ShardForwarder forwarder) {
     this.outboxes = outboxes;
+    this.intakes = intakes;
+    this.forwarder = forwarder;
   }
 
   void search(LookupProgress progress) {
@@ -31,6 +43,16 @@ final class OutboxRowSearch {
       } else if (outbox.report().oldestAgeMs() >= MIN_BACKLOG_AGE_MS) {
         addGap(progress, outbox.lease().source(), "has rows that wait to be sent");
       }
+    }
+    if (intakes.hasUnsentRows(MIN_BACKLOG_AGE_MS)) {
+      progress.addGap(
+          SearchGap.Place.OUTBOXES,
+          "An intake has waiting or rejected rows, or cannot be read. Query the tables escrow_intake and escrow_intake_rejected.");
+    }
+    if (forwarder.hasBacklog(MIN_FORWARD_AGE_MS)) {
+      progress.addGap(
+          SearchGap.Place.OUTBOXES,
+          "Messages are waiting to be forwarded to another broker. Repeat the search later.");
     }
   }
 

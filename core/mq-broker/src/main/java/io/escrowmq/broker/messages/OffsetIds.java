@@ -17,6 +17,7 @@ public final class OffsetIds {
   private static final Pattern FORMAT = Pattern.compile("[0-9A-Fa-f]{32}|[0-9A-Fa-f]{56}");
 
   private static final int POSITION_DIGITS = 16;
+  private static final int PORT_DIGITS = 8;
 
   private OffsetIds() {}
 
@@ -26,6 +27,12 @@ public final class OffsetIds {
         ? OptionalLong.of(
             HexFormat.fromHexDigitsToLong(id, id.length() - POSITION_DIGITS, id.length()))
         : OptionalLong.empty();
+  }
+
+  /** Whether the text has the format of an offset id with a valid port, unlike most unique ids. */
+  public static boolean isOffsetId(String text) {
+    return FORMAT.matcher(text).matches()
+        && text.startsWith("0000", text.length() - POSITION_DIGITS - PORT_DIGITS);
   }
 
   public static String of(InetSocketAddress storeHost, long position) {

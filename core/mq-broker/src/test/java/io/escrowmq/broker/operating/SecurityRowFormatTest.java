@@ -135,4 +135,16 @@ final class SecurityRowFormatTest {
     assertThatThrownBy(() -> AclCodec.decode(row("02"))).hasMessageContaining("newer server");
     assertThatThrownBy(() -> UserCodec.decode(row("01 00 0006 73"))).hasMessageContaining("user n");
   }
+
+  @Test
+  void unmaskIsANewBitThatNoReleasedRoleImplies() {
+    User released = UserCodec.decode(row("01 01 0002 7077 1f"));
+    assertThat(released.roles())
+        .containsExactlyInAnyOrder(Role.LOOK, Role.OPERATE, Role.SETTLE, Role.ADMIN, Role.MAINTAIN);
+    assertThat(Role.withImplied(released.roles())).doesNotContain(Role.UNMASK);
+
+    TableRow row = row("01 00 0002 7077 30");
+    assertThat(UserCodec.decode(row).roles()).containsExactlyInAnyOrder(Role.MAINTAIN, Role.UNMASK);
+    assertThat(UserCodec.value(UserCodec.decode(row))).isEqualTo(row.value());
+  }
 }

@@ -403,6 +403,13 @@ public record PermissionChecker(Authority authority, Caller caller, Resource clu
     return messages(anyOf).denial(topic, origins);
   }
 
+  /** Returns the reason if an ACL entry denies reading any topic of the transaction. Blocks. */
+  public Optional<String> transactionDenial(BrokerServices unchecked, String handle) {
+    return hasDeniedTopics()
+        ? messages(READ).denialOfTransaction(new TransactionTopicResolver(unchecked).of(handle))
+        : Optional.empty();
+  }
+
   /** Throws unless the caller may delete the group with its failed messages. Blocks. */
   public void requireToDeleteGroup(BrokerServices unchecked, String group) {
     requireGroup(group, DELETE);
