@@ -367,6 +367,7 @@ interface Message {
 
 interface Lookup {
   matches: LookupMatch[];
+  leftOut?: string;
   more: boolean;
   notSearched: Array<{place: string; detail: string; brokers: string[]}>;
 }

@@ -33,15 +33,16 @@ export function Search() {
 }
 
 /** @param {{lookup: Lookup}} props */
-function Matches({lookup: {matches, more, notSearched}}) {
+function Matches({lookup: {matches, more, notSearched, leftOut}}) {
+  const gaps = leftOut ? [...notSearched, {detail: leftOut, brokers: []}] : notSearched;
   return html`
-    ${notSearched.length > 0 && html`<div class="callout not-searched">
+    ${gaps.length > 0 && html`<div class="callout not-searched">
       <strong>${t('search.gaps')}</strong>
-      <ul>${notSearched.map(({detail, brokers}) => html`<li>${detail} <span class="muted">${brokers.join(', ')}</span></li>`)}</ul>
+      <ul>${gaps.map(({detail, brokers}) => html`<li>${detail} <span class="muted">${brokers.join(', ')}</span></li>`)}</ul>
     </div>`}
     ${matches.map((match) => html`<${SearchMatch} match=${match} />`)}
     ${more && html`<p class="muted">${t('search.more')}</p>`}
-    ${matches.length === 0 && html`<${Empty} title=${t(notSearched.length > 0 ? 'search.none.partial' : 'search.none')}>
+    ${matches.length === 0 && html`<${Empty} title=${t(gaps.length > 0 || more ? 'search.none.partial' : 'search.none')}>
       <p>${t('search.none.more')}</p>
     <//>`}`;
 }

@@ -207,6 +207,8 @@ final class AccessTaskIT {
       browser.sees("Rows that the relay resends: 1");
       assertThat(relay.report(broker, lease, report).get().orElseThrow().messageIds())
           .containsExactly("A1");
+      browser.open("search?q=bonus-7");
+      browser.sees("No message in the places that were searched", "denies it");
     } finally {
       fixture.rest().send(204, "DELETE", "/outboxes/ledger-outbox", "");
     }

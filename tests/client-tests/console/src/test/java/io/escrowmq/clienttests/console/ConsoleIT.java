@@ -94,6 +94,8 @@ final class ConsoleIT {
   void findsAMessageByKeyAndShowsItAsText() {
     browser.press("/");
     browser.press("order-2", Keys.ENTER);
+    browser.sees("Stored", "visible", "dead-lettered");
+    assertThat(browser.shows(By.cssSelector(".match .time-line + .standings .standing"))).isTrue();
     browser.click("orders · order-2");
     browser.sees("order-2", "visible", "dead-lettered", "<b>gift</b>");
   }

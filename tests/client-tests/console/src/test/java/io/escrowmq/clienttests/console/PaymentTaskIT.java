@@ -8,18 +8,27 @@ import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Transaction;
+import io.escrowmq.light.Transactions;
+import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Lease;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.RejectedRow;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Report;
 import io.escrowmq.light.internal.outbox.RemoteOutboxBrokers;
+import io.escrowmq.server.process.ServerProcess;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 
@@ -29,6 +38,7 @@ import org.openqa.selenium.Keys;
 final class PaymentTaskIT {
   private static final String TOPIC = "wires";
   private static final String KEY = "wire-4711";
+  private static final String ACCOUNT = "account-7";
   private static final Outgoing PAYMENT =
       Outgoing.to(TOPIC, "{\"payer\":{\"name\":\"<b>Li</b>\"},\"amount\":7.10,\"urgent\":true}")
           .key(KEY)
@@ -47,8 +57,9 @@ final class PaymentTaskIT {
     try (EscrowClient client = fixture.client()) {
       reject(client, fixture);
       try (EscrowClient sender = connectSender(fixture)) {
-        send(sender, browser);
+        send(sender, fixture);
       }
+      passWithoutReading(client, fixture);
       consume(client, fixture);
       client.send(PAYMENT.deliverAt(Instant.now().plus(Duration.ofDays(1))));
       finds(browser, "delayed", "Delayed", "delivery due");
@@ -67,6 +78,70 @@ final class PaymentTaskIT {
           finds(browser, "phone", "wire-ledger consumed");
           assertThat(browser.unreadable()).isEmpty();
         });
+  }
+
+  @Test
+  void aNewerValueSupersedesAResentPayment(OperatorFixture fixture) throws Exception {
+    Browser browser = fixture.browser();
+    fixture
+        .rest()
+        .send(
+            201,
+            "POST",
+            "/topics",
+            "{'name':'standing-orders','queues':1,'retention':{'compact':true}}");
+    Listening scheduler = Listening.to("standing-orders", "order-scheduler").attempts(1);
+    search(browser, "rent-7");
+    try (EscrowClient client = fixture.client()) {
+      client.send(Outgoing.to("standing-orders", "700").key("rent-7").orderedBy("rent-7"));
+      client.listen(
+          scheduler,
+          _ -> {
+            throw new IllegalStateException("no calendar");
+          });
+      finds(browser, "before-superseded", "order-scheduler dead-lettered");
+    }
+    fixture.rest().send(200, "PUT", "/groups/order-scheduler/paused", "{'paused':true}");
+    fixture.rest().send(200, "POST", "/dead-letters/order-scheduler/resends", "{'all':{}}");
+    try (EscrowClient client = fixture.client()) {
+      client.send(Outgoing.to("standing-orders", "750").key("rent-7").orderedBy("rent-7"));
+      fixture.rest().send(200, "PUT", "/groups/order-scheduler/paused", "{'paused':false}");
+      client.listen(scheduler, _ -> {});
+      finds(browser, "superseded", "order-scheduler superseded", "order-scheduler consumed");
+    }
+  }
+
+  /** Needs its own server, because only a full log leaves a new message to the archive. */
+  @Test
+  void anArchivedPaymentKeepsItsState(OperatorFixture fixture, @TempDir Path bucket)
+      throws Exception {
+    Browser browser = fixture.browser();
+    try (ServerProcess server =
+            ServerProcess.start(
+                ServerProcess.newFolder("archived-payment"),
+                "--escrowmq.archive.url=file:" + bucket,
+                "--escrowmq.archive.max-wait=1s",
+                "--escrowmq.storage.commitlog.segment-bytes=256KB",
+                "--escrowmq.storage.commitlog.retention-interval-ms=500",
+                "--escrowmq.storage.retention.max-bytes=2MB");
+        EscrowClient client =
+            EscrowClient.at(server.nameServer()).timeout(Duration.ofSeconds(30)).start()) {
+      Transaction transfer =
+          client.transactions("wire-senders", _ -> Outcome.UNKNOWN).begin("transfer");
+      transfer.send(PAYMENT);
+      transfer.commit();
+      client.listen(Listening.to(TOPIC, "wire-ledger"), _ -> {});
+      IntStream.range(0, 40).forEach(_ -> client.send(Outgoing.to("filler", new byte[100_000])));
+      browser.at(server.http() + "/console/");
+      search(browser, KEY);
+      finds(browser, "archived", "Archived", "wire-ledger consumed");
+      assertThat(server.get("/api/v1/lookup?key=transfer"))
+          .contains("ARCHIVED", KEY, "\"notSearched\":[]");
+      browser.click(By.cssSelector(".match a[href^='#/messages']"));
+      browser.sees("\"amount\": 7.10");
+    } finally {
+      browser.at(fixture.server().http() + "/console/");
+    }
   }
 
   private static void reject(EscrowClient client, OperatorFixture fixture) throws Exception {
@@ -101,17 +176,50 @@ final class PaymentTaskIT {
     return fixture.client("wirer", "wirer-secret");
   }
 
-  private static void send(EscrowClient client, Browser browser) {
-    var transactions = client.transactions("wire-senders", _ -> Outcome.UNKNOWN);
+  private static void send(EscrowClient client, OperatorFixture fixture) throws Exception {
+    Browser browser = fixture.browser();
+    Transactions transactions = client.transactions("wire-senders", _ -> Outcome.UNKNOWN).ordered();
     Transaction first = transactions.begin("first-try");
     first.send(PAYMENT);
     finds(browser, "parked", "In a parked transaction", "held wire-senders");
     first.rollback();
     finds(browser, "rolled-back", "Rolled back");
+
+    fixture.rest().send(200, "PUT", "/transactions/rules/groups/wire-senders", "{'first':'1h'}");
+    Transaction earlier = transactions.begin("earlier-wire");
+    earlier.send(Outgoing.to(TOPIC, "{}").orderedBy(ACCOUNT));
     Transaction second = transactions.begin("second-try");
-    second.send(PAYMENT);
+    second.send(PAYMENT.orderedBy(ACCOUNT));
+    finds(browser, "open", "In an open transaction");
     second.commit();
+    finds(browser, "blocked", "blocked by an earlier transaction");
+    browser.click("View the blocking transaction");
+    browser.sees("earlier-wire");
+    earlier.rollback();
+    search(browser, "second-try");
+    finds(browser, "by-transaction", KEY, "Stored");
+    search(browser, KEY);
     finds(browser, "waiting", "Stored", "wire-reports not consumed yet");
+  }
+
+  /** Commits the offset after the payment, as a consumer does that starts at the end. */
+  private static void passWithoutReading(EscrowClient client, OperatorFixture fixture)
+      throws Exception {
+    fixture.rest().send(201, "POST", "/groups", "{'name':'wire-ticker'}");
+    String broker = RestUser.field(fixture.rest().get(200, "/lookup?key=second-try"), "broker");
+    OutboundRequest commit =
+        new OutboundRequest(ProtocolCodes.COMMIT_OFFSET)
+            .with("consumerGroup", "wire-ticker")
+            .with("topic", TOPIC)
+            .with("queueId", 0)
+            .with("commitOffset", 1);
+    new Wire(client).ask(broker, commit, "committing an offset", Set.of()).get();
+    finds(fixture.browser(), "passed", "wire-ticker passed: no evidence");
+  }
+
+  private static void search(Browser browser, String key) {
+    browser.open("search?q=" + key);
+    browser.sees("“" + key + "”");
   }
 
   private static void consume(EscrowClient client, OperatorFixture fixture) throws Exception {
