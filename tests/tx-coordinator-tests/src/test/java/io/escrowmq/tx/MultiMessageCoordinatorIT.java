@@ -345,7 +345,7 @@ final class MultiMessageCoordinatorIT {
         .asString()
         .contains("\"key\":\"order-1\"")
         .contains(
-            "\"holds\":[{\"sequence\":0,\"queue\":\"debits-0\",\"deliverAt\":0,\"decision\":\"ROLLBACK\"},"
+            "\"holds\":[{\"sequence\":0,\"queue\":\"debits-0\",\"deliverAt\":0,\"decision\":\"ROLLBACK\",\"id\":\"k-first\"},"
                 + "{\"sequence\":1,\"queue\":\"credits-3\",\"deliverAt\":0,\"decision\":\"COMMIT\"}]");
   }
 
