@@ -215,6 +215,15 @@ final class FailedMessageStatesTest {
   }
 
   @Test
+  void aResendThatFailsWithinItsMillisecondIsDead() {
+    deadLetter("a");
+    resend(0);
+    giveUp(member.pop(1, 1_000).getFirst());
+
+    assertThat(state(0)).isEqualTo(MessageDesk.State.DEAD);
+  }
+
+  @Test
   void aResetEndsLeasedAndWaitingResends() {
     deadLetter("leased", "waiting");
     resend(0, 1);

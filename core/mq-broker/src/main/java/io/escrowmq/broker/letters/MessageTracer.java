@@ -183,7 +183,10 @@ final class MessageTracer {
         retries.stream().filter(it -> !CancelledRetries.isCancelled(storage.tables(), it)).toList();
     Optional<Message> newest =
         Stream.concat(valid.stream(), copies.deadLetters().stream())
-            .max(OLDEST_FIRST)
+            .max(
+                Comparator.comparingLong(Message::storeTimeMs)
+                    .thenComparing(this::isOpenLetter)
+                    .thenComparing(OLDEST_FIRST))
             .filter(it -> !isClosedLetter(it) && !isReplayedAfterRemoval(group, it));
     if (newest.isPresent()) {
       return new Course(
@@ -197,6 +200,11 @@ final class MessageTracer {
             ? traceOriginal(group, message)
             : traceWithoutRetries(group, message);
     return new Course(group, own.state(), own.attempts(), steps);
+  }
+
+  /** No resend follows an open letter, even if both have the same store time. */
+  private boolean isOpenLetter(Message copy) {
+    return TopicNames.isDeadLetter(copy.topic()) && !isClosedLetter(copy);
   }
 
   /** Whether a copy is a dead letter that was resent to its group, or that a reset has replayed. */

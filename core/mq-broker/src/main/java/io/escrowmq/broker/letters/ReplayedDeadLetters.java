@@ -1,5 +1,6 @@
 package io.escrowmq.broker.letters;
 
+import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.messages.OriginalReference;
@@ -21,7 +22,6 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
@@ -56,7 +56,7 @@ final class ReplayedDeadLetters {
   private static final int PAGE_SIZE = 1_000;
   private static final Logger LOG = LoggerFactory.getLogger(ReplayedDeadLetters.class);
 
-  private final Storage storage;
+  private final BlockStorage storage;
   private final TimeSource time;
   private final OffsetTable offsets;
   private final FilterCompiler filters;
@@ -73,7 +73,7 @@ final class ReplayedDeadLetters {
   private boolean scanned;
 
   ReplayedDeadLetters(
-      Storage storage,
+      BlockStorage storage,
       TimeSource time,
       OffsetTable offsets,
       FilterCompiler filters,
@@ -222,8 +222,7 @@ final class ReplayedDeadLetters {
       MessageFilter filter = filters.of(new Subscription(queue.topic(), type, expression, 0));
       return !filter.matchesAll() && read(original).filter(it -> !filter.matches(it)).isPresent();
     }
-    return original.offset() < storage.archive().localStartOffset(queue)
-        || read(original).isPresent();
+    return original.offset() < storage.archivedBelow(queue) || read(original).isPresent();
   }
 
   private Optional<Message> read(OriginalReference original) {
