@@ -117,6 +117,7 @@ public final class BrokerModel {
     Predicate<StoredMessage> kept =
         message -> groupsOf(topic).stream().anyMatch(it -> it.keeps(message));
     TopicModel.Changes changes = topic(topic).reconcile(reading, givenUp, kept, nowMs);
+    topic(topic).trackResize(isResizing(topic), changes.added());
     groupsOf(topic).forEach(group -> group.apply(changes, nowMs));
     return changes;
   }

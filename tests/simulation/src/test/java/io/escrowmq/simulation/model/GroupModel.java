@@ -45,6 +45,9 @@ public final class GroupModel {
    */
   private final List<PendingDelivery> deletedInFlight = new ArrayList<>();
 
+  /** The messages whose resend the broker may have dropped for a newer value. */
+  private final Set<StoredMessage> supersededResends = new HashSet<>();
+
   private GroupSpec spec;
   private boolean keepsUnfinished;
   private int maxRetries = DEFAULT_MAX_RETRIES;
@@ -69,6 +72,7 @@ public final class GroupModel {
     copy.unsynced.addAll(unsynced);
     copy.outcomes.putAll(outcomes);
     copy.duplicated.addAll(duplicated);
+    copy.supersededResends.addAll(supersededResends);
     copy.allOutcomes.addAll(allOutcomes);
     copy.beforeStart.addAll(beforeStart);
     copy.deletedInFlight.addAll(deletedInFlight);
@@ -196,19 +200,12 @@ public final class GroupModel {
    * Changes the way to consume, after all leases have ended. Pulling starts at the committed
    * offset, so it may repeat the messages that a POP consumer has finished out of order.
    */
-  public void changeMode(GroupSpec.Mode mode, Map<QueueId, Long> committed, long nowMs) {
+  public void changeMode(GroupSpec.Mode mode, Map<QueueId, Long> committed) {
     spec = new GroupSpec(spec.name(), spec.topic(), mode, spec.filter(), spec.fromEnd());
     changedMode = true;
-    pending.stream()
-        .filter(it -> it.retry() && unsynced.contains(it))
-        .toList()
-        .forEach(it -> unsynced.add(it.leased(it.attempts(), nowMs)));
-    pending.replaceAll(it ->
-        it.retry()
-            ? it.leased(it.attempts(), nowMs)
-            : PendingDelivery.first(it.message(), it.required()));
     if (!spec.pops()) {
-      pending.stream().filter(PendingDelivery::retry).forEach(unsynced::add);
+      // A pull does not count the attempts of earlier pops.
+      unsynced.addAll(pending.stream().filter(it -> it.retry() || it.attempts() > 0).toList());
       List<StoredMessage> owed =
           pending.stream().filter(it -> !it.retry()).map(PendingDelivery::message).toList();
       topic.stored().stream()
@@ -229,7 +226,8 @@ public final class GroupModel {
   /** Records that a consumer has received everything, so the missing retries have expired. */
   public void onDrained(long nowMs) {
     for (PendingDelivery it : pending()) {
-      if (it.kind() == PendingDelivery.Kind.RETRY
+      if (it.retry()
+          && !supersededResends.contains(it.message())
           && it.availableAtMs() < nowMs
           && !isBlocked(it, nowMs)) {
         end(it, MessageState.DELETED);
@@ -245,6 +243,7 @@ public final class GroupModel {
         changes.expiredOnArrival().stream().filter(it -> started && spec.matches(it)).count();
     removeOriginals(changes.expired()::contains, MessageState.DELETED);
     removeOriginals(changes.superseded()::contains, MessageState.SUPERSEDED);
+    pending.stream().filter(this::isSuperseded).forEach(it -> supersededResends.add(it.message()));
     for (PendingDelivery it : pending()) {
       if (it.retry()
           && (isSuperseded(it) || mayHaveExpired(it.message(), it.copiedAtMs(), nowMs))) {

@@ -28,6 +28,8 @@ public final class TopicModel {
   private final Set<String> splitKeys = new HashSet<>();
   private final Set<StoredMessage> formerlyCompacted = new HashSet<>();
   private final Map<Integer, Integer> layoutAtArrival = new HashMap<>();
+  private final Set<Integer> arrivedDuringResize = new HashSet<>();
+  private boolean resizing;
   private List<StoredMessage> lastReading = List.of();
   private TopicSettings settings;
   private Duration defaultRetention;
@@ -66,6 +68,8 @@ public final class TopicModel {
     copy.lastReading = lastReading;
     copy.formerlyCompacted.addAll(formerlyCompacted);
     copy.layout = layout;
+    copy.resizing = resizing;
+    copy.arrivedDuringResize.addAll(arrivedDuringResize);
     copy.layoutAtArrival.putAll(layoutAtArrival);
     copy.hasGaps = hasGaps;
     copy.hasDeletedMessages = hasDeletedMessages;
@@ -272,13 +276,22 @@ public final class TopicModel {
     layoutAtArrival.put(message.id(), layout);
   }
 
+  /** Until the transactions from before a resize end, their queues extend the former layout. */
+  void trackResize(boolean awaitsTransactions, List<StoredMessage> arrivals) {
+    if (resizing || awaitsTransactions) {
+      arrivals.forEach(it -> arrivedDuringResize.add(it.id()));
+    }
+    resizing = awaitsTransactions;
+  }
+
   /** Whether the layout has changed between the send of one message and the arrival of another. */
   public boolean isResizedBetween(SentMessage earlier, StoredMessage later) {
     int sentIn =
         earlier.site().equals(site)
             ? earlier.layout()
             : layoutAtArrival.getOrDefault(earlier.id(), layout);
-    return earlier.id() != later.id() && sentIn < layoutAtArrival.getOrDefault(later.id(), 0);
+    int countsAs = arrivedDuringResize.contains(earlier.id()) ? sentIn - 1 : sentIn;
+    return earlier.id() != later.id() && countsAs < layoutAtArrival.getOrDefault(later.id(), 0);
   }
 
   private boolean isLocal(StoredMessage message) {
