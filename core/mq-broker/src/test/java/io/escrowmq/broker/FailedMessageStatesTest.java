@@ -224,6 +224,38 @@ final class FailedMessageStatesTest {
   }
 
   @Test
+  void aFailedResendThatOutlivesItsOriginalAndItsLetterIsNotConsumed() {
+    deadLetter("a");
+    resend(0);
+    giveUp(member.pop(1, 1_000).getFirst());
+
+    StoreWrites.atomic(
+        fixture.storage, new Mutation.Trim(ORDERS, 1), new Mutation.Trim(LETTERS, 2));
+
+    Message resent = fixture.messages("%RETRY%g+orders", 0).getFirst();
+    assertThat(fixture.broker.operations().messageAdmin().courses(resent).getFirst().state())
+        .isEqualTo(MessageDesk.State.PASSED);
+  }
+
+  @Test
+  void aReplayDecidesTheStateOfAResendThatHadFollowedItsGroupToPulling() {
+    deadLetter("a");
+    fixture.pass(Duration.ofMinutes(2));
+    resend(0);
+    BrokerFixture.get(
+            fixture.pull(BrokerFixture.pull(new FakeConnection("c"), ORDERS, 1, 0, "*", "g")))
+        .close();
+    assertThat(pullRetries()).isEmpty();
+    fixture.pass(Duration.ofMinutes(2));
+    assertThat(fixture.messages(RETRIES)).hasSize(1);
+
+    reset(0);
+
+    assertThat(popAll()).containsExactly("a");
+    assertThat(state(0)).isEqualTo(MessageDesk.State.CONSUMED);
+  }
+
+  @Test
   void aResetEndsLeasedAndWaitingResends() {
     deadLetter("leased", "waiting");
     resend(0, 1);

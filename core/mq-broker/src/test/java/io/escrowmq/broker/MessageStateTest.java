@@ -19,6 +19,7 @@ import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -144,6 +145,18 @@ final class MessageStateTest {
     assertThat(skip(1)).isTrue();
 
     assertThat(member.pop(2, 60_000)).isEmpty();
+  }
+
+  @Test
+  void aCommitOfTheSameOffsetAfterARestartKeepsTheEvidenceOfPops() {
+    member.pop(1, 1_000);
+    fixture.restart();
+    commit(0);
+    fixture.pass(Duration.ofSeconds(2));
+
+    member.ackAll(member.pop(3, 1_000));
+
+    assertThat(states()).containsExactly(CONSUMED, CONSUMED, CONSUMED);
   }
 
   @Test

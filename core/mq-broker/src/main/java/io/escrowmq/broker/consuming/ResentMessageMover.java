@@ -159,9 +159,11 @@ public final class ResentMessageMover {
         !page.isEmpty();
         page = nextPage(group, source)) {
       WriteBatch.Builder batch = WriteBatch.builder();
-      pending(group, page, unacknowledged)
-          .forEach(
-              it -> batch.add(new Mutation.Append(target, it.toBuilder().queue(target).build())));
+      for (Message retry : pending(group, page, unacknowledged)) {
+        batch.add(new Mutation.Append(target, retry.toBuilder().queue(target).build()));
+        // Otherwise the message's history would count the source as finished.
+        batch.add(CancelledRetries.cancel(source, retry.queueOffset()));
+      }
       long next = page.getLast().queueOffset() + 1;
       batch.add(offsets.preparePut(group, source, next));
       StoreWrites.atomic(storage, batch.build(), () -> offsets.commitAsync(group, source, next));

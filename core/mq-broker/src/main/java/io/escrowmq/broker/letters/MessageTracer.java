@@ -252,7 +252,8 @@ final class MessageTracer {
       return State.RETRYING;
     }
     if (MessageOrigin.isRetryOrDeadLetter(original.topic())) {
-      return ofRetry;
+      // The records of a later skip or purge expire with the original.
+      return ofRetry == State.CONSUMED && hasExpiredOriginal(last) ? State.PASSED : ofRetry;
     }
     // After an offset reset, the group receives or skips the original again.
     Course ofOriginal = traceWithoutRetries(group, original);
@@ -262,6 +263,12 @@ final class MessageTracer {
           ofOriginal.steps().getLast().atMs() > last.storeTimeMs() ? State.SKIPPED : ofRetry;
       case WAITING, IN_FLIGHT, RETRYING, DEAD, SUPERSEDED, UNKNOWN -> ofOriginal.state();
     };
+  }
+
+  private boolean hasExpiredOriginal(Message copy) {
+    return OriginalReference.in(copy)
+        .filter(it -> it.offset() < storage.log().bounds(it.queue()).min())
+        .isPresent();
   }
 
   private boolean isUnconsumed(String group, Message message) {

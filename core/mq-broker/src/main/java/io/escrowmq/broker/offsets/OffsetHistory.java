@@ -100,6 +100,15 @@ public final class OffsetHistory {
     replaySkips = source;
   }
 
+  /** Like {@link #onRead}. A pop passes no unread message, because its cursor is stored. */
+  public void onPop(String group, QueueId queue, long from, long to, RangeEvidence.Read read) {
+    OffsetKey key = new OffsetKey(group, queue);
+    if (get(key).readUntil() < from) {
+      queues.computeIfPresent(key, (_, it) -> it.skipTo(from));
+    }
+    onRead(group, queue, from, to, read);
+  }
+
   /** Records that a consumer receives the matching messages of a range. May block in a replay. */
   public void onRead(String group, QueueId queue, long from, long to, RangeEvidence.Read read) {
     OffsetKey key = new OffsetKey(group, queue);

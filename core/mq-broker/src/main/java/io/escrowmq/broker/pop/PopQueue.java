@@ -172,7 +172,7 @@ final class PopQueue {
         plan = reader.plan(state, request, now);
         apply(state, plan);
       }
-      offsets.history().onRead(group, queue, from, state.cursor(), request.evidence());
+      offsets.history().onPop(group, queue, from, state.cursor(), request.evidence());
       if (!plan.attempts.isEmpty()) {
         String attempt = request.ordered() ? request.attemptId() : "";
         long endsAtMs = now + request.visibleAtMs() - request.lease().popTimeMs();
