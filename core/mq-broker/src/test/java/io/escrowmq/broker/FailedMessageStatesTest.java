@@ -256,6 +256,18 @@ final class FailedMessageStatesTest {
   }
 
   @Test
+  void aPreviewCountsTheRetryOfACompactedMessageAheadOfTheGroup() {
+    configure("cleanup.policy", "COMPACTION");
+    fixture.send(Requests.to("orders").queue(0).property("KEYS", "a").body("old"));
+    sendBack(first(), 1);
+    fixture.send(Requests.to("orders").queue(0).property("KEYS", "a").body("new"));
+    fixture.pass(Duration.ofMinutes(15));
+    assertThat(fixture.bodies("orders", 0)).containsExactly("new");
+
+    assertThat(reset(2).skipped()).isEqualTo(2);
+  }
+
+  @Test
   void aResetEndsLeasedAndWaitingResends() {
     deadLetter("leased", "waiting");
     resend(0, 1);

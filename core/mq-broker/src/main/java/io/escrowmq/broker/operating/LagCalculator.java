@@ -108,10 +108,12 @@ final class LagCalculator {
       String group, Map<QueueId, Long> offsets, QueueId queue, long to, Set<Long> retried) {
     long offset = offsetIn(offsets, queue);
     Backlog backlog = backlog(group, queue, offset);
-    // A message that waits in a retry topic is unconsumed, although the group has passed it.
+    // A message that waits in a retry topic is unconsumed, although the group has passed it
+    // or compaction has removed it.
     List<Long> passed =
         retried.stream()
-            .filter(it -> it < backlog.cursor() && !backlog.unacknowledged().containsKey(it))
+            .filter(it -> !backlog.unacknowledged().containsKey(it))
+            .filter(it -> it < backlog.cursor() || countFrom(queue, it) == countFrom(queue, it + 1))
             .toList();
     long remaining =
         lagFrom(group, queue, backlog, to) + passed.stream().filter(it -> it >= to).count();
