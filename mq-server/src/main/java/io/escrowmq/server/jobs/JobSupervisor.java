@@ -3,10 +3,10 @@ package io.escrowmq.server.jobs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.job.protocol.WorkerAssignment.AssignedJob;
-import io.escrowmq.job.protocol.WorkerAssignment.BrokerAccess;
 import io.escrowmq.job.protocol.WorkerReport;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.DataDirectory;
+import io.escrowmq.server.LocalBrokerAccess;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -19,7 +19,6 @@ import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.storage.TimeSource;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -173,33 +172,12 @@ public final class JobSupervisor implements SmartLifecycle {
               .principal(job.login())
               .map(it -> new String(it.sharedKey().getEncoded(), UTF_8));
       if (active && (secret.isPresent() || !authority.enforced())) {
-        access(server, secret.orElse(null))
+        LocalBrokerAccess.of(server, secret.orElse(null))
             .ifPresent(
                 access -> runnable.add(new AssignedJob(job, access, destinations.allowedFor(job))));
       }
     }
     return runnable;
-  }
-
-  private static Optional<BrokerAccess> access(RunningServer server, @Nullable String secret) {
-    Map<String, String> remoting = server.settings().protocols().getOrDefault("remoting", Map.of());
-    String certificate =
-        Optional.ofNullable(remoting.get("tls-certificate"))
-            .filter(file ->
-                !file.isBlank() && !remoting.getOrDefault("tls", "").matches("(?i)off|false"))
-            .orElse(null);
-    return Optional.ofNullable(server.endpoints().get("nameServer"))
-        .map(bound -> {
-          String host =
-              (bound.getAddress().isAnyLocalAddress()
-                      ? InetAddress.getLoopbackAddress()
-                      : bound.getAddress())
-                  .getHostAddress();
-          return new BrokerAccess(
-              (host.contains(":") ? "[" + host + "]" : host) + ":" + bound.getPort(),
-              certificate,
-              secret);
-        });
   }
 
   private void fail(String job, String cause) {

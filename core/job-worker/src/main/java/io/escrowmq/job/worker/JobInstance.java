@@ -2,6 +2,7 @@ package io.escrowmq.job.worker;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.escrowmq.certificates.BrokerTrustManager;
 import io.escrowmq.job.protocol.JobDestination;
 import io.escrowmq.job.protocol.WorkerAssignment.AssignedJob;
 import io.escrowmq.job.protocol.WorkerAssignment.BrokerAccess;

@@ -1,6 +1,5 @@
-package io.escrowmq.job.worker;
+package io.escrowmq.certificates;
 
-import io.escrowmq.certificates.TlsIdentity;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -19,19 +18,20 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Trusts the certificate of the worker's own server under any host name. The certificate of any
- * other server must match its host name, and be issued by an authority that the Java runtime trusts
- * or that is in the chain of the worker's server. The chain file is read for every handshake,
- * because certificates are renewed.
+ * For the clients that a server runs: trusts the certificate of that server under any host name.
+ * The certificate of any other server must match its host name, and be issued by an authority that
+ * the Java runtime trusts or that is in the chain of the client's server. The chain file is read
+ * for every handshake, because certificates are renewed.
  */
-final class BrokerTrustManager extends X509ExtendedTrustManager {
+public final class BrokerTrustManager extends X509ExtendedTrustManager {
   private final Path chainFile;
 
   private BrokerTrustManager(Path chainFile) {
     this.chainFile = chainFile;
   }
 
-  static SSLContext context(Path chainFile) {
+  /** Returns a context for the server with this certificate file. */
+  public static SSLContext context(Path chainFile) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, new TrustManager[] {new BrokerTrustManager(chainFile)}, null);
@@ -78,7 +78,7 @@ final class BrokerTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException("a worker accepts no clients");
+    throw new CertificateException("this trust manager accepts no clients");
   }
 
   @Override
