@@ -442,6 +442,25 @@
 # Topics to which its messages may go, separated by commas; orders-* means all names that begin so. Rows for other topics are rejected.
 #escrowmq.intake.bank.topics: '*'
 
+# ---- outbox, here one called bank ----
+
+# Database of an application on PostgreSQL, MySQL or MariaDB, for example jdbc:mysql://db:3306/bank. The server [relays](outboxes.md#run-the-relay-in-the-server) its table escrow_outbox. Default: required.
+#escrowmq.outbox.bank.url:
+# Database user. Default: as in the URL.
+#escrowmq.outbox.bank.username:
+# Password of the database user. Default: as in the URL.
+#escrowmq.outbox.bank.password:
+# File whose first line is the value of password. It is read for each new connection. Default: none.
+#escrowmq.outbox.bank.password-file:
+# Schema of the table; on MySQL and MariaDB, its database. Default: as in the URL.
+#escrowmq.outbox.bank.schema:
+# EscrowMQ user whose permissions and quotas apply to the rows. Default: required with security.enabled.
+#escrowmq.outbox.bank.send-as:
+# Topics to which the server relays rows, separated by commas; a trailing * matches any suffix. Other rows are rejected.
+#escrowmq.outbox.bank.topics: '*'
+# Time for which sent messages stay in escrow_outbox_sent, from 1s to 30d. They are sent again if a restore of the store loses them. Default: not kept.
+#escrowmq.outbox.bank.keep-sent:
+
 # ---- link <name> ----
 
 # Product at the other site; rocketmq [continues a migration](live-migration.md).

@@ -101,7 +101,8 @@ public final class OutboxRelay implements AutoCloseable {
     return start(name, dataSource, table, new RemoteOutboxBrokers(client), true);
   }
 
-  static OutboxRelay start(
+  /** For the EscrowMQ server. Not part of the API, because {@code OutboxBrokers} is internal. */
+  public static OutboxRelay start(
       String name,
       DataSource dataSource,
       OutboxTable table,

@@ -82,8 +82,9 @@ final class ArchitectureTest {
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains(GENERATED))
           .withImportOption(location -> !location.contains(COPIED_DEPENDENCIES))
-          // Links use the frame codec of this client library, which has its own rules.
+          // Links and outbox relays use these client libraries, which have their own rules.
           .withImportOption(location -> !location.contains("/io/escrowmq/light/"))
+          .withImportOption(location -> !location.contains("/io/escrowmq/outbox/"))
           .importPackages("io.escrowmq");
 
   /** A module whose classes are not imported would follow every other rule. */

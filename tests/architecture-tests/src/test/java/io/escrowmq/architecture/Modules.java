@@ -115,6 +115,8 @@ final class Modules {
                   "certificates",
                   "json.reader",
                   "server.checks",
+                  "storage.jdbc",
+                  "tables",
                   "server.files",
                   "node",
                   "broker",
@@ -162,6 +164,18 @@ final class Modules {
                   "spi.storage.testkit",
                   "storage.jdbc")),
           Map.entry(
+              "server.outbox",
+              Set.of(
+                  "broker",
+                  "certificates",
+                  "job.protocol",
+                  "node",
+                  "server",
+                  "server.settings",
+                  "spi.protocol",
+                  "spi.storage",
+                  "storage.jdbc")),
+          Map.entry(
               "server.tracing",
               Set.of("certificates", "server.settings", "spi.protocol", "spi.storage")),
           Map.entry(
@@ -172,6 +186,7 @@ final class Modules {
                   "job.protocol",
                   "archive",
                   "server.tracing",
+                  "server.outbox",
                   "codec",
                   "http.api",
                   "certificates",
@@ -241,7 +256,8 @@ final class Modules {
           Map.entry("org.apache.rocketmq", Set.of("migration")),
           Map.entry(
               "org.springframework",
-              Set.of("server", "server.checks", "server.files", "server.settings")));
+              Set.of(
+                  "server", "server.checks", "server.files", "server.outbox", "server.settings")));
 
   private Modules() {}
 

@@ -213,7 +213,7 @@ class IntakeIT {
       assertThat(node.texts("order-1")).containsExactly("yes");
       assertThat(query(bank, "select string_agg(reason, '; ') from escrow_intake_rejected"))
           .isEqualTo(
-              "this intake may not send to the topic payments-2. Use a topic that"
+              "this table may not send to the topic payments-2. Use a topic that"
                   + " escrowmq.intake.bank.topics allows, or add this topic to that setting.");
     }
   }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The topics to which the rows of one intake may be sent. Database privileges control which users
- * may insert rows, but cannot restrict topics.
+ * The topics to which the rows of one intake or outbox may be sent. Database privileges control
+ * which users may insert rows, but cannot restrict topics.
  *
  * @param setting the name of the setting that defines the list, for error messages
  * @param patterns topic names; a trailing {@code *} matches any suffix
@@ -51,7 +51,7 @@ public record IntakeTopicAllowlist(String setting, List<String> patterns) {
     if (patterns.stream().noneMatch(pattern -> matches(pattern, topic))) {
       throw new BrokerException(
           ErrorCode.NO_PERMISSION,
-          "this intake may not send to the topic " + topic,
+          "this table may not send to the topic " + topic,
           "Use a topic that " + setting + " allows, or add this topic to that setting.");
     }
   }

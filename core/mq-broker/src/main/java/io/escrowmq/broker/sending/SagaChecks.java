@@ -34,7 +34,12 @@ public final class SagaChecks {
    */
   public static List<String> topicsOf(
       String topic, ByteBuffer body, int systemFlag, TopicManager topicManager) {
-    return topicManager.isSagaTopic(topic) ? read(body, systemFlag).topics() : List.of();
+    return topicManager.isSagaTopic(topic) ? topicsOf(body, systemFlag) : List.of();
+  }
+
+  /** Returns the topics that a saga start or step reply names. */
+  public static List<String> topicsOf(ByteBuffer body, int systemFlag) {
+    return read(body, systemFlag).topics();
   }
 
   /**

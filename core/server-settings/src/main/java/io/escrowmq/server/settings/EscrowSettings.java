@@ -37,6 +37,7 @@ public record EscrowSettings(
     @DefaultValue JobSettings jobs,
     @DefaultValue Retained retained,
     Map<String, Intake> intake,
+    Map<String, OutboxOptions> outbox,
     Map<String, LinkOptions> link,
     @DefaultValue Backup backup,
     @DefaultValue ArchiveSettings archive,
@@ -47,12 +48,15 @@ public record EscrowSettings(
   public EscrowSettings {
     protocols = protocols == null ? Map.of() : Collections.unmodifiableMap(protocols);
     intake = intake == null ? Map.of() : Map.copyOf(intake);
+    outbox = outbox == null ? Map.of() : Map.copyOf(outbox);
     link = link == null ? Map.of() : Map.copyOf(link);
     RangeValidator rangeValidator =
         RangeValidator.of(PREFIX + ".").notNegative("shutdown-grace", shutdownGrace);
     // Validate the intakes now. Otherwise an error would appear only when this server takes over
     // the shard that uses the intake.
-    intake.forEach((name, one) -> one.check(name, rangeValidator));
+    intake.forEach((name, one) ->
+        rangeValidator.parses("intake." + name + ".topics", () -> one.allowed(name)));
+    outbox.forEach((name, one) -> one.check(name, rangeValidator));
     rangeValidator.check();
   }
 
@@ -100,6 +104,7 @@ public record EscrowSettings(
         jobs,
         retained,
         intake,
+        outbox,
         link,
         backup,
         archive,
@@ -329,14 +334,6 @@ public record EscrowSettings(
      */
     IntakeTopicAllowlist allowed(String name) {
       return IntakeTopicAllowlist.of(PREFIX + ".intake." + name + ".topics", topics);
-    }
-
-    private void check(String name, RangeValidator rangeValidator) {
-      try {
-        IntakeTopicAllowlist _ = allowed(name);
-      } catch (IllegalArgumentException e) {
-        rangeValidator.addViolation("intake." + name + ".topics", String.valueOf(e.getMessage()));
-      }
     }
   }
 

@@ -64,6 +64,18 @@ final class RangeValidator {
     return this;
   }
 
+  /** Records a violation if the parser throws an {@link IllegalArgumentException}. */
+  RangeValidator parses(String setting, Runnable parser) {
+    try {
+      parser.run();
+    } catch (IllegalArgumentException e) {
+      String why = String.valueOf(e.getMessage());
+      addViolation(
+          setting, why.startsWith(prefix) ? why : prefix + setting + " is invalid: " + why);
+    }
+    return this;
+  }
+
   /** Records a violation found by another check, as a sentence that names the setting. */
   void addViolation(String setting, String why) {
     violations.putIfAbsent(prefix + setting, why);

@@ -143,6 +143,13 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         () -> LoginSettingsCheck.check(settings.security(), settings.transactions().fourEyes()),
         SECURITY);
     problems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
+    settings
+        .outbox()
+        .forEach((name, outbox) ->
+            problems.check(
+                () -> outbox.checkComplete(name, settings.security().enabled()),
+                OutboxOptions.PREFIX,
+                SECURITY));
     problems.check(() -> ArchiveOptionsFactory.from(settings), ArchiveSettings.PREFIX);
     problems.check(() -> SiteSettingsFactory.from(settings), SiteSettingsFactory.LINK);
     problems.check(() -> CollectorCredentials.read(settings.tracing()), TracingSettings.PREFIX);
@@ -152,6 +159,11 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     if (checks != null) {
       problems.check(() -> secrets.addAll(ChecksFile.read(checks).secretFiles()), CHECKS);
     }
+    addSecretFiles(settings, secrets);
+    warnIfWorldReadable(secrets);
+  }
+
+  private static void addSecretFiles(EscrowSettings settings, List<Path> secrets) {
     Stream.of(
             settings.archive().secretFile(),
             settings.archive().credentialsFile(),
@@ -173,11 +185,11 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         .map(LinkOptions::secretFile)
         .filter(Objects::nonNull)
         .forEach(secrets::add);
-    settings.intake().values().stream()
-        .map(EscrowSettings.Intake::passwordFile)
+    Stream.concat(
+            settings.intake().values().stream().map(EscrowSettings.Intake::passwordFile),
+            settings.outbox().values().stream().map(OutboxOptions::passwordFile))
         .filter(Objects::nonNull)
         .forEach(secrets::add);
-    warnIfWorldReadable(secrets);
   }
 
   private void warnIfWorldReadable(List<Path> secrets) {

@@ -8,9 +8,11 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
+import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import javax.sql.DataSource;
 import org.jdbi.v3.core.ConnectionFactory;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.HandleCallback;
@@ -77,6 +79,26 @@ public final class ConnectionPool implements AutoCloseable {
     this.jdbi = jdbiFactory.apply(this::borrow);
   }
 
+  /**
+   * Creates a pool for an application's database, which connects on first use.
+   *
+   * @param role the connections' purpose, for the database's list of sessions
+   */
+  public static ConnectionPool ofApplication(JdbcOptions options, String role, int maxConnections) {
+    PrimaryConnector primary = new PrimaryConnector(options.url());
+    return new ConnectionPool(
+        new Settings("escrowmq-" + role, 0, maxConnections, Connection.TRANSACTION_READ_COMMITTED),
+        primary,
+        () -> {
+          Properties properties = DatabaseDriver.of(options.url()).properties(options, role);
+          // Lists of any length would fill the database's cache of prepared statements.
+          properties.remove("useServerPrepStmts");
+          properties.putAll(options.url().parameters());
+          return primary.open(properties, connection -> connection);
+        },
+        JdbiFactory::create);
+  }
+
   /** Runs queries on a connection to the primary. */
   public <T> T read(HandleCallback<T, SQLException> work) throws SQLException {
     try (Handle handle = jdbi.open()) {
@@ -104,6 +126,11 @@ public final class ConnectionPool implements AutoCloseable {
       primary.verifyCommit(handle.getConnection());
       return result;
     });
+  }
+
+  /** Lends connections to code that uses plain JDBC, and checks its own writes. */
+  public DataSource dataSource() {
+    return new PlainDataSource(this::borrow);
   }
 
   private Connection borrow() throws SQLException {
