@@ -47,6 +47,11 @@ public final class HeldMessages {
     return unreleased.stream().filter(it -> !decided.containsKey(it.handle())).toList();
   }
 
+  /** Returns the number of committed transactions that wait for an earlier one. */
+  public int blocked() {
+    return unreleased.size() - undecided().size();
+  }
+
   public List<Decided> decided() {
     return List.copyOf(decided.values());
   }

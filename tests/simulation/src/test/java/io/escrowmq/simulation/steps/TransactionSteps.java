@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.awaitility.Awaitility;
 
 /** Transactions of every kind, and every way to decide them. */
 final class TransactionSteps {
@@ -282,7 +283,11 @@ final class TransactionSteps {
     if (decided) {
       BrokerModel model = broker.model();
       boolean resizing = model.topics().stream().anyMatch(it -> model.isResizing(it.name()));
+      int blocked = model.held().blocked();
       model.held().decide(transaction, commit, broker.nowMs());
+      if (model.held().blocked() < blocked) {
+        awaitReleases(broker);
+      }
       if (resizing) {
         broker.inspector().inspect();
         broker.deployment().advance(RESIZE_DELAY);
@@ -290,6 +295,18 @@ final class TransactionSteps {
       }
     }
     return decided;
+  }
+
+  /** The release of several unblocked transactions can read their sizes on another thread. */
+  private static void awaitReleases(SimulatedBroker broker) {
+    Awaitility.await("the release of unblocked transactions")
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(1))
+        .atMost(Duration.ofSeconds(30))
+        .until(() ->
+            broker.node().broker().statistics().get("transactions-blocked")
+                <= broker.model().held().blocked());
   }
 
   private static boolean request(
