@@ -1,0 +1,48 @@
+// Receives messages over HTTP, and applies each one once through the SQL routines.
+import { post, report } from './connections.js';
+
+/** @import { Database } from './connections.js' */
+/** @typedef {(message: {body: string}) => Promise<void>} Handler */
+/** @typedef {(db: Database, input: any) => Promise<unknown>} Effect */
+
+/**
+ * Waits for one message, and acknowledges it after the handler has committed.
+ * @type {(group: string, topic: string, handle: Handler) => Promise<void>}
+ */
+export const receive = async (group, topic, handle) => {
+  const { messages } = await post(group, 'receive', { topic, max: 1, ordered: true, waitMs: 20_000, leaseMs: 10_000 });
+  for (const message of messages) {
+    const error = await handle(message).then(() => undefined, report);
+    await post(group, error ? 'retry' : 'ack', { receipts: [message.receipt], error });
+  }
+};
+
+/**
+ * Applies the effect, unless the group has already processed the message.
+ * @type {(db: Database, group: string, effect: Effect) => Handler}
+ */
+export const once = (db, group, effect) => (message) => db.transaction(async () => {
+  const inbox = await db.call('escrow_inbox_begin', group, JSON.stringify(message));
+  if (inbox.is_new) await effect(db, JSON.parse(message.body));
+  await db.call('escrow_inbox_end');
+});
+
+/** A business reason against a step. The saga's earlier steps are undone. */
+export class RefusedError extends Error {}
+
+/**
+ * Runs the action "do" or "undo" if it is due, and replies in the same transaction.
+ * @type {(db: Database, actions: Record<string, Effect>) => Handler}
+ */
+export const step = (db, actions) => async (message) => {
+  try {
+    await db.transaction(async () => {
+      const { action } = await db.call('escrow_step_begin', JSON.stringify(message));
+      const answer = action === 'none' ? null : await actions[action](db, JSON.parse(message.body).command);
+      await db.call('escrow_step_end', JSON.stringify(message), JSON.stringify(answer ?? null));
+    });
+  } catch (error) {
+    const reply = error instanceof RefusedError ? 'escrow_step_refuse' : 'escrow_step_fail';
+    await db.transaction(() => db.call(reply, JSON.stringify(message), report(error)));
+  }
+};
