@@ -37,6 +37,7 @@ final class HttpRoutes {
             readRoute(POST, "next", json(receiveRoutes::next)),
             readRoute(GET, "events", pushRoutes::events),
             readRoute(GET, "socket", pushRoutes::socket),
+            blockingRoute(GET, "groups/{group}/horizon", new HorizonRoute(node)::horizon),
             receiptRoute(receiptRoutes::acknowledge, "ack"),
             receiptRoute(receiptRoutes::retry, "retry"),
             receiptRoute(receiptRoutes::extend, "extend"),

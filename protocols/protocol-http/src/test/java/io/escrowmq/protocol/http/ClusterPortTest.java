@@ -37,6 +37,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -162,6 +163,30 @@ final class ClusterPortTest {
       assertThat(second.raw("messages?topic=once", new byte[2], "Idempotency-Key", key).status())
           .isEqualTo(422);
     }
+  }
+
+  @Test
+  void theHorizonIsTheOldestMessageOfAnyShard() throws Exception {
+    String key = keyOn(cluster.topic("aged", 1, 1, 1), 1);
+    first.done("messages", Map.of("topic", "aged", "orderingKey", key, "body", "m"));
+    long ageMs =
+        await()
+            .atMost(AWAIT_TIMEOUT)
+            .until(
+                () ->
+                    cluster
+                        .shards
+                        .get(1)
+                        .broker
+                        .offsets()
+                        .oldestDeliverableAge("aged", Set.of("aged"))
+                        .toMillis(),
+                it -> it > 50);
+    String path = "groups/aged/horizon?topic=aged";
+
+    assertThat(second.get(path).json().path("ageMs").asLong()).isGreaterThanOrEqualTo(ageMs);
+    assertThat(ApiClient.of(cluster.address(0, "http").orElseThrow()).get(path).text("detail"))
+        .contains("does not serve all shards");
   }
 
   @Test

@@ -66,7 +66,9 @@ final class HttpClusterFixture implements ShardDirectory, AutoCloseable {
   }
 
   private static Routes routes(BrokerServices broker, ShardDirectory directory) {
-    return overriding(Routes.class, Routes.ofOne(broker), "shardDirectory", Optional.of(directory));
+    Routes counted =
+        overriding(Routes.class, Routes.ofOne(broker), "shardCount", directory.brokers().size());
+    return overriding(Routes.class, counted, "shardDirectory", Optional.of(directory));
   }
 
   /** Starts a cluster-wide port, which has the users of shard 0. */

@@ -102,6 +102,8 @@ final class OpenApiDocumentTest {
   void everyExchangeConformsToItsSchemas() throws Exception {
     exchangeMessages();
     exchangeTransactions();
+    call("GET groups/{group}/horizon", "?topic=t&topic=later", "", 200);
+    call("GET groups/{group}/horizon", "", "", 400);
     call("GET health", "", "", 200);
     call("HEAD health", "", "", 200);
     call("GET openapi.json", "", "", 200);

@@ -22,6 +22,7 @@ import io.escrowmq.spi.protocol.security.Resource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -137,6 +138,21 @@ public final class ShardOperations {
             return completedFuture(true);
           });
 
+  /** Returns the age in milliseconds of the oldest message that a group can still receive. */
+  public static final ShardOperation<HorizonQuery, Long> HORIZON =
+      new ShardOperation<>(
+          11,
+          Mode.WAITING,
+          json(HorizonQuery.class),
+          _ -> json(Long.class),
+          (_, caller, it) ->
+              completedFuture(
+                  caller
+                      .services()
+                      .offsets()
+                      .oldestDeliverableAge(it.group(), it.topics())
+                      .toMillis()));
+
   private static final Map<Integer, ShardOperation<?, ?>> BY_CODE =
       Stream.<ShardOperation<?, ?>>of(
               SEND,
@@ -148,7 +164,8 @@ public final class ShardOperations {
               TRANSACTION,
               POLL_HALF_MESSAGES,
               DECIDE_HALF_MESSAGE,
-              COUNT_CONNECTION)
+              COUNT_CONNECTION,
+              HORIZON)
           .collect(Collectors.toUnmodifiableMap(ShardOperation::code, it -> it));
 
   private ShardOperations() {}
@@ -161,6 +178,9 @@ public final class ShardOperations {
 
   /** A request about a multi-message transaction or a check-back. */
   public record TransactionRequest(TransactionCall<?> request) {}
+
+  /** A consumer group and its topics. */
+  public record HorizonQuery(String group, Set<String> topics) {}
 
   /** The poll of an Alibaba producer. */
   public record HalfMessagePoll(String topic, int maxMessages) {}
