@@ -227,6 +227,25 @@ as $$
   select ${schema}.escrowmq_send(topic, convert_to(body, 'UTF8'), message_keys, tags, properties, ordering_key, deliver_at)
 $$;
 
+-- The same for JSON. A body without a type remains text, because PostgreSQL prefers that type.
+create or replace function ${schema}.escrowmq_send(
+    topic text, body json, message_keys text default null, tags text default null, properties jsonb default null,
+    ordering_key text default null, deliver_at timestamptz default null)
+  returns text
+  language sql
+as $$
+  select ${schema}.escrowmq_send(topic, body::text, message_keys, tags, properties, ordering_key, deliver_at)
+$$;
+
+create or replace function ${schema}.escrowmq_send(
+    topic text, body jsonb, message_keys text default null, tags text default null, properties jsonb default null,
+    ordering_key text default null, deliver_at timestamptz default null)
+  returns text
+  language sql
+as $$
+  select ${schema}.escrowmq_send(topic, body::text, message_keys, tags, properties, ordering_key, deliver_at)
+$$;
+
 -- Gives a rejected message another chance, under a new unique key, which it returns; null if there is none.
 create or replace function ${schema}.escrowmq_send_again(rejected bigint)
   returns text

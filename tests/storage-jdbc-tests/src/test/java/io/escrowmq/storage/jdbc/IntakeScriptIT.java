@@ -71,6 +71,24 @@ class IntakeScriptIT {
   }
 
   @Test
+  void aBodyMayBeJsonWhileAnUntypedBodyRemainsText() throws SQLException {
+    PostgresServer.execute(url, script());
+    PostgresServer.execute(
+        url,
+        """
+        select escrowmq_send('t', '[1,2]'::json), escrowmq_send('t', '[1,2]'::jsonb, tags => 'a'),
+          escrowmq_send('t', 'literal'), escrowmq_send('t', 'varchar'::varchar);
+        prepare untyped as select escrowmq_send($1, $2);
+        execute untyped('t', 'parameter')
+        """);
+    assertThat(
+            query(
+                url,
+                "select string_agg(encode(body, 'escape'), '|' order by id) from escrow_intake"))
+        .isEqualTo("[1,2]|[1, 2]|literal|varchar|parameter");
+  }
+
+  @Test
   void reusedIdsAndMarksNeedOnlyTheRightsOfTheScript() throws SQLException {
     PostgresServer.execute(url, script());
     try (ForeignIntake intake = open(role("SERVER", "server"))) {
