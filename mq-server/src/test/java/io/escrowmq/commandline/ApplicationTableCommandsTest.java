@@ -8,6 +8,17 @@ import org.junit.jupiter.api.Test;
 final class ApplicationTableCommandsTest {
 
   @Test
+  void printsTheRoutinesForTheClientOfEachDatabase() {
+    assertThat(CliRun.of("ddl", "routines", "--vendor", "postgresql", "--schema", "mq").out())
+        .contains("procedure mq.escrow_send(", "into mq.escrow_outbox")
+        .doesNotContain("${");
+    assertThat(CliRun.of("ddl", "routines", "--vendor", "mysql").out())
+        .startsWith("DELIMITER $$")
+        .doesNotContain("${");
+    assertThat(CliRun.of("ddl", "routines", "--vendor", "h2").err()).contains("not for h2");
+  }
+
+  @Test
   void printsTheTablesForADatabase() {
     assertThat(CliRun.of("inbox", "ddl", "--vendor", "PostgreSQL").out())
         .contains("create table escrow_inbox (", "message_key     varchar(255) not null");

@@ -39,7 +39,7 @@ $$;
 -- Records a message under any key, and waits for an open transaction that has recorded the same key.
 create or replace procedure ${schema}escrow_inbox_begin_key(
     group_name text, inbox_key text, content bytea, inout is_new boolean default null)
-language plpgsql as $$
+language plpgsql set enable_seqscan = off as $$
 declare
   given_hash text := encode(sha256(content), 'hex');
   known_hash text;

@@ -15,6 +15,7 @@ import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.journal.Journal;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.SqlRoutines;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.JournalTable;
 import io.escrowmq.tables.internal.SenderMark;
@@ -23,6 +24,7 @@ import io.escrowmq.tables.internal.TableOwner;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,7 @@ public final class InboxWorkload implements Workload {
             DatabaseVendor.find(run.vendor()).orElseThrow(),
             ApplicationTable.INBOX,
             ApplicationTable.INBOX_CHECKPOINT,
+            ApplicationTable.OUTBOX,
             ApplicationTable.STEP,
             ApplicationTable.JOURNAL));
     fill(run, "a");
@@ -90,6 +93,7 @@ public final class InboxWorkload implements Workload {
       connection.setAutoCommit(false);
       run.measure("receive", () -> receive(connection));
       run.measure("saga step", () -> step(connection));
+      routines(run, connection);
       run.allowGrowth(
           "journal", "min(tx_id) from escrow_tx where state", "no library calls isEmpty");
       run.measure("journal", () -> journal(connection, source));
@@ -145,6 +149,35 @@ public final class InboxWorkload implements Workload {
                 }))
         .hasMessage("declined");
     connection.rollback();
+  }
+
+  private static void routines(CostRun run, Connection connection) throws Exception {
+    String command =
+        "'{\"id\":\"%s\",\"action\":\"do\",\"token\":\"t\"}'".formatted("1".repeat(32));
+    try (Statement statement = connection.createStatement()) {
+      for (String sql :
+          SqlRoutines.statements(DatabaseVendor.of(connection), TableSchema.DEFAULT)) {
+        statement.execute(sql);
+      }
+      connection.commit();
+      CostRun.Step calls =
+          () -> {
+            statement.execute("call escrow_inbox_begin_key('g0', 'routine', 'content')");
+            statement.execute("call escrow_inbox_end()");
+            statement.execute("call escrow_step_begin(" + command + ")");
+            statement.execute("call escrow_step_end(" + command + ", null)");
+            connection.commit();
+          };
+      run.measure("routines", calls);
+      run.measure("routines with duplicates", calls);
+      run.measure(
+          "routines that clean",
+          () -> {
+            statement.execute("call escrow_inbox_clean('g0', 0)");
+            statement.execute("call escrow_step_clean(0)");
+          });
+      connection.rollback();
+    }
   }
 
   private void step(Connection connection) throws Exception {

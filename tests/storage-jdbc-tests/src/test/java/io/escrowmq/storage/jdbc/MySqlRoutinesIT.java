@@ -1,0 +1,17 @@
+package io.escrowmq.storage.jdbc;
+
+import io.escrowmq.tables.SqlRoutinesContract;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+
+/** The SQL routines on MySQL, with the binary log and a user without SUPER. */
+@Tag("mysql")
+class MySqlRoutinesIT extends SqlRoutinesContract {
+  @Override
+  protected String newSchema(Path name) {
+    MySqlServer.execute(
+        name,
+        "create user routines; grant all on " + PostgresServer.schemaOf(name) + ".* to routines");
+    return MySqlServer.adminUrlFor(name).replace("user=root", "user=routines");
+  }
+}
