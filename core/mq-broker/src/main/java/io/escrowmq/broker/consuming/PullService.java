@@ -22,14 +22,11 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupRateLimiter;
 import io.escrowmq.broker.topics.ReadChecks;
-import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ConsumeServices;
-import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -40,7 +37,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -76,6 +72,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   private final QueueLocks locks;
   private final PopService popService;
   private final BrokerSettings settings;
+  private final PullValidator validator;
   private final PullLimits pullLimits;
   private final PullWaiters waiters;
   private final RewindGuard rewindGuard;
@@ -106,6 +103,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     this.locks = new QueueLocks(runtime.time(), settings.timings().lockLease());
     this.popService = popService;
     this.settings = settings;
+    this.validator = new PullValidator(checks, registry);
     this.pullLimits = new PullLimits(checks, locks, registry.consumers(), settings.limits());
     this.waiters =
         new PullWaiters(
@@ -197,9 +195,9 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       // Create the group first, because this also creates its retry topic, which may be the topic
       // being pulled.
       checks.ensure(request.consumerGroup());
-      checkQueue(request);
-      checkGroup(request);
-      Subscription subscription = subscriptionOf(request);
+      validator.checkQueue(request);
+      validator.checkGroup(request);
+      Subscription subscription = validator.subscriptionOf(request);
       MessageFilter filter = filters.of(subscription);
       recordMode(request);
       commitPiggybackedOffset(request);
@@ -263,60 +261,6 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     return registry.consumers().handover();
   }
 
-  private void checkQueue(PullRequest request) {
-    TopicConfig topic = checks.readable(request.queue().topic());
-    if (request.queue().queue() >= topic.readQueues()) {
-      throw new BrokerException(
-          ErrorCode.INVALID_PARAMETER,
-          "topic %s has no read queue %s, only 0 to %s"
-              .formatted(topic.name(), request.queue().queue(), topic.readQueues() - 1),
-          "Fetch the route of the topic again.");
-    }
-  }
-
-  private void checkGroup(PullRequest request) {
-    String group = request.consumerGroup();
-    checks.requireConsumable(group, request.queue().topic());
-    checks.requireNotStreamInput(group, request.queue().topic());
-    GroupConfig config = registry.table().stored(group);
-    if (config == null) {
-      return;
-    }
-    if (!config.broadcasts() && registry.consumers().broadcasts(request.connection(), group)) {
-      throw new BrokerException(
-          ErrorCode.NO_PERMISSION,
-          "group " + group + " is not allowed to consume in broadcasting mode",
-          "Consume in clustering mode, or allow broadcasting for the group (mqadmin"
-              + " updateSubGroup -d true).");
-    }
-    checks.throttle().admit(config);
-  }
-
-  private Subscription subscriptionOf(PullRequest request) {
-    if (request.subscription().isPresent()) {
-      return request.subscription().get();
-    }
-    String topic = request.queue().topic();
-    Optional<Subscription> known = registeredSubscription(request);
-    if (known.isEmpty()) {
-      throw new BrokerException(
-          ErrorCode.SUBSCRIPTION_NOT_FOUND,
-          "no heartbeat has registered a subscription of group "
-              + request.consumerGroup()
-              + " to topic "
-              + topic,
-          "Send a heartbeat with the subscription, then pull again.");
-    }
-    if (known.get().version() < request.subscriptionVersion()) {
-      throw new BrokerException(
-          ErrorCode.SUBSCRIPTION_NOT_LATEST,
-          "the broker's subscription of group %s to %s is older than the client's"
-              .formatted(request.consumerGroup(), topic),
-          "Send a heartbeat with the newer subscription, then pull again.");
-    }
-    return known.get();
-  }
-
   private void commitPiggybackedOffset(PullRequest request) {
     boolean offsetValid =
         handover().recordPull(request.consumerGroup(), request.clientId(), request.queue());
@@ -353,14 +297,8 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   private void refreshFilter(PendingPull pull) {
     PullRequest request = pull.request;
     if (request.subscription().isEmpty()) {
-      registeredSubscription(request).ifPresent(it -> pull.subscribe(it, filters.of(it)));
+      validator.registeredSubscription(request).ifPresent(it -> pull.subscribe(it, filters.of(it)));
     }
-  }
-
-  private Optional<Subscription> registeredSubscription(PullRequest request) {
-    return registry
-        .consumers()
-        .subscription(request.connection(), request.consumerGroup(), request.queue().topic());
   }
 
   /**

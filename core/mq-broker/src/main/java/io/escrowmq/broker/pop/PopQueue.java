@@ -303,25 +303,7 @@ final class PopQueue {
 
     boolean onOffsetChanged(long offset) {
       PopQueueState state = loadedState;
-      if (state == null) {
-        return true;
-      }
-      // Make OffsetTable flush its pending offset first. This class writes the same row directly,
-      // and a later flush would overwrite that write.
-      OptionalLong newest = offsets.findFlushed(group, queue);
-      long to = newest.orElse(offset);
-      if (to != state.committed()) {
-        LOG.info(
-            "the offset of group {} was reset from {} to {} in queue {}",
-            group,
-            state.committed(),
-            to,
-            queue);
-        state.reset(to);
-        writer.setWrittenOffset(to);
-        writer.setWriteNow(true);
-        wakeWaiters = true;
-      }
+      wakeWaiters |= state != null && loader.followOffset(state, offset);
       return true;
     }
 

@@ -7,9 +7,13 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Loads a {@link PopQueueState}, and tells its writer which position is stored. Blocks. */
 final class PopStateLoader {
+
+  private static final Logger LOG = LoggerFactory.getLogger(PopStateLoader.class);
 
   private final String group;
   private final QueueId queue;
@@ -56,6 +60,26 @@ final class PopStateLoader {
     // arrives.
     writer.setWriteNow(true);
     return fresh;
+  }
+
+  /** Applies an offset that was committed outside POP. Returns whether the state has changed. */
+  boolean followOffset(PopQueueState state, long offset) {
+    // Make OffsetTable flush its pending offset first. The writer writes the same row directly,
+    // and a later flush would overwrite that write.
+    long to = offsets.findFlushed(group, queue).orElse(offset);
+    if (to == state.committed()) {
+      return false;
+    }
+    LOG.info(
+        "the offset of group {} was reset from {} to {} in queue {}",
+        group,
+        state.committed(),
+        to,
+        queue);
+    state.reset(to);
+    writer.setWrittenOffset(to);
+    writer.setWriteNow(true);
+    return true;
   }
 
   /** Returns the stored state, or null if the group has never popped from the queue. */
