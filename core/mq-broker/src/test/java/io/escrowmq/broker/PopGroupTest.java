@@ -19,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What holds for a group that pulls holds for one that pops. */
 final class PopGroupTest {
@@ -60,6 +62,34 @@ final class PopGroupTest {
     pull.run();
     fixture.pass(Duration.ofSeconds(30));
     assertThat(fixture.broker.groups().mixedModeTopics("readers")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,1", "false,2", "false,16", "true,1", "true,16"})
+  void onlyTheMessageThatCrashesItsConsumerBecomesADeadLetter(boolean ordered, int retries) {
+    fixture.topic("t", 4);
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("g", retries));
+    for (int i = 0; i < 32; i++) {
+      fixture.send(Requests.to("t").queue(i % 4).body(i == 13 ? "poison" : "m" + i));
+    }
+    PopFixture consumer = ordered ? member.ordered("") : member;
+    List<String> processed = new ArrayList<>();
+    int crashes = 0;
+    for (int polls = 0; polls < 100; polls++) {
+      List<Got> batch = consumer.pop(32, 1_000);
+      if (bodies(batch).contains("poison")) {
+        crashes++;
+        fixture.restart();
+        fixture.pass(Duration.ofSeconds(1));
+      } else {
+        consumer.ackAll(batch);
+        processed.addAll(bodies(batch));
+      }
+    }
+
+    assertThat(fixture.bodies("%DLQ%g", 0)).containsExactly("poison");
+    assertThat(crashes).isEqualTo(retries + 1);
+    assertThat(processed).hasSize(31).doesNotHaveDuplicates();
   }
 
   @Test

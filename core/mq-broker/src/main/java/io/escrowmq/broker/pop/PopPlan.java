@@ -71,6 +71,13 @@ final class PopPlan {
     return true;
   }
 
+  /** Adds the message if the response is empty, and ends the response in either case. */
+  void addOnlyDelivery(Message message, int attempt) {
+    boolean _ = addDelivery(message, attempt, 0);
+    full = true;
+    stopped = true;
+  }
+
   /** Whether the plan ends leases, and delivers nothing. */
   boolean removesOnly() {
     return messages.isEmpty() && !(deadLetters.isEmpty() && lost.isEmpty());

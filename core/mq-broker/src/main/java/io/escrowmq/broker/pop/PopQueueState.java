@@ -40,7 +40,29 @@ final class PopQueueState {
     return restored;
   }
 
-  record RedeliveryCandidate(long offset, int attempt) {}
+  /**
+   * @param abandoned whether the last lease has expired without a result, as after a crash
+   */
+  record RedeliveryCandidate(long offset, int attempt, boolean abandoned) {
+
+    RedeliveryCandidate(long offset, int attempt) {
+      this(offset, attempt, false);
+    }
+
+    static RedeliveryCandidate afterExpiry(long offset, MessageLease lease) {
+      return new RedeliveryCandidate(
+          offset, lease.attemptsAfterExpiry(offset), lease.state() == MessageLease.State.DELIVERED);
+    }
+
+    /**
+     * Whether the message needs a response of its own, so that a message that crashes its consumer
+     * does not use up the attempts of others. Most crashes have other causes, so a first retry
+     * stays in its batch unless it is the last one.
+     */
+    boolean needsIsolation(int maxRetries) {
+      return abandoned && attempt >= Math.min(2, maxRetries);
+    }
+  }
 
   /** Returns the first offset that has never been examined. */
   long cursor() {
@@ -94,7 +116,7 @@ final class PopQueueState {
         if (due.size() >= max) {
           break;
         }
-        due.add(new RedeliveryCandidate(offset, lease.attemptsAfterExpiry(offset)));
+        due.add(RedeliveryCandidate.afterExpiry(offset, lease));
       }
     }
     return due;
@@ -115,9 +137,9 @@ final class PopQueueState {
       int attempt = attemptOf(entry.getKey(), entry.getValue());
       boolean expired = entry.getValue().isExpired(nowMs);
       next.add(
-          new RedeliveryCandidate(
-              entry.getKey(),
-              expired ? entry.getValue().attemptsAfterExpiry(entry.getKey()) : attempt));
+          expired
+              ? RedeliveryCandidate.afterExpiry(entry.getKey(), entry.getValue())
+              : new RedeliveryCandidate(entry.getKey(), attempt));
     }
     return next;
   }

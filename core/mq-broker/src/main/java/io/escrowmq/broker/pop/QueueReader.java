@@ -131,7 +131,10 @@ final class QueueReader {
     try {
       readRedeliveries(
           plan,
-          due.stream().filter(it -> it.attempt() > maxRetries || isRetryQueue()).toList(),
+          due.stream()
+              .filter(it -> it.attempt() > maxRetries || isRetryQueue())
+              .map(it -> new RedeliveryCandidate(it.offset(), it.attempt()))
+              .toList(),
           maxRetries,
           false);
     } finally {
@@ -213,7 +216,7 @@ final class QueueReader {
       for (Message message : batch.messages()) {
         from = skipCompacted(plan, sorted, from, message.queueOffset());
         if (from < sorted.size() && sorted.get(from).offset() == message.queueOffset()) {
-          take(plan, message, sorted.get(from).attempt(), maxRetries, ordered);
+          take(plan, message, sorted.get(from), maxRetries, ordered);
           bytes += message.size();
           from++;
         }
@@ -245,17 +248,26 @@ final class QueueReader {
     return to;
   }
 
-  private void take(PopPlan plan, Message message, int attempt, int maxRetries, boolean ordered) {
+  private void take(
+      PopPlan plan,
+      Message message,
+      RedeliveryCandidate candidate,
+      int maxRetries,
+      boolean ordered) {
     if (plan.stopped && ordered) {
       return;
     }
-    boolean deliverable = attempt <= Math.max(0, maxRetries - earlierFailuresOf(message));
+    int attempt = candidate.attempt();
+    int retries = Math.max(0, maxRetries - earlierFailuresOf(message));
+    boolean deliverable = attempt <= retries;
     boolean obsolete =
         deliverable
             ? checks.replays().isObsoleteRetry(group, message)
             : redelivery.cancelled().contains(group, message);
     if (obsolete) {
       plan.lost.add(message.queueOffset());
+    } else if (deliverable && candidate.needsIsolation(retries)) {
+      plan.addOnlyDelivery(message, attempt);
     } else if (deliverable) {
       boolean _ = plan.addDelivery(message, attempt, maxBytes);
     } else if (!addDeadLetter(plan, message, attempt)) {
