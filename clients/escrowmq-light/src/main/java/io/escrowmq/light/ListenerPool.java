@@ -7,7 +7,6 @@ import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.light.internal.ListenerThreadFactory;
 import io.escrowmq.light.internal.MessageView;
-import io.escrowmq.light.internal.MixedModeWarning;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PrefetchLimiter;
 import io.escrowmq.light.internal.ProgressGate;
@@ -61,7 +60,6 @@ final class ListenerPool {
   private final Queue<ListenerJob> backingOff = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unsettled = new AtomicInteger();
   private final Runnable onCapacity;
-  private final MixedModeWarning mixedModeWarning;
   private volatile State state = State.OPEN;
 
   private enum State {
@@ -87,7 +85,6 @@ final class ListenerPool {
     this.listening = listening;
     this.batchListener = batchListener;
     this.onCapacity = onCapacity;
-    this.mixedModeWarning = new MixedModeWarning(listening.consumerGroupSpec().name());
     this.prefetchLimiter =
         new PrefetchLimiter(
             !listening.isPop(),
@@ -124,10 +121,6 @@ final class ListenerPool {
 
   Listening listening() {
     return listening;
-  }
-
-  MixedModeWarning mixedModeWarning() {
-    return mixedModeWarning;
   }
 
   ProgressGate gate() {

@@ -166,8 +166,8 @@ public final class Listening {
    *
    * <p>This mode costs brokers less than leasing single messages, and the queues of a crashed
    * client are reassigned immediately. However, a slow client delays its queues, and clients beyond
-   * the number of queues stay idle. All clients of a group must use the same mode, and a client can
-   * have only one such subscription per group at a time.
+   * the number of queues stay idle. A client can have only one such subscription per group at a
+   * time.
    */
   public Listening byQueue() {
     return with(ConsumerGroupSpec.ConsumeMode.PULL, consumerGroupSpec.subscriptionFilters());

@@ -107,7 +107,6 @@ final class PopFetcher {
           listening.consumerGroupSpec().heartbeat(clientContext.clientId()),
           Set.of(),
           response -> {
-            listenerPool.mixedModeWarning().onHeartbeat(ackBatcher.channel().name(), response);
             nextHeartbeatNanos =
                 clientContext.clock().nanos() + BrokerRegistry.HEARTBEAT_INTERVAL_NANOS;
             next();

@@ -1,7 +1,6 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.ConsumerGroupSpec;
-import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.QueueName;
 import java.util.List;
 import java.util.Map;
@@ -169,11 +168,6 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
     return queueRebalancer
         .lastFailure()
         .or(() -> readers.values().stream().flatMap(it -> it.lastFailure().stream()).findFirst());
-  }
-
-  @Override
-  public void onHeartbeat(ServerChannel broker, InboundFrame response) {
-    listenerPool.mixedModeWarning().onHeartbeat(broker.name(), response);
   }
 
   @Override

@@ -71,9 +71,6 @@ final class QueueRebalancer {
 
   /** Receives assignments and offset resets. Must not block. */
   interface RebalanceListener {
-    /** Receives the response to each heartbeat. Must not block. */
-    default void onHeartbeat(ServerChannel broker, InboundFrame response) {}
-
     /** Called after each rebalance for each topic whose route lookup has completed. */
     void onAssigned(String topic, List<QueueName> all, List<QueueName> mine);
 
@@ -218,11 +215,7 @@ final class QueueRebalancer {
   private CompletableFuture<ServerChannel> register(ServerChannel broker) {
     ClientTcpConnection before = broker.readyConnection();
     CompletableFuture<InboundFrame> response =
-        send(broker, consumerGroupSpec.heartbeat(clientContext.clientId()))
-            .thenApply(answer -> {
-              rebalanceListener.onHeartbeat(broker, answer);
-              return answer;
-            });
+        send(broker, consumerGroupSpec.heartbeat(clientContext.clientId()));
     for (SubscriptionFilter subscriptionFilter : consumerGroupSpec.subscriptionFilters()) {
       if (subscriptionFilter.isSql() && !registeredConnections.containsKey(broker)) {
         response =

@@ -94,19 +94,12 @@ public final class Subscription implements AutoCloseable {
   /**
    * For health checks: returns the reason why the subscription is not receiving from some or all
    * brokers, which is a rejection, no response within the client's timeout, or a stalled listener.
-   * Also reports a group that reads a topic both by POP and by queue, and so handles messages
-   * twice. Empty if the subscription is healthy, including when the topic does not exist yet.
+   * Empty if the subscription is healthy, including when the topic does not exist yet.
    */
   public Optional<ClientException> lastError() {
     return listenerPool.isStalled()
         ? Optional.of(new ClientException(ClientException.Kind.BUSY, STALLED_MESSAGE))
-        : source
-            .currentFailure()
-            .or(() ->
-                listenerPool
-                    .mixedModeWarning()
-                    .current()
-                    .map(text -> new ClientException(ClientException.Kind.CONFLICT, text)));
+        : source.currentFailure();
   }
 
   /**

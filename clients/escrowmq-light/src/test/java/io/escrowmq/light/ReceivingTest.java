@@ -300,25 +300,6 @@ final class ReceivingTest {
   }
 
   @Test
-  void aGroupThatUsesBothModesIsReportedUntilTheBrokerStopsReportingIt() throws Exception {
-    server.reportsMixedModes("orders");
-    Subscription subscription = client.listen(ORDERS, this::work);
-    ScriptedServer.ReceivedRequest pop = server.next(ProtocolCodes.POP);
-    assertThat(subscription.lastError().orElseThrow())
-        .hasMessageContaining("group billing reads orders both by POP and by queue");
-
-    server.reportsMixedModes("");
-    pop.answer(ProtocolCodes.POLLING_TIMEOUT);
-    for (int i = 0; i < 3; i++) {
-      ScriptedServer.ReceivedRequest notification = server.next(ProtocolCodes.NOTIFICATION);
-      clock.advance(Duration.ofSeconds(10));
-      notification.answer(ProtocolCodes.SUCCESS, "hasMsg", "true");
-      server.next(ProtocolCodes.POP).answer(ProtocolCodes.POLLING_TIMEOUT);
-    }
-    assertThat(subscription.lastError()).isEmpty();
-  }
-
-  @Test
   void theSecondAddressOfANameIsUsedIfTheFirstIsDown() throws Exception {
     String name = server.address().replace("127.0.0.1", "first-down.test");
     try (EscrowClient byName = EscrowClient.at(name).start()) {

@@ -49,7 +49,6 @@ final class ScriptedServer implements AutoCloseable {
   private volatile boolean refusesRoutes;
   private volatile String missingTopic = "";
   private volatile boolean silent;
-  private volatile String mixedModeTopics = "";
   private volatile boolean recordBatches;
   private volatile boolean failsHeartbeats;
 
@@ -124,11 +123,6 @@ final class ScriptedServer implements AutoCloseable {
 
   void refuseRoutes(boolean refuses) {
     refusesRoutes = refuses;
-  }
-
-  /** Sets the topics that heartbeat responses report as read in both modes. */
-  void reportsMixedModes(String topics) {
-    mixedModeTopics = topics;
   }
 
   /**
@@ -227,8 +221,6 @@ final class ScriptedServer implements AutoCloseable {
       request.answer(
           ProtocolCodes.SUCCESS,
           routeAsJson().getBytes(UTF_8),
-          "mixedModeTopics",
-          mixedModeTopics,
           "recordBatches",
           recordBatches ? "true" : "",
           "priorities",

@@ -302,7 +302,6 @@ public final class BrokerInspection {
     List<String> groups = VisibleGroups.names(broker);
     for (String group : groups) {
       sharedClientIds(group);
-      mixedModes(group);
       Cause cause = streamGroups.contains(group) ? Cause.NONE : lags.cause(group, nowMs);
       if (cause != Cause.NONE) {
         long messages = cause == Cause.SLOW ? lags.lagInSubscribedTopics(group) : lags.lag(group);
@@ -361,21 +360,6 @@ public final class BrokerInspection {
           it.group(),
           since,
           DetailsLink.group(it.group()));
-    }
-  }
-
-  private void mixedModes(String group) {
-    List<String> topics = broker.groups().mixedModeTopics(group);
-    if (!topics.isEmpty()) {
-      add(
-          Code.GROUP_MIXED_MODES,
-          null,
-          group,
-          null,
-          "%s reads %s both by POP and by queue, so it handles messages twice: use one mode for all"
-                  .formatted(group, String.join(", ", topics))
-              + " its clients",
-          DetailsLink.group(group));
     }
   }
 

@@ -147,7 +147,7 @@ public record Finding(
     GROUP_SLOW(Severity.LOOK),
     /** An ordered group lags, and has not finished the messages from before a resize. */
     GROUP_AWAITS_RESIZE(Severity.LOOK),
-    /** A group reads a topic both by POP and by queue, so it handles messages twice. */
+    /** A group uses both POP and pulls on a server of an earlier release, which delivers twice. */
     GROUP_MIXED_MODES(Severity.ACT),
     /** Clients of a group share a client id, so they all receive the same messages. */
     CLIENT_ID_SHARED(Severity.ACT),

@@ -29,6 +29,14 @@ public interface GroupServices {
   List<String> members(String consumerGroup);
 
   /**
+   * Returns the sorted ids of the members that divide the queues among themselves. Members that
+   * only pop are omitted, unless the group has no others.
+   */
+  default List<String> assignableMembers(String consumerGroup) {
+    return members(consumerGroup);
+  }
+
+  /**
    * Returns the client ids that more than one live client of the group uses, in name order. Clients
    * with the same id assign themselves the same queues, and therefore receive the same messages.
    */
@@ -38,7 +46,6 @@ public interface GroupServices {
 
   /**
    * Returns the topics that the group currently consumes both by POP and by pull, in name order.
-   * The group processes many messages of these topics twice.
    */
   default List<String> mixedModeTopics(String consumerGroup) {
     return List.of();

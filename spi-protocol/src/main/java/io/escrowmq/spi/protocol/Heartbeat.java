@@ -40,6 +40,7 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
    *
    * @param keepsUnfinished whether a group that this member creates keeps its unfinished messages
    *     beyond the store's retention; an existing group does not change
+   * @param pops whether the member consumes only by POP, and so takes no queues in a rebalance
    */
   public record Consumer(
       String group,
@@ -47,10 +48,22 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
       MessageModel model,
       ConsumeFrom from,
       Set<Subscription> subscriptions,
-      boolean keepsUnfinished) {
+      boolean keepsUnfinished,
+      boolean pops) {
 
     public Consumer {
       subscriptions = Set.copyOf(subscriptions);
+    }
+
+    /** Creates the membership of a consumer that may pull. */
+    public Consumer(
+        String group,
+        ConsumeType type,
+        MessageModel model,
+        ConsumeFrom from,
+        Set<Subscription> subscriptions,
+        boolean keepsUnfinished) {
+      this(group, type, model, from, subscriptions, keepsUnfinished, false);
     }
 
     /** Creates a membership that accepts the store's retention. */

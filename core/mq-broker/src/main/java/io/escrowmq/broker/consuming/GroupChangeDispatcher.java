@@ -30,6 +30,7 @@ public final class GroupChangeDispatcher implements OffsetListener {
   private final ConsumerGroups consumers;
   private final OffsetResetFences fences;
   private final StaleCommitFilter staleCommits;
+  private final PullModeArbiter modes;
   private final PullWaiters pulls;
   private final PopService pops;
   private final DeliveryTracker deliveries;
@@ -38,6 +39,7 @@ public final class GroupChangeDispatcher implements OffsetListener {
   GroupChangeDispatcher(
       ConsumerGroups consumers,
       OffsetResetFences fences,
+      PullModeArbiter modes,
       PullWaiters pulls,
       PopService pops,
       DeliveryTracker deliveries,
@@ -46,15 +48,27 @@ public final class GroupChangeDispatcher implements OffsetListener {
     this.consumers = consumers;
     this.fences = fences;
     this.staleCommits = new StaleCommitFilter(consumers);
+    this.modes = modes;
     this.pulls = pulls;
     this.pops = pops;
     this.deliveries = deliveries;
   }
 
   @Override
+  public void beforeCommit(String group, QueueId queue, CommitSource source) {
+    modes.beforeCommit(group, queue, source);
+  }
+
+  @Override
   public boolean acceptsCommit(String group, QueueId queue, long offset, CommitSource source) {
-    return fences.acceptsCommit(group, queue, offset)
-        && staleCommits.accepts(group, queue, offset, source);
+    return modes.acceptsCommit(
+        group,
+        queue,
+        offset,
+        source,
+        member ->
+            fences.acceptsCommit(group, queue, offset, member)
+                && staleCommits.accepts(group, queue, offset, source));
   }
 
   @Override
@@ -91,6 +105,7 @@ public final class GroupChangeDispatcher implements OffsetListener {
   @Override
   public void onReset(String group, Map<QueueId, Long> offsets) {
     fences.add(group, offsets);
+    modes.onReset(group, offsets);
     offsets.keySet().stream()
         .map(QueueId::topic)
         .distinct()

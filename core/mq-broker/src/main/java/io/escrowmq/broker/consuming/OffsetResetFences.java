@@ -3,6 +3,7 @@ package io.escrowmq.broker.consuming;
 import io.escrowmq.broker.filter.ReplayFilter;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.pop.QueueModeLock;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.storage.QueueId;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes pulling consumers obey an offset reset, whether or not they act on its notification
@@ -26,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class OffsetResetFences {
 
   /** After the broker's start, consumers can commit for this long before their next heartbeat. */
-  private static final long RECONNECT_TIMEOUT_MS = 60_000;
+  static final long RECONNECT_TIMEOUT_MS = 60_000;
 
   private static final int MAX_INFORMED_CONNECTIONS = 1_024;
   private static final String WHOLE_GROUP = "";
@@ -97,7 +99,7 @@ final class OffsetResetFences {
   }
 
   /** Returns the offset to which a pull must be redirected, if any. May block. */
-  OptionalLong correction(PullRequest pull) {
+  OptionalLong correction(PullRequest pull, @Nullable QueueModeLock modeLock) {
     Reader reader = readerOf(pull);
     if (reader.broadcasts()) {
       // The group's fence would redirect this client whenever a pull precedes its heartbeat.
@@ -111,6 +113,15 @@ final class OffsetResetFences {
     if (fence == null) {
       return OptionalLong.empty();
     }
+    long popped = modeLock == null ? -1 : modeLock.progress().committed();
+    fence.servedUntil().accumulateAndGet(popped, Math::max);
+    return correction(pull, reader, fence, popped);
+  }
+
+  /**
+   * @param popped the offset that POP consumers have reached since the reset, or -1
+   */
+  private OptionalLong correction(PullRequest pull, Reader reader, Fence fence, long popped) {
     boolean first =
         fence.informed().size() < MAX_INFORMED_CONNECTIONS
             && fence.informed().add(pull.connection().id());
@@ -119,6 +130,9 @@ final class OffsetResetFences {
         onPassed(reader, fence);
       }
       return OptionalLong.empty();
+    }
+    if (first && popped >= 0) {
+      return OptionalLong.of(popped);
     }
     // The stored offset differs if the group has continued by POP.
     if (first
@@ -170,17 +184,15 @@ final class OffsetResetFences {
   }
 
   /** Whether a commit takes effect. Does not block. */
-  boolean acceptsCommit(String group, QueueId queue, long offset) {
+  boolean acceptsCommit(String group, QueueId queue, long offset, boolean fromMember) {
     Reader reader = new Reader(group, queue, WHOLE_GROUP);
     Fence fence = fences.get(reader);
     if (fence == null) {
       return true;
     }
     boolean progress = offset > fence.offset() && fence.covers(offset);
-    boolean reconnecting = fence.restored() && time.steadyMs() - startedMs < RECONNECT_TIMEOUT_MS;
     // If no consumer pulls, the commit comes from an operator's tool.
-    boolean pulls =
-        (reconnecting || mayCommit(group)) && !consumers.modes().lastPopped(group, queue.topic());
+    boolean pulls = fromMember || isPulled(group, queue, fence);
     if (pulls && !progress) {
       return false;
     }
@@ -189,6 +201,12 @@ final class OffsetResetFences {
       fences.remove(reader, fence);
     }
     return true;
+  }
+
+  private boolean isPulled(String group, QueueId queue, Fence fence) {
+    boolean reconnecting = fence.restored() && time.steadyMs() - startedMs < RECONNECT_TIMEOUT_MS;
+    return (reconnecting || mayCommit(group))
+        && !consumers.modes().lastPopped(group, queue.topic());
   }
 
   private Reader readerOf(PullRequest pull) {

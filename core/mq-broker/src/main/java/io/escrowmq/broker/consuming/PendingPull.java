@@ -1,6 +1,7 @@
 package io.escrowmq.broker.consuming;
 
 import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.pop.QueueModeLock;
 import io.escrowmq.broker.runtime.WaitingRequest;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
@@ -8,6 +9,8 @@ import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A pull request in progress. The mutable fields are owned by the thread that has claimed the pull.
@@ -30,18 +33,38 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
   /** The offset at which the next read starts. */
   volatile long nextOffset;
 
+  /** Null if the pull ignores the group's POP consumers. */
+  final @Nullable QueueModeLock modeLock;
+
+  /** The offsets that POP consumers have not finished, or null for all. */
+  volatile @Nullable LongPredicate unacknowledged;
+
   PendingPull(
       PullRequest request,
       Subscription subscription,
       MessageFilter filter,
       long deadlineNanos,
-      boolean recordBatches) {
+      boolean recordBatches,
+      @Nullable QueueModeLock modeLock) {
     super(deadlineNanos);
     this.request = request;
     this.recordBatches = recordBatches;
     this.subscription = subscription;
     this.filter = filter;
+    this.modeLock = modeLock;
     this.nextOffset = request.offset();
+  }
+
+  /** Whether the pull may get record batches as stored. A filter needs each message. */
+  boolean acceptsStoredBatches() {
+    return recordBatches && filter.matchesAll() && unacknowledged == null;
+  }
+
+  /** Records that the client may be processing the messages below the offset. */
+  void recordInFlight(long untilOffset) {
+    if (modeLock != null) {
+      modeLock.onPulled(untilOffset);
+    }
   }
 
   void subscribe(Subscription newest, MessageFilter compiled) {

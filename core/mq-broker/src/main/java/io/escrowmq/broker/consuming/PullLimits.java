@@ -9,6 +9,7 @@ import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.ReadLimits;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * Limits the size of a pull, and the offsets that it may receive. A pull is ordered, and so subject
@@ -49,14 +50,16 @@ final class PullLimits {
 
   int maxMessages(PendingPull pull) {
     int limit = limits.maxPullMessages();
-    boolean batches = pull.recordBatches && pull.filter.matchesAll();
+    boolean batches = pull.acceptsStoredBatches();
     return Math.clamp(
         pull.request.maxMessages(), 1, batches ? Math.max(limit, MAX_BATCHED_MESSAGES) : limit);
   }
 
   /** Whether the pull must wait, even if its queue has more messages. */
   boolean isHeld(PendingPull pull) {
-    return checks.isPaused(pull.request.consumerGroup()) || pull.nextOffset >= limit(pull);
+    return checks.isPaused(pull.request.consumerGroup())
+        || (pull.modeLock != null && pull.modeLock.blocksPulls())
+        || pull.nextOffset >= limit(pull);
   }
 
   /**
@@ -67,11 +70,27 @@ final class PullLimits {
     return isGated(request) && gate.passesEnd(request.queue(), request.offset(), pull.nextOffset);
   }
 
-  /**
-   * Returns the records that the pull may receive. A record batch is written at once, so it never
-   * spans a limit. If compaction has left none before the limit, the pull advances to the limit.
-   */
+  /** Returns the records that the pull may receive. If all are finished, the pull passes them. */
   List<Message> readable(PendingPull pull, List<Message> records) {
+    List<Message> allowed = belowLimit(pull, records);
+    LongPredicate unacknowledged = pull.unacknowledged;
+    if (unacknowledged == null || allowed.isEmpty()) {
+      return allowed;
+    }
+    List<Message> unfinished =
+        allowed.stream().filter(it -> unacknowledged.test(it.queueOffset())).toList();
+    if (unfinished.isEmpty()) {
+      pull.nextOffset = allowed.getLast().queueOffset() + 1;
+    }
+    return unfinished;
+  }
+
+  /**
+   * Returns the records before the limit of a resize. A record batch is written at once, so it
+   * never spans a limit. If compaction has left none before the limit, the pull advances to the
+   * limit.
+   */
+  private List<Message> belowLimit(PendingPull pull, List<Message> records) {
     long limit = records.isEmpty() ? ResizeGate.NO_LIMIT : limit(pull);
     if (limit == ResizeGate.NO_LIMIT) {
       return records;

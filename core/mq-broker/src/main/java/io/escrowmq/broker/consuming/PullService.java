@@ -13,6 +13,7 @@ import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.pop.PopService;
+import io.escrowmq.broker.pop.QueueModeLock;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerFeature;
@@ -75,6 +76,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   private final PullValidator validator;
   private final PullLimits pullLimits;
   private final PullWaiters waiters;
+  private final PullModeArbiter modes;
   private final RewindGuard rewindGuard;
   private final OffsetResetFences fences;
   private final GroupChangeDispatcher changes;
@@ -110,9 +112,18 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
             storage, runtime, pullLimits, settings.limits().maxWaitingPulls(), this::resume);
     this.fences =
         new OffsetResetFences(registry.consumers(), offsets, checks.replays(), runtime.time());
+    this.modes =
+        new PullModeArbiter(
+            popService.modeLocks(), registry.consumers(), waiters::appended, runtime.time());
     this.changes =
         new GroupChangeDispatcher(
-            registry.consumers(), fences, waiters, popService, deliveries, checks.resizeGate());
+            registry.consumers(),
+            fences,
+            modes,
+            waiters,
+            popService,
+            deliveries,
+            checks.resizeGate());
   }
 
   /** Completes all waiting requests and stops new requests from waiting. */
@@ -141,7 +152,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
    */
   private boolean respondIfOffsetReset(PendingPull pull) {
     PullRequest request = pull.request;
-    OptionalLong reset = fences.correction(request);
+    OptionalLong reset = fences.correction(request, pull.modeLock);
     OptionalLong offset = reset.isPresent() ? reset : rewindGuard.correction(request);
     offset.ifPresent(to ->
         pull.respondEmpty(
@@ -200,13 +211,19 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       Subscription subscription = validator.subscriptionOf(request);
       MessageFilter filter = filters.of(subscription);
       recordMode(request);
+      QueueModeLock modeLock = modes.register(request);
       commitPiggybackedOffset(request);
       long suspendMs =
           Math.clamp(request.suspendMs(), 0, settings.timings().maxSuspend().toMillis());
       long deadline = runtime.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
       PendingPull pull =
           new PendingPull(
-              request, subscription, filter, deadline, recordBatches && !isThrottled(request));
+              request,
+              subscription,
+              filter,
+              deadline,
+              recordBatches && !isThrottled(request),
+              modeLock);
       if (!respondIfOffsetReset(pull)) {
         deliveries.pulled(request, request.offset());
         serve(pull);
@@ -301,32 +318,57 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     }
   }
 
-  /**
-   * Reads until a message passes the filter, or parks the pull at the end of the queue. May block.
-   */
+  /** Serves the pull, or parks it while POP consumers have the queue. May block. */
   private void serve(PendingPull pull) {
+    QueueModeLock lock = pull.modeLock;
     try {
-      if (pullLimits.isHeld(pull)) {
+      if (lock == null) {
+        read(pull);
+      } else if (lock.tryBeginPull()) {
+        readLocked(pull, lock);
+      } else {
         parkOrTimeOut(pull, storage.log().bounds(pull.request.queue()));
-        return;
       }
-      QueueBounds bounds = QueueBounds.EMPTY;
-      long stopNanos = runtime.time().nanos() + MAX_SCAN_NANOS;
-      for (int reads = 0; reads < MAX_READS && (reads == 0 || isBefore(stopNanos)); reads++) {
-        QueueBounds seen = readOnce(pull, stopNanos);
-        if (seen == null) {
-          return;
-        }
-        bounds = seen;
-        if (pull.nextOffset >= seen.max() || pullLimits.isHeld(pull)) {
-          parkOrTimeOut(pull, seen);
-          return;
-        }
-      }
-      pull.respondEmpty(PullAnswer.Status.NONE_MATCHED, pull.nextOffset, bounds);
     } catch (RuntimeException e) {
       pull.failed(e);
     }
+  }
+
+  private void readLocked(PendingPull pull, QueueModeLock lock) {
+    try {
+      if (modes.skipFinished(pull, lock)) {
+        // The client presents the new offset in its next pull, which a reset can still redirect.
+        pull.timedOut(storage.log().bounds(pull.request.queue()));
+      } else {
+        read(pull);
+      }
+    } finally {
+      lock.endPull();
+    }
+  }
+
+  /**
+   * Reads until a message passes the filter, or parks the pull at the end of the queue. May block.
+   */
+  private void read(PendingPull pull) {
+    if (pullLimits.isHeld(pull)) {
+      parkOrTimeOut(pull, storage.log().bounds(pull.request.queue()));
+      return;
+    }
+    QueueBounds bounds = QueueBounds.EMPTY;
+    long stopNanos = runtime.time().nanos() + MAX_SCAN_NANOS;
+    for (int reads = 0; reads < MAX_READS && (reads == 0 || isBefore(stopNanos)); reads++) {
+      QueueBounds seen = readOnce(pull, stopNanos);
+      if (seen == null) {
+        return;
+      }
+      bounds = seen;
+      if (pull.nextOffset >= seen.max() || pullLimits.isHeld(pull)) {
+        parkOrTimeOut(pull, seen);
+        return;
+      }
+    }
+    pull.respondEmpty(PullAnswer.Status.NONE_MATCHED, pull.nextOffset, bounds);
   }
 
   /** Performs one read and returns the queue's bounds, or null if the pull was completed. */
@@ -336,7 +378,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         checks.replays().filter(pull.request.consumerGroup(), pull.request.queue(), pull.filter);
     MessageBatch batch =
         // A filter needs each message, so only an unfiltered pull gets the batches as stored.
-        pull.recordBatches && filter.matchesAll()
+        pull.acceptsStoredBatches() && filter.matchesAll()
             ? storage
                 .log()
                 .readRecordBatches(pull.request.queue(), offset, pullLimits.readLimits(pull))
@@ -350,6 +392,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         pull.respondEmpty(PullAnswer.Status.OFFSET_MOVED, nearest, bounds);
         return null;
       }
+      pull.recordInFlight(pull.request.offset());
       List<Message> readable = pullLimits.readable(pull, batch.messages());
       if (readable.isEmpty()) {
         recordServed(pull, pull.nextOffset); // may have passed a gap
@@ -362,6 +405,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         return bounds;
       }
       handedOver = true;
+      pull.recordInFlight(filterResult.nextOffset());
       count(pull, filterResult);
       deliveries.pulled(pull.request, filterResult.nextOffset());
       pull.respond(

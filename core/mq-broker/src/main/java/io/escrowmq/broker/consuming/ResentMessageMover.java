@@ -152,6 +152,9 @@ public final class ResentMessageMover {
   }
 
   private void move(String group, QueueId source) {
+    if (PopDeliveryStatus.isProcessing(storage, time, group, source)) {
+      return;
+    }
     QueueId target = new QueueId(TopicNames.retryOf(group), 0);
     // The leases are read once, because the commit of the first page drops all of them.
     LongPredicate unacknowledged = PopDeliveryStatus.unacknowledged(storage, time, group, source);

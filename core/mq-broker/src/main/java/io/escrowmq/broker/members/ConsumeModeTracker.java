@@ -10,18 +10,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records the requests of groups, which show the consumers that are no members, and the groups that
- * read one topic both by POP and by pull. Each mode ignores the messages that are in flight in the
- * other mode, so such a group handles many messages twice. Heartbeats do not show the mode, because
- * the broker chooses the mode for official push consumers. Thread-safe; never blocks.
+ * read one topic both by POP and by pull. Heartbeats do not show the mode, because the broker
+ * chooses the mode for official push consumers. Thread-safe; never blocks.
  */
 public final class ConsumeModeTracker {
-
-  private static final Logger log = LoggerFactory.getLogger(ConsumeModeTracker.class);
 
   /** A mode counts as in use for this long after a request. Longer than a client's long poll. */
   static final long MODE_TIMEOUT_MS = 45_000;
@@ -49,13 +44,7 @@ public final class ConsumeModeTracker {
         groups
             .computeIfAbsent(group, _ -> new ConcurrentHashMap<>())
             .computeIfAbsent(topic, _ -> new TopicUse(mode, nowMs));
-    if (use.becomesMixed(mode, nowMs)) {
-      log.warn(
-          "Group {} reads topic {} both by POP and by queue, so messages are handled twice. Use one"
-              + " mode for all clients of the group",
-          group,
-          topic);
-    }
+    use.onRequest(mode, nowMs);
   }
 
   /** Whether the group's last recorded request for the topic was a pop. */
@@ -160,18 +149,16 @@ public final class ConsumeModeTracker {
       this.lastActivityMs = nowMs;
     }
 
-    synchronized boolean becomesMixed(Mode mode, long nowMs) {
+    synchronized void onRequest(Mode mode, long nowMs) {
       onActivity(nowMs);
       lastRequestMs = nowMs;
       ended = false;
       if (mode == lastMode) {
-        return false;
+        return;
       }
-      boolean wasMixed = isMixed(nowMs);
       recentChanges = nowMs - lastChangeMs < MODE_TIMEOUT_MS ? Math.min(2, recentChanges + 1) : 1;
       lastChangeMs = nowMs;
       lastMode = mode;
-      return !wasMixed && isMixed(nowMs);
     }
 
     synchronized void onActivity(long nowMs) {

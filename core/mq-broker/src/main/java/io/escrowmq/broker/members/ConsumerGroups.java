@@ -32,20 +32,31 @@ public final class ConsumerGroups {
    */
   private static final long MIN_ESTABLISHED_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** A member's registration in one group, and the time at which the member joined. */
+  /**
+   * A member's registration in one group, and the time at which the member joined.
+   *
+   * @param pulls whether any heartbeat has asked for queues; one client can have both kinds of
+   *     subscription
+   */
   private record Member(
-      Heartbeat.Consumer consumer, Map<String, Subscription> byTopic, long sinceNanos) {
-    static Member of(Heartbeat.Consumer consumer, long sinceNanos) {
+      Heartbeat.Consumer consumer,
+      Map<String, Subscription> byTopic,
+      long sinceNanos,
+      boolean pulls) {
+    static Member of(Heartbeat.Consumer consumer, @Nullable Member before, long nowNanos) {
       Map<String, Subscription> byTopic = new HashMap<>();
       for (Subscription subscription : consumer.subscriptions()) {
         byTopic.merge(
             subscription.topic(), subscription, (a, b) -> a.version() >= b.version() ? a : b);
       }
-      return new Member(consumer, byTopic, sinceNanos);
+      return before == null
+          ? new Member(consumer, byTopic, nowNanos, !consumer.pops())
+          : new Member(consumer, byTopic, before.sinceNanos, before.pulls || !consumer.pops());
     }
 
     boolean hasSameSubscriptions(Member other) {
-      return byTopic.size() == other.byTopic.size()
+      return pulls == other.pulls
+          && byTopic.size() == other.byTopic.size()
           && byTopic.values().stream()
               .allMatch(mine -> {
                 Subscription theirs = other.byTopic.get(mine.topic());
@@ -106,7 +117,7 @@ public final class ConsumerGroups {
       Map<ClientEndpoint, Member> members =
           groups.computeIfAbsent(consumer.group(), _ -> new LinkedHashMap<>());
       before = members.get(member);
-      Member now = Member.of(consumer, before == null ? nowNanos : before.sinceNanos());
+      Member now = Member.of(consumer, before, nowNanos);
       members.put(member, now);
       changed = before == null || !before.hasSameSubscriptions(now);
       if (before == null) {
@@ -164,6 +175,37 @@ public final class ConsumerGroups {
       groups.getOrDefault(group, Map.of()).keySet().forEach(it -> ids.add(it.clientId()));
     }
     return List.copyOf(ids);
+  }
+
+  /** Returns the sorted ids of the members that may pull, or of all members if there is none. */
+  List<String> assignableMembers(String group) {
+    synchronized (groups) {
+      List<String> pulling =
+          groups.getOrDefault(group, Map.of()).entrySet().stream()
+              .filter(it -> it.getValue().pulls())
+              .map(it -> it.getKey().clientId())
+              .distinct()
+              .sorted()
+              .toList();
+      return pulling.isEmpty() ? members(group) : pulling;
+    }
+  }
+
+  /** Returns the registration of the member with this connection or this client id. */
+  public Optional<Heartbeat.Consumer> membership(
+      String group, ClientConnection connection, String clientId) {
+    synchronized (groups) {
+      Map<ClientEndpoint, Member> members = groups.getOrDefault(group, Map.of());
+      return Optional.ofNullable(members.get(new ClientEndpoint(connection, clientId)))
+          .or(() ->
+              members.entrySet().stream()
+                  .filter(it ->
+                      it.getKey().connection().equals(connection)
+                          || it.getKey().clientId().equals(clientId))
+                  .map(Map.Entry::getValue)
+                  .findFirst())
+          .map(Member::consumer);
+    }
   }
 
   /** Returns the group's client ids that are used by more than one live client, sorted. */

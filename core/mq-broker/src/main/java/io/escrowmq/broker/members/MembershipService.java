@@ -110,6 +110,11 @@ public final class MembershipService implements GroupServices {
   }
 
   @Override
+  public List<String> assignableMembers(String consumerGroup) {
+    return registry.consumers().assignableMembers(consumerGroup);
+  }
+
+  @Override
   public List<String> mixedModeTopics(String consumerGroup) {
     return registry.consumers().modes().mixedTopics(consumerGroup);
   }

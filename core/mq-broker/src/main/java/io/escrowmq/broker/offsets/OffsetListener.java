@@ -7,6 +7,9 @@ import java.util.Map;
 /** Receives every offset that is committed through the {@link OffsetTable}. */
 public interface OffsetListener {
 
+  /** Called before a commit request is checked. May block. */
+  default void beforeCommit(String group, QueueId queue, CommitSource source) {}
+
   /** Whether a commit takes effect. Called under the table's lock, and must not block. */
   default boolean acceptsCommit(String group, QueueId queue, long offset, CommitSource source) {
     return true;

@@ -235,6 +235,7 @@ public final class OffsetTable implements AutoCloseable {
             new OffsetKey(group, queue), () -> find(group, queue).orElse(0));
       }
     }
+    offsets.keySet().forEach(queue -> offsetListener.beforeCommit(group, queue, source));
     Map<QueueId, Long> valid = new HashMap<>(offsets);
     synchronized (lock) {
       valid

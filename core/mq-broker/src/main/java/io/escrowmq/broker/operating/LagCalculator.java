@@ -179,7 +179,9 @@ final class LagCalculator {
     }
     long nowMs = time.steadyMs();
     Optional<LastRead> pull =
-        read.filter(_ -> !consumers.modes().lastPopped(group, queue.topic()))
+        read.filter(it ->
+                !consumers.modes().lastPopped(group, queue.topic())
+                    || (it.pulledUntil() > offset && clientIds.containsKey(it.connectionId())))
             .filter(it ->
                 clientIds.containsKey(it.connectionId())
                     || (clientIds.isEmpty() && nowMs - it.readMs() < OWNER_TIMEOUT_MS));

@@ -4,6 +4,7 @@ import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.pop.ConsumeModeResolver;
+import io.escrowmq.broker.pop.QueueModeLock;
 import io.escrowmq.broker.pop.SkipRequest;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.sending.RedeliveryService;
@@ -76,7 +77,7 @@ final class MessageSkipper {
         List.of(
             redelivery.skippedLetterOf(group, message),
             offsets.audit().record("group.skip", group, Map.of(), details));
-    if (modes.pops(group, queue.topic())) {
+    if (isPopped(group, queue, committed)) {
       RangeEvidence.Skipped skip = RangeEvidence.Skipped.by(Author.current(), time.nowMs());
       return pulls.popping().skip(group, queue, new SkipRequest(committed, offset, rows, skip));
     }
@@ -87,5 +88,13 @@ final class MessageSkipper {
       progress.announce(group, queue.topic(), next);
     }
     return skipped;
+  }
+
+  /** In a group with both modes, the mode that has the message must skip it. */
+  private boolean isPopped(String group, QueueId queue, long committed) {
+    Optional<QueueModeLock> lock = pulls.popping().modeLocks().findLock(group, queue);
+    return lock.filter(it -> it.hasPulledMessages(committed)).isEmpty()
+        && (lock.filter(QueueModeLock::excludesMember).isPresent()
+            || modes.pops(group, queue.topic()));
   }
 }

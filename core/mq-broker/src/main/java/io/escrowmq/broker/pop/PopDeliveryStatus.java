@@ -3,6 +3,7 @@ package io.escrowmq.broker.pop;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -39,6 +40,15 @@ public record PopDeliveryStatus(boolean inFlight, int failures) {
             .findFirst()
             .map(failures -> new PopDeliveryStatus(true, failures))
             .orElse(new PopDeliveryStatus(false, 0)));
+  }
+
+  /** Whether a consumer may be processing a message of the queue. Reads the store. */
+  public static boolean isProcessing(
+      Storage storage, TimeSource time, String group, QueueId queue) {
+    List<MessageLease> leases = new PopRows(group, queue).leases(storage.tables(), time);
+    return leases.stream()
+        .anyMatch(
+            it -> it.state() == MessageLease.State.DELIVERED && !it.isExpired(time.steadyMs()));
   }
 
   /** Returns a snapshot of the offsets that are in flight or undelivered. Reads the store. */

@@ -19,12 +19,9 @@ import io.escrowmq.spi.storage.Storage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages one group's POP consumption of one queue. All state changes run in the rounds of a {@link
@@ -34,12 +31,8 @@ import org.slf4j.LoggerFactory;
  */
 final class PopQueue {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PopQueue.class);
-
   private static final int MAX_EXPIRED_PER_TICK = 256;
-  private static final long EXPIRY_RETRY_DELAY_MS = 1_000;
   private static final long FAILURE_BACKOFF_MS = 5_000;
-  private static final long NEVER = Long.MAX_VALUE;
 
   private final String group;
   private final QueueId queue;
@@ -54,6 +47,7 @@ final class PopQueue {
   private final QueueReader reader;
   private final GroupCommitExecutor executor;
   private final Round round;
+  private final QueueModeLock modeLock;
   private volatile DrainedHint drainedHint = DrainedHint.NOT_DRAINED;
   private volatile long failingUntilMs = Long.MIN_VALUE;
 
@@ -81,6 +75,8 @@ final class PopQueue {
     this.waiters = waiters;
     this.counters = counters;
     this.reader = reader;
+    this.modeLock = loader.modeLock();
+    modeLock.attachPopQueue(() -> waiters.wake(group, queue));
     this.round = new Round(loader.writer(), loader);
     this.executor = new GroupCommitExecutor(runtime.workers(), round);
   }
@@ -106,6 +102,10 @@ final class PopQueue {
 
   void recordConsumer(PopRequest request) {
     deliveryTracker.popped(request, queue);
+  }
+
+  QueueModeLock modeLock() {
+    return modeLock;
   }
 
   boolean hasFailedRecently() {
@@ -135,14 +135,14 @@ final class PopQueue {
     private final PopStateWriter writer;
     private final PopStateLoader loader;
     private final OverdueWrites overdue = new OverdueWrites();
+    private final LeaseExpiryTimer expiryTimer =
+        new LeaseExpiryTimer(group, queue, runtime, counters);
     private RoundCounts counts = new RoundCounts();
     private @Nullable PopQueueState loadedState;
     private boolean lazyWriteScheduled;
     private boolean ordered;
     private boolean lastPopOrdered;
     private boolean wakeWaiters;
-    private long expiryCheckAtMs = NEVER;
-    private boolean expiryCheckFailed;
     private int reportedInFlight;
 
     private Round(PopStateWriter writer, PopStateLoader loader) {
@@ -156,7 +156,7 @@ final class PopQueue {
       ordered |= request.ordered();
       lastPopOrdered = request.ordered();
       counts.requiresDurability |= request.ordered();
-      if (request.ordered() && state.blocks(request.attemptId(), now)) {
+      if (!tryBeginRead(state, request, now)) {
         return QueuePopResult.EMPTY;
       }
       long from = state.cursor();
@@ -186,6 +186,11 @@ final class PopQueue {
       return plan.toResult(state, now);
     }
 
+    private boolean tryBeginRead(PopQueueState state, QueuePopRequest request, long now) {
+      return !(request.ordered() && state.blocks(request.attemptId(), now))
+          && modeLock.tryBeginPop(state.committed());
+    }
+
     /** Returns the messages that a pop would deliver, without leasing them. */
     QueuePopResult peek(QueuePopRequest request) {
       PopQueueState state = loaded(request.fromEnd());
@@ -203,7 +208,7 @@ final class PopQueue {
     QueuePopResult checkAvailable(QueuePopRequest request) {
       PopQueueState state = loaded(request.fromEnd());
       long now = runtime.time().steadyMs();
-      if (request.ordered() && state.blocks(request.attemptId(), now)) {
+      if (!tryBeginRead(state, request, now)) {
         return QueuePopResult.EMPTY;
       }
       long remaining = state.dueCount(now);
@@ -215,8 +220,7 @@ final class PopQueue {
 
     /** Acknowledges the deliveries, all of which must belong to this queue. */
     List<Delivery.Outcome> ack(List<Delivery> deliveries) {
-      counts.requiresDurability = true;
-      PopQueueState state = loadedOrNull();
+      PopQueueState state = beginLeaseChange();
       boolean full = state != null && state.size() >= QueueReader.MAX_IN_FLIGHT;
       List<Delivery.Outcome> outcomes = new ArrayList<>(deliveries.size());
       for (Delivery delivery : deliveries) {
@@ -236,8 +240,7 @@ final class PopQueue {
     }
 
     Changed changeInvisible(Delivery delivery, PopLease requested, MessageLease.State result) {
-      counts.requiresDurability = true;
-      PopQueueState state = loadedOrNull();
+      PopQueueState state = beginLeaseChange();
       PopLease lease =
           requested.invisibleMs() > 0 || result == MessageLease.State.SUSPENDED
               ? requested
@@ -267,8 +270,7 @@ final class PopQueue {
      * them.
      */
     List<Delivery.Outcome> hold(List<Delivery> deliveries, long invisibleMs) {
-      counts.requiresDurability = true;
-      PopQueueState state = loadedOrNull();
+      PopQueueState state = beginLeaseChange();
       if (state == null) {
         return Collections.nCopies(deliveries.size(), Delivery.Outcome.UNKNOWN);
       }
@@ -288,8 +290,7 @@ final class PopQueue {
 
     /** Moves the message to the dead-letter topic. */
     Delivery.Outcome giveUp(Delivery delivery, ConsumerFailure failure) {
-      counts.requiresDurability = true;
-      PopQueueState state = loadedOrNull();
+      PopQueueState state = beginLeaseChange();
       if (state == null) {
         return Delivery.Outcome.UNKNOWN;
       }
@@ -302,8 +303,11 @@ final class PopQueue {
     }
 
     boolean onOffsetChanged(long offset) {
-      PopQueueState state = loadedState;
-      wakeWaiters |= state != null && loader.followOffset(state, offset);
+      if (loadedState != null && loader.isObsolete(loadedState)) {
+        boolean _ = unload();
+      }
+      wakeWaiters |= loadedState != null && loader.followOffset(loadedState, offset);
+      modeLock.onMoveApplied(offset);
       return true;
     }
 
@@ -317,6 +321,7 @@ final class PopQueue {
         writer.setWriteNow(true);
         wakeWaiters = true;
       }
+      modeLock.onMoveApplied(offset);
       return true;
     }
 
@@ -334,8 +339,13 @@ final class PopQueue {
       return true;
     }
 
-    /** Discards the in-memory state, before the rows are deleted. */
+    boolean load() {
+      return loadedOrNull() != null;
+    }
+
+    /** Discards the in-memory state, whose rows are obsolete. */
     boolean unload() {
+      modeLock.forgetPopState();
       loadedState = null;
       return true;
     }
@@ -347,17 +357,7 @@ final class PopQueue {
     }
 
     private boolean processExpiredLeases() {
-      expiryCheckAtMs = NEVER;
-      try {
-        expireLeases();
-        expiryCheckFailed = false;
-      } catch (RuntimeException e) {
-        counters.errors.increment();
-        if (!expiryCheckFailed) {
-          LOG.warn("cannot expire the leases of group {} in queue {}; retrying", group, queue, e);
-        }
-        expiryCheckFailed = true;
-      }
+      expiryTimer.run(this::expireLeases);
       return true;
     }
 
@@ -381,6 +381,12 @@ final class PopQueue {
       state.advance(plan.cursor);
       counts.lost += plan.lost.size();
       counts.deadLettered += plan.deadLetters.size();
+    }
+
+    private @Nullable PopQueueState beginLeaseChange() {
+      counts.requiresDurability = true;
+      modeLock.onPopActivity();
+      return loadedOrNull();
     }
 
     private PopQueueState loaded(boolean fromEnd) {
@@ -407,6 +413,7 @@ final class PopQueue {
     @Override
     public void write() {
       writeChanges();
+      modeLock.endRound(loadedState);
       drainedHint = DrainedHint.of(loadedState, runtime.time().steadyMs());
     }
 
@@ -432,6 +439,7 @@ final class PopQueue {
       loadedState = null;
       drainedHint = DrainedHint.NOT_DRAINED;
       writer.clearPending();
+      modeLock.endRound(null);
     }
 
     @Override
@@ -446,22 +454,12 @@ final class PopQueue {
       counters.inFlight.add(size - reportedInFlight);
       reportedInFlight = size;
       if (state != null && !waiters.closed()) {
-        scheduleExpiryCheck(state);
+        expiryTimer.schedule(state.nextExpiry(), () -> executor.submit(this::processExpiredLeases));
       }
+      modeLock.wakeWaiters();
       if (wakeWaiters) {
         wakeWaiters = false;
         waiters.wake(group, queue);
-      }
-    }
-
-    private void scheduleExpiryCheck(PopQueueState state) {
-      OptionalLong next = state.nextExpiry();
-      if (next.isPresent() && next.getAsLong() < expiryCheckAtMs) {
-        expiryCheckAtMs = next.getAsLong();
-        // After a failure the same lease is still due, so an immediate check would spin.
-        long minDelayMs = expiryCheckFailed ? EXPIRY_RETRY_DELAY_MS : 0;
-        long leftMs = Math.max(minDelayMs, expiryCheckAtMs - runtime.time().steadyMs());
-        runtime.scheduler().after(leftMs, () -> executor.submit(this::processExpiredLeases));
       }
     }
 

@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,6 +161,16 @@ final class PopQueueState {
     return !byExpiry.isEmpty() && !byExpiry.last().isExpired(nowMs);
   }
 
+  /** Returns the latest expiry of the leases in some states, or {@link Long#MIN_VALUE}. */
+  long lastExpiry(Predicate<MessageLease.State> states) {
+    for (MessageLease lease : byExpiry.descendingSet()) {
+      if (states.test(lease.state())) {
+        return lease.endsAtMs();
+      }
+    }
+    return Long.MIN_VALUE;
+  }
+
   int dueCount(long nowMs) {
     int count = 0;
     for (MessageLease lease : byExpiry) {
@@ -291,6 +302,12 @@ final class PopQueueState {
     remove(offset);
     advance(offset + 1);
     return unfinished;
+  }
+
+  /** Finishes all messages below the offset, and keeps the state of the later ones. */
+  void finishBelow(long offset) {
+    List.copyOf(byOffset.headMap(offset).keySet()).forEach(this::remove);
+    advance(offset);
   }
 
   /** Ends all running leases without counting an attempt. */

@@ -3,6 +3,7 @@ package io.escrowmq.broker.pop;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.StartOffsets;
+import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
@@ -20,13 +21,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
  * Holds a {@link PopQueue} for every group and queue requested since startup. Each takes a few
  * hundred bytes, plus its leases. Thread-safe.
  */
-final class PopQueues {
+final class PopQueues implements QueueModeLocks {
 
   private record Key(String group, QueueId queue) {}
 
@@ -42,6 +44,7 @@ final class PopQueues {
   private final PopCounters counters;
   private final LeaseRowCache leaseRows;
   private final Map<Key, PopQueue> queues = new ConcurrentHashMap<>();
+  private final Map<Key, QueueModeLock> locks = new ConcurrentHashMap<>();
 
   PopQueues(
       BrokerSettings settings,
@@ -97,7 +100,44 @@ final class PopQueues {
     PopRows rows = new PopRows(group, queue);
     PopStateWriter writer = new PopStateWriter(group, queue, rows, storage, offsetTable, leaseRows);
     return new PopStateLoader(
-        group, queue, rows, storage, runtime.time(), offsetTable, startOffsets, writer);
+        group,
+        queue,
+        rows,
+        storage,
+        runtime.time(),
+        offsetTable,
+        startOffsets,
+        writer,
+        lockOf(group, queue));
+  }
+
+  private QueueModeLock lockOf(String group, QueueId queue) {
+    return locks.computeIfAbsent(new Key(group, queue), _ -> new QueueModeLock(runtime));
+  }
+
+  @Override
+  public Optional<QueueModeLock> findLock(String group, QueueId queue) {
+    return Optional.ofNullable(locks.get(new Key(group, queue)));
+  }
+
+  @Override
+  public QueueModeLock restoreLock(String group, QueueId queue) {
+    QueueModeLock lock = lockOf(group, queue);
+    if (!lock.isRestored()) {
+      if (lock.progress().equals(QueueModeLock.Progress.UNKNOWN)
+          && loader(group, queue).hasCurrentRows()) {
+        // The POP consumers may be about to reconnect.
+        lock.onPopActivity();
+        boolean _ = BrokerExceptions.await(of(group, queue).submit(PopQueue.Round::load));
+      }
+      lock.markRestored();
+    }
+    return lock;
+  }
+
+  @Override
+  public LongPredicate unacknowledged(String group, QueueId queue) {
+    return PopDeliveryStatus.unacknowledged(storage, runtime.time(), group, queue);
   }
 
   PopSnapshot snapshot(Optional<Collection<String>> groups) {
@@ -131,6 +171,12 @@ final class PopQueues {
       }
     });
     CompletableFuture.allOf(unloaded.toArray(CompletableFuture[]::new)).join();
+    locks.forEach((key, lock) -> {
+      if (key.group().equals(group)) {
+        lock.onOffsetsDeleted();
+        locks.computeIfPresent(key, (_, it) -> it.hasPopQueue() ? it : null);
+      }
+    });
     List<Mutation> deletions = PopRows.deletionsOf(storage.tables(), group, topics);
     leaseRows.write(deletions, () -> StoreWrites.inChunks(storage, deletions));
   }

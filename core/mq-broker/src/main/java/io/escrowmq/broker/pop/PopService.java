@@ -156,6 +156,10 @@ public final class PopService implements PopServices, PopLeases {
     waiters.wakeAll(group);
   }
 
+  public QueueModeLocks modeLocks() {
+    return queues;
+  }
+
   public void onOffsetsDeleted(String group) {
     deleteState(group, _ -> true);
   }

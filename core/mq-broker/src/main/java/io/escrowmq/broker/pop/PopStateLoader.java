@@ -23,6 +23,7 @@ final class PopStateLoader {
   private final OffsetTable offsets;
   private final StartOffsets startOffsets;
   private final PopStateWriter writer;
+  private final QueueModeLock modeLock;
 
   PopStateLoader(
       String group,
@@ -32,7 +33,9 @@ final class PopStateLoader {
       TimeSource time,
       OffsetTable offsets,
       StartOffsets startOffsets,
-      PopStateWriter writer) {
+      PopStateWriter writer,
+      QueueModeLock modeLock) {
+    this.modeLock = modeLock;
     this.group = group;
     this.queue = queue;
     this.rows = rows;
@@ -46,6 +49,28 @@ final class PopStateLoader {
   /** Returns the writer of the loaded state. */
   PopStateWriter writer() {
     return writer;
+  }
+
+  QueueModeLock modeLock() {
+    return modeLock;
+  }
+
+  /** Whether the store has a POP state that no later commit has replaced. */
+  boolean hasCurrentRows() {
+    OptionalLong cursor = rows.cursor(storage.tables());
+    return cursor.isPresent()
+        && PopQueueState.restored(cursor.getAsLong(), rows.leases(storage.tables(), time))
+                .committed()
+            == offsets.find(group, queue).orElse(-1);
+  }
+
+  /** Whether the group has changed to pulling, so that its commits need not update the state. */
+  boolean isObsolete(PopQueueState state) {
+    return !modeLock.hasPopConsumers()
+        && modeLock.memberCommit().isPresent()
+        && state.size() == 0
+        && !writer.mustWrite(state)
+        && offsets.find(group, queue).orElse(-1) > state.cursor();
   }
 
   /** Creates the state for the group's first pop from the queue. */
@@ -67,6 +92,14 @@ final class PopStateLoader {
     // Make OffsetTable flush its pending offset first. The writer writes the same row directly,
     // and a later flush would overwrite that write.
     long to = offsets.findFlushed(group, queue).orElse(offset);
+    OptionalLong pulled = modeLock.memberCommit();
+    if (pulled.isPresent()) {
+      long before = state.committed();
+      state.finishBelow(pulled.getAsLong());
+      writer.setWrittenOffset(to);
+      writer.setWriteNow(true);
+      return state.committed() != before;
+    }
     if (to == state.committed()) {
       return false;
     }

@@ -98,6 +98,9 @@ final class QueueScan {
       QueueId id = unvisited.next();
       lastQueue = id.queue();
       PopQueue queue = queues.of(pop.request.consumerGroup(), id);
+      if (pop.kind != PendingPop.Kind.PEEK) {
+        queue.modeLock().onPop(pop.request.connection());
+      }
       if (queue.hasFailedRecently()) {
         postponed.add(queue);
       } else if (pop.request.ordered() || !queue.isDrained()) {

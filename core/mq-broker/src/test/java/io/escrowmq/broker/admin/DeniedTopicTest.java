@@ -112,6 +112,7 @@ final class DeniedTopicTest {
           "GroupProgress.places",
           "GroupProgress.waitingForRetry",
           "GroupServices.members",
+          "GroupServices.assignableMembers",
           "GroupServices.mixedModeTopics",
           "GroupServices.sharedClientIds",
           "QueueHandover.committed",

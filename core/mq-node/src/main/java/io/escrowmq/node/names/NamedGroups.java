@@ -36,6 +36,11 @@ record NamedGroups(BrokerServices broker, QueueNumberMapping queueNumberMapping)
   }
 
   @Override
+  public List<String> assignableMembers(String consumerGroup) {
+    return broker.groups().assignableMembers(consumerGroup);
+  }
+
+  @Override
   public List<String> mixedModeTopics(String consumerGroup) {
     return broker.groups().mixedModeTopics(consumerGroup);
   }

@@ -189,8 +189,8 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
           "GROUP_HAS_MEMBERS",
           "Group %s has connected members (%s), which would not get the messages that you consume"
               .formatted(group, members),
-          "Use another group, or './mq message tail'. To share the messages with members that use"
-              + " POP, send \"join\":true (command line: --join).");
+          "Use another group, or './mq message tail'. To share the messages with the members,"
+              + " send \"join\":true (command line: --join).");
     }
   }
 

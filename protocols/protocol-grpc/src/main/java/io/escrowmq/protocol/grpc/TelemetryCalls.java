@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.grpc;
 
+import io.escrowmq.protocol.grpc.v2.ClientType;
 import io.escrowmq.protocol.grpc.v2.Code;
 import io.escrowmq.protocol.grpc.v2.FilterExpression;
 import io.escrowmq.protocol.grpc.v2.Language;
@@ -229,7 +230,9 @@ final class TelemetryCalls
         pushed ? Heartbeat.ConsumeType.PASSIVELY : Heartbeat.ConsumeType.ACTIVELY,
         Heartbeat.MessageModel.CLUSTERING,
         Heartbeat.ConsumeFrom.LAST_OFFSET,
-        subscriptions);
+        subscriptions,
+        false,
+        requested.getClientType() != ClientType.PULL_CONSUMER);
   }
 
   static Subscription subscription(String topic, FilterExpression filter, long version) {

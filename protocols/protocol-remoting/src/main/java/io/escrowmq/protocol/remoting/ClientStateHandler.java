@@ -61,15 +61,6 @@ final class ClientStateHandler {
     // Only the light client reads the following fields.
     fields.put("recordBatches", "true");
     fields.put("priorities", "true");
-    // Report the topics that the group both pulls and pops. Only a heartbeat with one group gets
-    // them, because the light client sends a separate heartbeat for each group.
-    if (effective.consumers().size() == 1) {
-      List<String> mixed =
-          services.groups().mixedModeTopics(effective.consumers().getFirst().group());
-      if (!mixed.isEmpty()) {
-        fields.put("mixedModeTopics", String.join(", ", mixed));
-      }
-    }
     return RemotingResponse.success(fields);
   }
 
@@ -109,7 +100,7 @@ final class ClientStateHandler {
     // owner wait for the old owner's last commit. Read the members afterwards, so that the list has
     // every membership change that the handover knows.
     services.consuming().handover().shares(list.group(), from.clientId());
-    List<String> members = services.groups().members(list.group());
+    List<String> members = services.groups().assignableMembers(list.group());
     if (members.isEmpty()) {
       return RemotingResponse.error(
           ResponseCodes.SYSTEM_ERROR, "no consumer for this group, " + list.group());

@@ -58,6 +58,12 @@ record CheckedGroups(GroupServices groups, PermissionChecker permissionChecker)
   }
 
   @Override
+  public List<String> assignableMembers(String consumerGroup) {
+    permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
+    return groups.assignableMembers(consumerGroup);
+  }
+
+  @Override
   public List<String> mixedModeTopics(String consumerGroup) {
     permissionChecker.requireGroup(consumerGroup, PermissionChecker.DESCRIBE);
     return groups.mixedModeTopics(consumerGroup);

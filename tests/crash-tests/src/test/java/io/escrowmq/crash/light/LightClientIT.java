@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
@@ -180,6 +181,54 @@ final class LightClientIT extends LightContract {
     }
 
     assertThat(byKey.values()).containsOnly(IntStream.range(0, sent.get()).boxed().toList());
+  }
+
+  @Test
+  @Tag("campaign")
+  void aPopListenerBesideMembersThatReadByQueueRepeatsNothing() throws Exception {
+    List<String> processed = new CopyOnWriteArrayList<>();
+    AtomicInteger sent = new AtomicInteger();
+    Runnable sendAndAwait =
+        () -> {
+          for (int i = 0; i < 200; i++) {
+            int number = sent.getAndIncrement();
+            client.send(Outgoing.to(topic, Integer.toString(number)).orderedBy("k" + number % 8));
+          }
+          Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> processed.size() >= sent.get());
+        };
+    DefaultMQPushConsumer official = new DefaultMQPushConsumer("g-" + topic);
+    official.setNamesrvAddr(nameServer());
+    official.setInstanceName(topic);
+    official.subscribe(topic, "*");
+    official.registerMessageListener(
+        (MessageListenerOrderly)
+            (all, _) -> {
+              all.forEach(one -> processed.add(new String(one.getBody(), UTF_8)));
+              return ConsumeOrderlyStatus.SUCCESS;
+            });
+
+    try (EscrowClient popping = EscrowClient.at(nameServer()).start()) {
+      Subscription pop = popping.listen(listening.ordered(), it -> processed.add(it.text()));
+      sendAndAwait.run();
+      try (Subscription _ =
+          client.listen(listening.byQueue().ordered(), it -> processed.add(it.text()))) {
+        sendAndAwait.run();
+        sendAndAwait.run();
+      }
+      sendAndAwait.run();
+      official.start();
+      sendAndAwait.run();
+      sendAndAwait.run();
+      pop.close();
+      sendAndAwait.run();
+    } finally {
+      official.shutdown();
+    }
+
+    assertThat(processed).doesNotHaveDuplicates();
+    assertThat(
+            processed.stream().map(Integer::valueOf).collect(Collectors.groupingBy(it -> it % 8)))
+        .allSatisfy((_, ofKey) -> assertThat(ofKey).isSorted());
   }
 
   @Test

@@ -68,6 +68,11 @@ public final class PopConsumer extends GroupConsumer {
       group().start();
     }
     try (PopAnswer answer = response.get()) {
+      Invariant.DELIVERY.require(
+          answer.messages().size() == 1
+              || answer.messages().stream().noneMatch(it -> needsIsolation(name, it)),
+          "%s received a repeatedly abandoned message in a batch",
+          spec);
       List<Receipt> receipts = new ArrayList<>();
       for (Message message : answer.messages()) {
         receipts.add(
@@ -84,6 +89,17 @@ public final class PopConsumer extends GroupConsumer {
       receipts.forEach(receipt -> react(receipt, takeReaction()));
       return !receipts.isEmpty();
     }
+  }
+
+  private boolean needsIsolation(int name, Message message) {
+    return message.reconsumeTimes() >= 2
+        && inFlight.stream()
+            .filter(it -> it.name() == name && !it.pending().retry())
+            .filter(it -> it.delivery().queue().equals(message.queueId()))
+            .filter(it -> it.delivery().offset() == message.queueOffset())
+            .map(Receipt::pending)
+            .anyMatch(
+                it -> it.attempts() == message.reconsumeTimes() && group().pending().contains(it));
   }
 
   private void react(Receipt receipt, Reaction reaction) {

@@ -102,6 +102,10 @@ final class PullConsumer extends GroupConsumer {
       return 0;
     }
     BrokerServices services = servicesOf(queue);
+    Invariant.DELIVERY.require(
+        broker.node().broker().groups().assignableMembers(spec.name()).contains(connection.id()),
+        "the member of %s is assigned no queues",
+        spec);
     Set<QueueId> locked =
         services.consuming().lock(spec.name(), connection.id(), List.of(routed(queue)));
     Invariant.DELIVERY.require(

@@ -70,8 +70,22 @@ public final class SimulatedBroker {
 
   public GroupConsumer consumer(String group) {
     GroupSpec spec = model.group(group).spec();
-    return consumers.computeIfAbsent(
-        group, _ -> spec.pops() ? new PopConsumer(this, spec) : new PullConsumer(this, spec));
+    return consumers.computeIfAbsent(group, _ -> newConsumer(spec));
+  }
+
+  private GroupConsumer newConsumer(GroupSpec spec) {
+    return spec.pops() ? new PopConsumer(this, spec) : new PullConsumer(this, spec);
+  }
+
+  /** Lets a consumer of the other mode take messages, while the group's consumer keeps running. */
+  public int consumeInOtherMode(GroupModel group, int limit) {
+    GroupSpec own = group.spec();
+    group.changeMode(own.pops() ? GroupSpec.Mode.PULL : GroupSpec.Mode.ORDERED_POP);
+    GroupConsumer other = newConsumer(group.spec());
+    int received = other.consume(limit, Reaction.ACKNOWLEDGE);
+    other.disconnect();
+    group.changeMode(own.mode());
+    return received;
   }
 
   /** Ends the group's consumer, which forgets its positions and receipts. */

@@ -1,6 +1,5 @@
 package io.escrowmq.simulation.model;
 
-import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -196,26 +195,20 @@ public final class GroupModel {
         .toList();
   }
 
-  /**
-   * Changes the way to consume, after all leases have ended. Pulling starts at the committed
-   * offset, so it may repeat the messages that a POP consumer has finished out of order.
-   */
-  public void changeMode(GroupSpec.Mode mode, Map<QueueId, Long> committed) {
+  /** Changes the way to consume, after all leases have ended. */
+  public void changeMode(GroupSpec.Mode mode) {
     spec = new GroupSpec(spec.name(), spec.topic(), mode, spec.filter(), spec.fromEnd());
     changedMode = true;
     if (!spec.pops()) {
       // A pull does not count the attempts of earlier pops.
       unsynced.addAll(pending.stream().filter(it -> it.retry() || it.attempts() > 0).toList());
-      List<StoredMessage> owed =
-          pending.stream().filter(it -> !it.retry()).map(PendingDelivery::message).toList();
-      topic.stored().stream()
-          .filter(
-              it -> it.offset() >= committed.getOrDefault(it.queueId(), 0L) && !owed.contains(it))
-          .forEach(it -> {
-            owe(it, false);
-            duplicated.add(it);
-          });
     }
+  }
+
+  /** Whether the group has neither a lease nor a retry. */
+  public boolean hasOnlyNewMessages(long nowMs) {
+    return pending.stream().allMatch(it -> !it.retry() && it.availableAtMs() == 0)
+        && deletedInFlight.stream().allMatch(it -> it.availableAtMs() < nowMs);
   }
 
   /** Whether a due retry may still be in the retry topic of the group's former mode. */

@@ -193,9 +193,7 @@ final class GroupSteps {
       broker.deployment().inspect();
 
       GroupSpec.Mode pop = popsInOrder ? GroupSpec.Mode.ORDERED_POP : GroupSpec.Mode.POP;
-      model.changeMode(
-          model.spec().pops() ? GroupSpec.Mode.PULL : pop,
-          broker.operator().groups().progress().of(group));
+      model.changeMode(model.spec().pops() ? GroupSpec.Mode.PULL : pop);
       broker.operator().setMode(model.spec());
       broker.consumer(group).consume(ConsumerSteps.ALL, Reaction.ACKNOWLEDGE);
       // The broker moves the retries when it next scans its clients.

@@ -28,8 +28,8 @@ final class HeartbeatBodyParser {
   }
 
   private static Heartbeat.Consumer consumer(JsonObject data) {
-    boolean active =
-        WireEnum.CONSUME_TYPE.read(data, "CONSUME_PASSIVELY").equals("CONSUME_ACTIVELY");
+    String type = WireEnum.CONSUME_TYPE.read(data, "CONSUME_PASSIVELY");
+    boolean active = type.equals("CONSUME_ACTIVELY");
     boolean broadcasting = WireEnum.MESSAGE_MODEL.read(data, "CLUSTERING").equals("BROADCASTING");
     return new Heartbeat.Consumer(
         data.text("groupName"),
@@ -39,7 +39,8 @@ final class HeartbeatBodyParser {
         data.objects("subscriptionDataSet").stream()
             .map(HeartbeatBodyParser::subscription)
             .collect(Collectors.toSet()),
-        data.flag("keepUnfinished"));
+        data.flag("keepUnfinished"),
+        type.equals("CONSUME_POP"));
   }
 
   /**

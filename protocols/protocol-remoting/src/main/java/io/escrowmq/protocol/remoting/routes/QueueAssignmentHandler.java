@@ -99,7 +99,7 @@ public final class QueueAssignmentHandler {
     String group = request.text("consumerGroup");
     String clientId = request.textOr("clientId", "");
     services.consuming().handover().shares(group, clientId);
-    List<String> members = services.groups().members(group);
+    List<String> members = services.groups().assignableMembers(group);
     String strategy = request.textOr("strategyName", STRATEGY_AVERAGE);
     boolean roundRobin = strategy.equals(STRATEGY_ROUND_ROBIN);
     if (members.isEmpty() || !(roundRobin || strategy.equals(STRATEGY_AVERAGE))) {
