@@ -399,6 +399,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'escrowmq_relay_silent{job="escrowmq",instance="a",name="bank"}', values: '0x10 1+0x10'}
+      - {series: 'escrowmq_relay_stalled{job="escrowmq",instance="a",name="bank"}', values: '0x10 1+0x10'}
       - {series: 'escrowmq_relay_oldest_row_ms{job="escrowmq",instance="a",name="bank"}', values: '0x10 90000+0x10'}
       - {series: 'escrowmq_relay_rejected_rows{job="escrowmq",instance="a",name="bank"}', values: '0x10 2+0x10'}
     alert_rule_test:
@@ -410,6 +411,14 @@ tests:
             exp_annotations:
               summary: The relay of outbox bank has stopped reporting
               runbook: docs/operating/alerts.md#escrowmqoutboxsilent
+      - {eval_time: 10m, alertname: EscrowMQOutboxStalled, exp_alerts: []}
+      - eval_time: 15m
+        alertname: EscrowMQOutboxStalled
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq, name: bank}
+            exp_annotations:
+              summary: A server cannot send the rows of outbox bank
+              runbook: docs/operating/alerts.md#escrowmqoutboxstalled
       - {eval_time: 10m, alertname: EscrowMQOutboxBehind, exp_alerts: []}
       - eval_time: 15m
         alertname: EscrowMQOutboxBehind

@@ -323,6 +323,14 @@ groups:
         annotations:
           summary: "The relay of outbox {{ $labels.name }} has stopped reporting"
           runbook: docs/operating/alerts.md#escrowmqoutboxsilent
+      - alert: EscrowMQOutboxStalled
+        expr: max without (instance) (escrowmq_relay_stalled) > 0
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "A server cannot send the rows of outbox {{ $labels.name }}"
+          runbook: docs/operating/alerts.md#escrowmqoutboxstalled
       - alert: EscrowMQOutboxBehind
         expr: max without (instance) (escrowmq_relay_oldest_row_ms) > 60000
         for: 2m

@@ -3,6 +3,7 @@ package io.escrowmq.broker;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.catalog.ClusterCatalog;
 import io.escrowmq.broker.intake.IntakeManager;
+import io.escrowmq.broker.intake.IntakeStatus;
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.intake.RelayedIntake;
 import io.escrowmq.broker.quotas.QuotaManager;
@@ -35,6 +36,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.RandomBytesSource;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -244,6 +246,11 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    */
   public void addIntake(String name, StoreIntake table, IntakeTopicAllowlist topics) {
     intakeManager.add(name, table, topics);
+  }
+
+  /** Returns the state of each intake table. Never blocks. */
+  public List<IntakeStatus> intakeStatuses() {
+    return intakeManager.statuses();
   }
 
   /** Registers an intake table in an external database. */

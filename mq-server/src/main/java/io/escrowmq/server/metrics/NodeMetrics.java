@@ -6,6 +6,7 @@ import io.escrowmq.node.RunningServer;
 import io.escrowmq.node.ShardStatsAggregator;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.jobs.JobSupervisor;
+import io.escrowmq.server.outbox.RelaySupervisor;
 import io.escrowmq.server.tls.CertificateWatcher;
 import io.escrowmq.server.tracing.SpanCounters;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -41,6 +42,7 @@ final class NodeMetrics implements MultiCollector {
   private final NodeLifecycle lifecycle;
   private final CertificateWatcher certificates;
   private final JobSupervisor jobs;
+  private final RelaySupervisor relays;
   private final Optional<SpanCounters> spans;
   private final MetricHelp help = new MetricHelp();
   private final TimeSource time;
@@ -51,10 +53,12 @@ final class NodeMetrics implements MultiCollector {
       CertificateWatcher certificates,
       Optional<SpanCounters> spans,
       JobSupervisor jobs,
+      RelaySupervisor relays,
       PrometheusRegistry registry,
       TimeSource time) {
     this.time = time;
     this.jobs = jobs;
+    this.relays = relays;
     this.spans = spans;
     this.lifecycle = lifecycle;
     this.certificates = certificates;
@@ -109,6 +113,7 @@ final class NodeMetrics implements MultiCollector {
         0); // always present, because an alert queries it on every server
     long nowMs = time.nowMs();
     try {
+      relays.stalls().forEach((name, stall) -> OutboxMetrics.addStall(name, stall, gauges));
       for (BrokerServices broker : NodeLifecycle.brokers(node)) {
         ConsumerMetrics.add(broker, nowMs, gauges);
         UndecidedTransactionMetrics.add(broker, nowMs, gauges);
@@ -116,6 +121,8 @@ final class NodeMetrics implements MultiCollector {
         JobMetrics.add(broker, jobs, gauges);
         QuotaMetrics.add(broker, gauges);
         OutboxMetrics.add(broker, gauges);
+        NodeLifecycle.intakes(node, broker.identity().name())
+            .forEach(intake -> OutboxMetrics.addIntake(intake, gauges));
         RecoveryMetrics.add(broker, nowMs, gauges);
       }
       return gauges;

@@ -41,6 +41,9 @@ final class RelayRunner implements AutoCloseable {
   private static final long IDLE_AFTER_MS = 1_000;
   private static final long CHECK_INTERVAL_MS = 1_000;
 
+  /** A status counts the rows, but must not miss the 5 s in which a refused relay has the lease. */
+  private static final long STATUS_INTERVAL_MS = 4_000;
+
   /** One connection for the relay, and two for counts, reports and resends. */
   private static final int MAX_CONNECTIONS = 3;
 
@@ -54,6 +57,7 @@ final class RelayRunner implements AutoCloseable {
   private final ScheduledExecutorService scheduler;
   private volatile @Nullable Session session;
   private volatile long appendedAtMs;
+  private long nextStatusMs = Long.MIN_VALUE;
 
   private record Session(BrokerAccess access, EscrowClient client, OutboxRelay relay) {}
 
@@ -125,7 +129,14 @@ final class RelayRunner implements AutoCloseable {
     } else if (access.isEmpty()) {
       onFailure("the relay needs the remoting protocol. Enable that protocol on all servers");
     } else {
-      stalls.onStatus(sessionFor(access.get()).relay().status());
+      readStatusIfDue(sessionFor(access.get()).relay());
+    }
+  }
+
+  private void readStatusIfDue(OutboxRelay relay) {
+    if (stall().isPresent() || time.steadyMs() >= nextStatusMs) {
+      nextStatusMs = time.steadyMs() + STATUS_INTERVAL_MS;
+      stalls.onStatus(relay.status());
     }
   }
 

@@ -175,9 +175,11 @@ public record Finding(
     LINK_SITE_TWICE(Severity.ACT),
     /** The relay of an application's outbox table has not reported for a minute. */
     OUTBOX_SILENT(Severity.ACT),
-    /** A committed row of an outbox table has waited for more than a minute. */
+    /** A server has failed for 10 s to send the rows of a configured outbox or intake table. */
+    OUTBOX_STALLED(Severity.ACT),
+    /** A committed row of an outbox or intake table has waited for more than a minute. */
     OUTBOX_BEHIND(Severity.ACT),
-    /** An outbox table has rows that cannot be sent. */
+    /** An outbox or intake table has rows that cannot be sent. */
     OUTBOX_REJECTED(Severity.ACT),
     /** Messages of a group became dead letters in the last 24 hours and have not been resent. */
     DEAD_LETTERS(Severity.LOOK),

@@ -1,17 +1,21 @@
 package io.escrowmq.server.overview;
 
+import io.escrowmq.broker.intake.IntakeStatus;
+import io.escrowmq.broker.intake.TableStall;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/**
- * Reports the problems of applications' outbox tables, which the broker knows from their relays.
- */
+/** Reports the problems of applications' outbox and intake tables. */
 public final class OutboxInspection {
 
   private static final long MAX_ROW_AGE_MS = 60_000;
+
+  private static final DetailsLink STATUS = new DetailsLink("cluster", "status");
 
   private OutboxInspection() {}
 
@@ -32,6 +36,46 @@ public final class OutboxInspection {
     }
   }
 
+  /** Adds the tables that this server reads itself. */
+  static void runForServer(
+      Map<String, Optional<TableStall>> relays,
+      List<IntakeStatus> intakes,
+      BrokerInspection inspection) {
+    relays.forEach((name, stall) ->
+        describe("outbox " + name, stall)
+            .ifPresent(text ->
+                inspection.add(Finding.Code.OUTBOX_STALLED, null, name, null, text, STATUS)));
+    for (IntakeStatus intake : intakes) {
+      problemsOfIntake(intake)
+          .forEach((code, text) -> inspection.add(code, null, intake.label(), null, text, STATUS));
+    }
+  }
+
+  private static Optional<String> describe(String table, Optional<TableStall> stall) {
+    return stall
+        .filter(TableStall::isLasting)
+        .map(it -> "The server cannot send the rows of " + table + ": " + it.cause());
+  }
+
+  static Map<Finding.Code, String> problemsOfIntake(IntakeStatus intake) {
+    Map<Finding.Code, String> problems = new EnumMap<>(Finding.Code.class);
+    describe("intake " + intake.name(), intake.stall())
+        .ifPresent(text -> problems.put(Finding.Code.OUTBOX_STALLED, text));
+    if (problems.isEmpty() && intake.figures().oldestMs() > MAX_ROW_AGE_MS) {
+      problems.put(
+          Finding.Code.OUTBOX_BEHIND,
+          "The oldest row of intake %s has waited for more than a minute; see the server's log"
+              .formatted(intake.name()));
+    }
+    if (intake.figures().rejectedRows() > 0) {
+      problems.put(
+          Finding.Code.OUTBOX_REJECTED,
+          "Intake %s has rejected rows (%s). The table escrow_intake_rejected has the reasons; remove the cause, and call escrowmq_send_again(id)"
+              .formatted(intake.name(), intake.figures().rejectedRows()));
+    }
+    return problems;
+  }
+
   /** Returns the description of each problem of an outbox. */
   public static Map<Finding.Code, String> problemsOf(OutboxStatus status) {
     OutboxReport report = status.report();
@@ -40,7 +84,7 @@ public final class OutboxInspection {
     if (status.silent()) {
       problems.put(
           Finding.Code.OUTBOX_SILENT,
-          "The relay of outbox %s has stopped reporting; committed rows wait until the application runs and reaches this broker"
+          "The relay of outbox %s has stopped reporting; committed rows wait until a relay runs, and reaches the database and this broker"
               .formatted(name));
     } else if (report.oldestAgeMs() > MAX_ROW_AGE_MS) {
       problems.put(

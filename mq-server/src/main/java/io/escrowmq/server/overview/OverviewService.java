@@ -4,6 +4,7 @@ import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.jobs.JobSupervisor;
+import io.escrowmq.server.outbox.RelaySupervisor;
 import io.escrowmq.server.tls.CertificateWatcher;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.storage.TimeSource;
@@ -18,6 +19,7 @@ public final class OverviewService {
   private final NodeLifecycle lifecycle;
   private final CertificateWatcher certificates;
   private final JobSupervisor jobs;
+  private final RelaySupervisor relays;
   private final LoginOutages logins;
   private final TimeSource time;
 
@@ -25,11 +27,13 @@ public final class OverviewService {
       NodeLifecycle lifecycle,
       CertificateWatcher certificates,
       JobSupervisor jobs,
+      RelaySupervisor relays,
       LoginOutages logins,
       TimeSource time) {
     this.lifecycle = lifecycle;
     this.certificates = certificates;
     this.jobs = jobs;
+    this.relays = relays;
     this.logins = logins;
     this.time = time;
   }
@@ -58,6 +62,8 @@ public final class OverviewService {
   private void inspectServer(
       RunningServer server, BrokerServices broker, BrokerInspection inspection) {
     new JobInspection(inspection, time.nowMs()).inspect(broker, jobs);
+    OutboxInspection.runForServer(
+        relays.stalls(), NodeLifecycle.intakes(server, broker.identity().name()), inspection);
     logins.outages().forEach(new AccessInspection(inspection)::outage);
     server
         .pendingSchemaChange(broker.identity().name())

@@ -18,12 +18,19 @@ import io.escrowmq.light.internal.outbox.OutboxBrokers.Resend;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Stored;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Target;
 import io.escrowmq.light.internal.outbox.RemoteOutboxBrokers;
+import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.Saga;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.Sql;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -80,7 +87,15 @@ final class OutboxRequestsIT {
   }
 
   private void check(int brokerCount, String... settings) throws Exception {
-    try (RunningServer server = RunningServer.start(directory, settings);
+    String url = "jdbc:h2:mem:" + directory.getFileName();
+    Stream<String> outbox =
+        Stream.of(
+            "--escrowmq.outbox.shop.url=" + url,
+            "--escrowmq.outbox.shop.topics=cred*," + Saga.TOPIC);
+    try (Connection database = DriverManager.getConnection(url, "sa", "");
+        RunningServer server =
+            RunningServer.start(
+                directory, Stream.concat(Stream.of(settings), outbox).toArray(String[]::new));
         EscrowClient client = EscrowClient.at(server.nameServer()).timeout(TIMEOUT).start()) {
       await()
           .atMost(TIMEOUT)
@@ -101,7 +116,42 @@ final class OutboxRequestsIT {
       }
       aWakeUpArrives(brokers);
       operatorsSeeTheReport(server, brokers);
+      theServerRelaysOnlyTheConfiguredTopics(server, client, database);
     }
+  }
+
+  private static void theServerRelaysOnlyTheConfiguredTopics(
+      RunningServer server, EscrowClient client, Connection database) throws Exception {
+    await()
+        .atMost(TIMEOUT)
+        .until(() ->
+            server
+                .get("/actuator/prometheus")
+                .body()
+                .contains("escrowmq_relay_stalled{name=\"shop\"} 1.0"));
+    Outgoing allowed = Outgoing.to(TOPIC, "x").orderedBy("ann");
+    Saga<String> saga = Saga.of("hello", String.class).step("greet", it -> it);
+    long offset = client.send(allowed).offset();
+    Sql.on(database).update(TableSchema.DEFAULT.script(DatabaseVendor.H2, ApplicationTable.OUTBOX));
+    for (Outgoing message :
+        List.of(
+            allowed,
+            Outgoing.to("created", "x"),
+            Outgoing.to(Saga.TOPIC, saga.startOf("relayed", "x", new TextJson())))) {
+      OutboxTable.create().send(database, message);
+    }
+
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() ->
+            assertThat(
+                    Sql.on(database)
+                        .query(
+                            "select reason from escrow_outbox order by id", it -> it.getString(1)))
+                .satisfiesExactly(
+                    it -> assertThat(it).contains("created", "escrowmq.outbox.shop.topics"),
+                    it -> assertThat(it).contains("greet", "escrowmq.outbox.shop.topics")));
+    assertThat(client.send(allowed).offset()).isEqualTo(offset + 2);
   }
 
   private static void messagesGoWherePlainSendsGo(EscrowClient client, OutboxBrokers brokers)

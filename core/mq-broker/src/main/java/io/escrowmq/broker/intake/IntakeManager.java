@@ -83,11 +83,11 @@ public final class IntakeManager implements AutoCloseable {
   /** Whether a table is stalled, or has rejected rows or a waiting row of at least this age. */
   public boolean hasUnsentRows(long minAgeMs) {
     return movers.stream()
-        .map(IntakeMover::metrics)
+        .map(IntakeMover::status)
         .anyMatch(it ->
-            !it.currentError.isEmpty()
-                || it.figures.rejectedRows() > 0
-                || it.figures.oldestMs() >= minAgeMs);
+            it.stall().isPresent()
+                || it.figures().rejectedRows() > 0
+                || it.figures().oldestMs() >= minAgeMs);
   }
 
   public void addTo(Map<String, Long> statistics) {
@@ -97,16 +97,17 @@ public final class IntakeManager implements AutoCloseable {
     statistics.put("intake-moved-messages-total", sum(metrics -> metrics.moved.sum()));
     statistics.put("intake-rejected-messages-total", sum(metrics -> metrics.rejected.sum()));
     statistics.put("intake-failures-total", sum(metrics -> metrics.failures.sum()));
-    statistics.put("intake-waiting-rows", sum(metrics -> metrics.figures.waitingRows()));
-    statistics.put("intake-rejected-rows", sum(metrics -> metrics.figures.rejectedRows()));
-    statistics.put("intake-stalled", sum(metrics -> metrics.currentError.isEmpty() ? 0 : 1));
-    long oldest =
-        movers.stream()
-            .map(mover -> mover.metrics().figures)
-            .mapToLong(IntakeFigures::oldestMs)
-            .max()
-            .orElse(0);
-    statistics.put("intake-oldest-row-ms", oldest);
+    for (IntakeStatus status : statuses()) {
+      IntakeFigures figures = status.figures();
+      statistics.merge("intake-waiting-rows", figures.waitingRows(), Long::sum);
+      statistics.merge("intake-rejected-rows", figures.rejectedRows(), Long::sum);
+      statistics.merge("intake-stalled", status.stall().isPresent() ? 1L : 0L, Long::sum);
+      statistics.merge("intake-oldest-row-ms", figures.oldestMs(), Math::max);
+    }
+  }
+
+  public List<IntakeStatus> statuses() {
+    return movers.stream().map(IntakeMover::status).toList();
   }
 
   private long sum(ToLongFunction<IntakeMover.Metrics> figure) {

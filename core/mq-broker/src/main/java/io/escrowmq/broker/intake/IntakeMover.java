@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -105,6 +106,7 @@ public final class IntakeMover implements Runnable {
     this.writes = writes;
     this.counters = counters;
     this.lastActiveNs = time.nanos();
+    this.metrics.measuredNs = lastActiveNs;
     this.statisticsRefreshedNs = lastActiveNs - STATISTICS_INTERVAL.toNanos();
   }
 
@@ -119,12 +121,33 @@ public final class IntakeMover implements Runnable {
     public final LongAdder moved = new LongAdder();
     public final LongAdder rejected = new LongAdder();
     public final LongAdder failures = new LongAdder();
-    public volatile IntakeFigures figures = IntakeFigures.NONE;
-    public volatile String currentError = "";
+    private volatile IntakeFigures figures = IntakeFigures.NONE;
+    private volatile long measuredNs;
+    private volatile String currentError = "";
+    private volatile long failingSinceNs;
   }
 
   public Metrics metrics() {
     return metrics;
+  }
+
+  /** Thread-safe, and never blocks. */
+  IntakeStatus status() {
+    IntakeFigures last = metrics.figures;
+    String error = metrics.currentError;
+    if (error.isEmpty()) {
+      return new IntakeStatus(name, last, Optional.empty());
+    }
+    // Even an empty table may have received a row right after the last measurement.
+    long oldestMs = last.oldestMs() + elapsedMs(metrics.measuredNs);
+    return new IntakeStatus(
+        name,
+        new IntakeFigures(last.waitingRows(), oldestMs, last.rejectedRows()),
+        Optional.of(new TableStall(error, elapsedMs(metrics.failingSinceNs))));
+  }
+
+  private long elapsedMs(long sinceNs) {
+    return TimeUnit.NANOSECONDS.toMillis(time.nanos() - sinceNs);
   }
 
   /**
@@ -390,18 +413,20 @@ public final class IntakeMover implements Runnable {
     if (nowNs - statisticsRefreshedNs >= STATISTICS_INTERVAL.toNanos()) {
       statisticsRefreshedNs = nowNs;
       metrics.figures = table.figures();
+      metrics.measuredNs = nowNs;
     }
   }
 
   private void onFailure(RuntimeException e) {
     metrics.failures.increment();
     String error = String.valueOf(e.getMessage());
+    String remedy = e instanceof StorageException known ? known.remedy() : "";
     if (metrics.currentError.isEmpty()) {
-      String remedy = e instanceof StorageException known ? known.remedy() : "";
+      metrics.failingSinceNs = time.nanos();
       LOG.warn(
           "intake {}: moving is paused and rows remain in the table: {}. {}", name, error, remedy);
     }
-    metrics.currentError = error;
+    metrics.currentError = remedy.isEmpty() ? error : error + ". " + remedy;
     if (e instanceof StorageException) {
       source = OptionalLong.empty();
     }
