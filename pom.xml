@@ -102,6 +102,7 @@
     <module>samples/rocketmq-spring-bank</module>
     <module>samples/plain-java</module>
     <module>samples/meter</module>
+    <module>samples/language-demo</module>
     <module>tests/architecture-tests</module>
     <module>tests/client-tests/client-53</module>
     <module>tests/client-tests/client-4x</module>

@@ -1,6 +1,7 @@
 package io.escrowmq.samples.demo;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -53,10 +54,21 @@ public final class DemoProcess implements AutoCloseable {
                 System.getProperty("java.class.path"),
                 main.getName()));
     command.addAll(arguments);
+    return start(command, environment, log);
+  }
+
+  /** Starts any program, with further environment variables. */
+  public static DemoProcess start(List<String> command, Map<String, String> environment, Path log)
+      throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
     builder.environment().putAll(environment);
     return new DemoProcess(builder.start(), log);
+  }
+
+  /** Writes a line to the standard input of the process. */
+  public void writeLine(String line) throws IOException {
+    process.outputWriter(UTF_8).append(line).append('\n').flush();
   }
 
   /** Returns all lines printed so far. */
