@@ -78,6 +78,8 @@ def take_order(line: str) -> str:
             if "steps" in order:
                 with db.transaction():
                     db.call("escrow_saga_start", SAGA, order_id, json.dumps(order["steps"]))
+            elif type(order["cents"]) is not int:
+                raise ValueError("a payment needs a whole number of cents")
             else:
                 transfer: Transfer = {"id": order_id, "from": order["from"], "to": order["to"], "cents": order["cents"]}
                 pay(db, order["topic"], transfer)

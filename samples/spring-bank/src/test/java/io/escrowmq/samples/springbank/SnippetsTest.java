@@ -44,7 +44,10 @@ class SnippetsTest {
     }
     assertThat(snippets)
         .extracting(Snippet::page)
-        .contains(ROOT.resolve("README.md"), ROOT.resolve("docs/spring.md"));
+        .contains(
+            ROOT.resolve("README.md"),
+            ROOT.resolve("docs/spring.md"),
+            ROOT.resolve("docs/python-and-node.md"));
     for (Snippet snippet : snippets) {
       assertThat(snippet.isInItsSource()).as(snippet.toString()).isTrue();
     }
