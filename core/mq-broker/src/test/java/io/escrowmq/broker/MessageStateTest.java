@@ -11,12 +11,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
 import java.time.Duration;
@@ -56,6 +58,18 @@ final class MessageStateTest {
     assertThat(courses().getFirst().steps())
         .containsExactly(
             new MessageDesk.Step(MessageDesk.Event.SKIPPED, atMs, 0, "by ann: ticket 7"));
+  }
+
+  @Test
+  void aSkipPassesTheAcknowledgedMessagesBehindADeletedOne() throws Exception {
+    member.ack(member.pop(2, 60_000).getLast());
+    StoreWrites.atomic(fixture.storage, new Mutation.Trim(QUEUE, 1));
+
+    assertThat(admin().skip("g", QUEUE, 1, true)).isFalse();
+    assertThat(skip(2)).isTrue();
+    assertThat(skip(2)).isFalse();
+    assertThat(member.pop(3, 60_000)).isEmpty();
+    assertThat(states()).startsWith(CONSUMED);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.pop.ConsumeModeResolver;
+import io.escrowmq.broker.pop.PopSnapshot;
 import io.escrowmq.broker.pop.QueueModeLock;
 import io.escrowmq.broker.pop.SkipRequest;
 import io.escrowmq.broker.runtime.MessageLookups;
@@ -17,6 +18,7 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -54,10 +56,9 @@ final class MessageSkipper {
   /** See {@link GroupAdmin#skip}. */
   boolean skip(String group, QueueId queue, long offset, boolean preview) {
     long committed = offsets.find(group, queue).orElse(0);
-    long from = Math.max(committed, storage.log().bounds(queue).min());
+    PopSnapshot.Backlog backlog = backlog(group, queue, committed);
     Optional<Message> first =
-        MessageLookups.firstFrom(storage.log(), queue, from, Message::copy)
-            .filter(it -> it.queueOffset() == offset);
+        firstUnfinished(queue, backlog).filter(it -> it.queueOffset() == offset);
     if (first.isEmpty() || preview) {
       return first.isPresent();
     }
@@ -79,7 +80,9 @@ final class MessageSkipper {
             offsets.audit().record("group.skip", group, Map.of(), details));
     if (isPopped(group, queue, committed)) {
       RangeEvidence.Skipped skip = RangeEvidence.Skipped.by(Author.current(), time.nowMs());
-      return pulls.popping().skip(group, queue, new SkipRequest(committed, offset, rows, skip));
+      return pulls
+          .popping()
+          .skip(group, queue, new SkipRequest(committed, backlog.cursor(), offset, rows, skip));
     }
     Map<QueueId, Long> next = Map.of(queue, offset + 1);
     boolean skipped = offsets.skip(group, queue, committed, offset, rows);
@@ -88,6 +91,32 @@ final class MessageSkipper {
       progress.announce(group, queue.topic(), next);
     }
     return skipped;
+  }
+
+  /** POP rows that disagree with the committed offset are obsolete. */
+  private PopSnapshot.Backlog backlog(String group, QueueId queue, long committed) {
+    return pulls
+        .popping()
+        .snapshot(Optional.of(List.of(group)))
+        .of(group, queue)
+        .filter(it -> it.unacknowledged().firstKey() == committed)
+        .orElseGet(() -> new PopSnapshot.Backlog(committed, new TreeMap<>()));
+  }
+
+  /** The lease of a deleted message can keep the committed offset before acknowledged messages. */
+  private Optional<Message> firstUnfinished(QueueId queue, PopSnapshot.Backlog backlog) {
+    long from = storage.log().bounds(queue).min();
+    while (true) {
+      long unfinished =
+          Objects.requireNonNullElse(
+              backlog.unacknowledged().ceilingKey(from), Math.max(from, backlog.cursor()));
+      Optional<Message> next =
+          MessageLookups.firstFrom(storage.log(), queue, unfinished, Message::copy);
+      if (next.isEmpty() || next.get().queueOffset() == unfinished) {
+        return next;
+      }
+      from = next.get().queueOffset();
+    }
   }
 
   /** In a group with both modes, the mode that has the message must skip it. */

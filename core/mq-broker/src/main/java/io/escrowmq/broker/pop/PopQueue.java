@@ -327,7 +327,9 @@ final class PopQueue {
 
     boolean skip(SkipRequest request) {
       PopQueueState state = loaded(false);
-      if (state.committed() < request.committed() || !state.skip(request.offset())) {
+      if (state.committed() < request.committed()
+          || state.cursor() < request.cursor()
+          || !state.skip(request.offset())) {
         return false;
       }
       if (lastPopOrdered) {
