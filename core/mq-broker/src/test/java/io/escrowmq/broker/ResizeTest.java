@@ -235,6 +235,21 @@ final class ResizeTest {
   }
 
   @Test
+  void aGroupDoesNotWaitForAQueueThatWasEmptiedAndRemoved() {
+    try (BrokerFixture single = BrokerFixture.withDefaults()) {
+      single.topic(TOPIC, 2);
+      single.send(Requests.to(TOPIC).queue(1).body("a1"));
+      single.topic(TOPIC, 1);
+      StoreWrites.atomic(single.storage, new Mutation.Trim(new QueueId(TOPIC, 1), 1));
+      single.topic(TOPIC, 1);
+      single.send(Requests.to(TOPIC).queue(0).body("a2"));
+
+      PopFixture member = new PopFixture(single, GROUP, TOPIC).ordered("");
+      assertThat(PopFixture.bodies(member.pop(10, 5_000))).containsExactly("a2");
+    }
+  }
+
+  @Test
   void aSingleServersOwnChangeKeepsOrder() {
     try (BrokerFixture single = BrokerFixture.withDefaults()) {
       Requests keyed = Requests.to(TOPIC).queue(-1).property(PropertyNames.ORDERING_KEY, "a");

@@ -227,12 +227,15 @@ public final class ResizeGate implements BrokerFeature {
   private Unfinished oldestUnfinished(GroupTopic key, int shard, LayoutRow row, Tables source) {
     Map<QueueId, Long> committed =
         row.epochs().isEmpty() ? Map.of() : offsets.read(source, key.group(), key.topic());
+    // No group can finish a removed queue, which stays in the row until the next update.
+    int queues =
+        shard == runtime.peers().self() ? layouts.readQueues(key.topic()) : Integer.MAX_VALUE;
     for (Epoch epoch : row.epochs()) {
       if (epoch.ends().contains(LayoutRow.OPEN)) {
         return new Unfinished(epoch.number(), shard, Reason.TRANSACTIONS, 0);
       }
       long messages = 0;
-      for (int queue = 0; queue < epoch.ends().size(); queue++) {
+      for (int queue = 0; queue < Math.min(queues, epoch.ends().size()); queue++) {
         messages +=
             Math.max(
                 0, epoch.end(queue) - committed.getOrDefault(new QueueId(key.topic(), queue), 0L));

@@ -137,6 +137,10 @@ public final class TopicLayouts implements BrokerFeature {
     return queue -> switched && !(row.closedQueues().contains(queue) && row.isOpen(queue));
   }
 
+  int readQueues(String topic) {
+    return topics.readQueues().applyAsInt(topic);
+  }
+
   LayoutState state(String topic) {
     return states.getOrDefault(topic, LayoutState.INITIAL);
   }
@@ -199,7 +203,7 @@ public final class TopicLayouts implements BrokerFeature {
     LateMessages late = lateMessages(topic, it -> old.isOpen(it.queue()) || moves(it, layout));
     List<Long> atSwitch = new ArrayList<>();
     List<Long> afterLate = new ArrayList<>();
-    for (int queue = 0; queue < topics.readQueues().applyAsInt(topic); queue++) {
+    for (int queue = 0; queue < readQueues(topic); queue++) {
       long end = old.isOpen(queue) ? LayoutRow.OPEN : bounds(topic, queue).max();
       atSwitch.add(end);
       afterLate.add(late.hasQueue(queue) ? LayoutRow.OPEN : end);
@@ -260,7 +264,7 @@ public final class TopicLayouts implements BrokerFeature {
     }
     LateMessages late = state.late().undecided(storage.escrow());
     Map<Integer, QueueBounds> known = new HashMap<>();
-    int readQueues = topics.readQueues().applyAsInt(topic);
+    int readQueues = readQueues(topic);
     LayoutRow row =
         state
             .row()
