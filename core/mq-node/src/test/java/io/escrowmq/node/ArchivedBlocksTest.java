@@ -15,6 +15,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
+import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.QueueReaders;
@@ -25,6 +26,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.ToldReaders;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.engine.TieredIndex;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
@@ -103,6 +105,27 @@ final class ArchivedBlocksTest {
       assertThat(archive.admin().topics()).map(it -> (int) it.messages()).containsExactly(MESSAGES);
       assertThat(storage.queuesWithBlocks()).isEmpty();
       assertThat(readAll(storage, WHOLE)).hasSize(MESSAGES);
+    }
+  }
+
+  @Test
+  void uploadedBlocksAreSearchedInTheArchiveBeforeTheirRelease(@TempDir Path directory) {
+    ArchivedStorage archive = openArchive(directory, new ManualTimeSource());
+    try (BlockStorage storage = new BlockStorage(archive)) {
+      fill(storage, WHOLE, _ -> true);
+      uploadAll(archive, storage, true);
+      assertThat(storage.needsArchiveSearch(WHOLE)).isFalse();
+
+      uploadAll(archive, storage, false);
+
+      assertThat(storage.queuesWithBlocks()).hasSize(1);
+      assertThat(storage.needsArchiveSearch(WHOLE)).isTrue();
+      MessageIndex.Query query =
+          new MessageIndex.Query(
+              WHOLE.topic(), MessageIndex.Field.KEY, "k7", 0, Long.MAX_VALUE, 9, Optional.empty());
+      assertThat(TieredIndex.of(storage).findAll(query).messages())
+          .map(Message::queueOffset)
+          .containsExactly(7L);
     }
   }
 

@@ -72,6 +72,15 @@ public final class BlockStorage extends DelegatingStorage {
   }
 
   /**
+   * Whether a search must continue in the archive. The local index omits uploaded blocks, even
+   * before they are released.
+   */
+  public boolean needsArchiveSearch(QueueId queue) {
+    long local = archive().localStartOffset(queue);
+    return local > 0 && local > engine.log().bounds(queue).min();
+  }
+
+  /**
    * Returns the offset below which only the archive has a queue's messages; 0 if there are no such
    * messages.
    */

@@ -184,7 +184,7 @@ final class StoredMessageSearch {
   }
 
   boolean hasArchived(QueueId queue) {
-    return storage.archive().localStartOffset(queue) > 0 && storage.archivedBelow(queue) > 0;
+    return storage.needsArchiveSearch(queue);
   }
 
   /** The part of a topic that a search reads. */
