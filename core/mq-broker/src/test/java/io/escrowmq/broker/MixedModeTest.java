@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
+import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.testkit.Seeds;
 import java.time.Duration;
@@ -113,6 +114,29 @@ final class MixedModeTest {
     commit(2);
     fixture.broker.groups().connectionClosed(puller);
     assertThat(bodies(popper.pop(9, MINUTE))).containsExactly("3", "5");
+  }
+
+  @Test
+  void poppedMessagesStayConsumedWhenAPullPassesThemAfterARestart() {
+    send(40);
+    List<Got> leased = new ArrayList<>(popper.pop(20, 5_000));
+    leased.addAll(popper.pop(20, 5_000));
+    popper.ackAll(leased.subList(1, 40));
+    fixture.restart();
+    join();
+    fixture.pass(Duration.ofSeconds(5));
+    PullAnswer first = BrokerFixture.get(fixture.pull(BrokerFixture.pull(puller, QUEUE, 0, 0)));
+    assertThat(BrokerFixture.bodies(first)).containsExactly("0");
+    assertThat(first.nextOffset()).isLessThan(40);
+    commit(first.nextOffset());
+    assertThat(pull()).isEmpty();
+    commit(position);
+
+    MessageDesk messages = fixture.broker.operations().messageAdmin();
+    assertThat(fixture.messages(QUEUE))
+        .hasSize(40)
+        .map(it -> messages.courses(it).getFirst().state())
+        .containsOnly(MessageDesk.State.CONSUMED);
   }
 
   @Test

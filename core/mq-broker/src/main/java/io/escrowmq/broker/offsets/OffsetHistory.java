@@ -102,11 +102,18 @@ public final class OffsetHistory {
 
   /** Like {@link #onRead}. A pop passes no unread message, because its cursor is stored. */
   public void onPop(String group, QueueId queue, long from, long to, RangeEvidence.Read read) {
-    OffsetKey key = new OffsetKey(group, queue);
-    if (get(key).readUntil() < from) {
-      queues.computeIfPresent(key, (_, it) -> it.skipTo(from));
-    }
+    onPopProgress(group, queue, from);
     onRead(group, queue, from, to, read);
+  }
+
+  /**
+   * Keeps the evidence below an offset that POP has reached, possibly before the broker's start.
+   */
+  public void onPopProgress(String group, QueueId queue, long offset) {
+    OffsetKey key = new OffsetKey(group, queue);
+    if (get(key).readUntil() < offset) {
+      queues.computeIfPresent(key, (_, it) -> it.skipTo(offset));
+    }
   }
 
   /** Records that a consumer receives the matching messages of a range. May block in a replay. */

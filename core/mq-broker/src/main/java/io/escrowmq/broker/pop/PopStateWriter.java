@@ -107,6 +107,7 @@ final class PopStateWriter {
   /** Writes all pending changes. Blocks. */
   void write(PopQueueState state, boolean requiresDurability) {
     long offset = state.committed();
+    offsets.history().onPopProgress(group, queue, offset);
     OffsetHistory.Change history =
         skip == null
             ? offsets.history().pending(group, queue)
