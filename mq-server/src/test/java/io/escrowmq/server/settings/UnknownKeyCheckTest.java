@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.server.files.SettingsFileLoader;
 import io.escrowmq.server.files.SettingsProblems;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +90,27 @@ final class UnknownKeyCheckTest {
     SettingsProblems problems = new SettingsProblems();
     check.check(environment, problems);
     assertThatCode(problems::throwIfAny).doesNotThrowAnyException();
+  }
+
+  @Test
+  void anApplicationsFileIsToBeMovedAndNotCorrected() {
+    PropertySource<?> file =
+        new OriginTrackedMapPropertySource(
+            "a file",
+            Map.of(
+                "escrowmq.client.servers",
+                "x",
+                "spring.sql.init.mode",
+                "always",
+                "shop.title",
+                "x"));
+    List<String> warnings = new ArrayList<>();
+    check.checkSpringKeys(with(file), new SettingsProblems(), warnings::add);
+
+    assertThat(warnings).singleElement().asString().contains("move the file");
+    assertThatThrownBy(() -> check(file))
+        .isInstanceOfSatisfying(
+            NodeStartException.class, e -> assertThat(e.remedy()).contains("move the file"));
   }
 
   @Test

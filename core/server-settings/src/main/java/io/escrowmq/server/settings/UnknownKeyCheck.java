@@ -43,6 +43,10 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
 
   private static final int MAX_TYPOS = 2;
 
+  private static final String APPLICATION_FILE_REMEDY =
+      "the file has keys below escrowmq.client, so it seems to belong to an application: move the"
+          + " file, or start the server in another directory";
+
   /** Checks the arguments, system properties, environment and files. */
   void check(ConfigurableEnvironment environment, SettingsProblems problems) {
     UnusedFileKeys unused = new UnusedFileKeys(catalog, environment.getPropertySources());
@@ -97,7 +101,10 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
                                 name
                                     + " ("
                                     + where(source, name)
-                                    + ") is not a known setting of Spring Boot; correct or remove the key")));
+                                    + ") is not a known setting of Spring Boot; "
+                                    + (isApplicationFile(source)
+                                        ? APPLICATION_FILE_REMEDY
+                                        : "correct or remove the key"))));
       }
     }
   }
@@ -150,16 +157,24 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
   private void refuseUnused(PropertySource<?> file, String name, SettingsProblems problems) {
     Optional<String> intended = withPrefix(name);
     String remedy =
-        ReplacedSettings.remedy(name)
-            .or(() -> intended.map(key -> "Did you mean '" + key + "'?"))
-            .orElse(
-                name.equals(YAML_TEXT_KEY)
-                    ? "In YAML, write each setting as 'key: value', not as 'key=value'."
-                    : "Correct or remove the key; docs/operating/settings.md lists every setting.");
+        isApplicationFile(file) && intended.isEmpty()
+            ? "Check the key; " + APPLICATION_FILE_REMEDY + "."
+            : ReplacedSettings.remedy(name)
+                .or(() -> intended.map(key -> "Did you mean '" + key + "'?"))
+                .orElse(
+                    name.equals(YAML_TEXT_KEY)
+                        ? "In YAML, write each setting as 'key: value', not as 'key=value'."
+                        : "Correct or remove the key; docs/operating/settings.md lists every setting.");
     String why =
         "the key has no effect: it does not begin with 'escrowmq.' or a prefix of Spring Boot,"
             + " and no setting refers to it";
     problems.add(intended.orElse(name), unknown(name, where(file, name), why, remedy));
+  }
+
+  /** Spring Boot also loads an application's file if it is in the working directory. */
+  private static boolean isApplicationFile(PropertySource<?> source) {
+    return source instanceof OriginTrackedMapPropertySource file
+        && Stream.of(file.getPropertyNames()).anyMatch(CLIENT_KEYS.asMatchPredicate());
   }
 
   /** Returns the intended setting for a key whose prefix is missing or mistyped. */
