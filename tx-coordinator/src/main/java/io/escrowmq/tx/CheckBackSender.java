@@ -436,7 +436,8 @@ final class CheckBackSender {
         held.message(),
         attributes.attempts() + 1,
         attributes.sender(),
-        unanswered ? Optional.of(attributes.lastAsked()) : Optional.empty());
+        unanswered ? Optional.of(attributes.lastAsked()) : Optional.empty(),
+        attributes.heldAtMs());
   }
 
   private CompletionStage<WriteReceipt> write(WriteBatch batch) {

@@ -2,7 +2,10 @@ package io.escrowmq.tx;
 
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Details;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
+import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.Escrow;
+import io.escrowmq.tx.requests.CheckChannel;
+import io.escrowmq.tx.requests.DecisionMaker;
 import io.escrowmq.tx.requests.DecisionRequest;
 import java.util.Optional;
 
@@ -15,12 +18,17 @@ final class DecisionAuthorizer {
   private final TransactionStateReader reader;
   private final TransactionQueryService register;
   private final Escrow escrow;
+  private final CheckChannel channel;
 
   DecisionAuthorizer(
-      TransactionStateReader reader, TransactionQueryService register, Escrow escrow) {
+      TransactionStateReader reader,
+      TransactionQueryService register,
+      Escrow escrow,
+      CheckChannel channel) {
     this.reader = reader;
     this.register = register;
     this.escrow = escrow;
+    this.channel = channel;
   }
 
   TransactionStateReader reader() {
@@ -71,5 +79,20 @@ final class DecisionAuthorizer {
               decided.map(TransactionEntry::producerGroup).orElse(""));
     }
     return known;
+  }
+
+  /**
+   * Whether the request is a rollback by a producer that may belong to another service than the
+   * sender (T18). Such a producer finds no local transaction, even if the sender has committed.
+   */
+  boolean isUnverifiedRollback(DecisionRequest request, HoldAttributes held) {
+    DecisionMaker decider = request.decider();
+    return switch (decider.kind()) {
+      // A client need not mark its answer to a check-back as such.
+      case PRODUCER, CHECK_ANSWER ->
+          request.decision().orElseThrow() == Decision.ROLLBACK
+              && !channel.isSameService(decider.identity(), held.sender(), held.heldAtMs());
+      case HTTP_CHECK, SQL_CHECK, PULL_CHECK, OPERATOR, POLICY -> false;
+    };
   }
 }

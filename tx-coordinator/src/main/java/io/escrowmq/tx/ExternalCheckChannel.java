@@ -160,6 +160,11 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
   }
 
   @Override
+  public boolean isSameService(String identity, String senderId, long heldAtMs) {
+    return members.isSameService(identity, senderId, heldAtMs);
+  }
+
+  @Override
   public void close() {
     endpoints.values().forEach(endpoint -> endpoint.check.close());
   }

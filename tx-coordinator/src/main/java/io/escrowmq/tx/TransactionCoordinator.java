@@ -94,7 +94,8 @@ public final class TransactionCoordinator implements AutoCloseable {
                 time,
                 new CursorCipher(handleGenerator),
                 new HeldMessageReader(storage, handleGenerator)),
-            storage.escrow());
+            storage.escrow(),
+            channel);
     this.multiMessage =
         new MultiMessageCoordinator(storage, handleGenerator, stateMachine, effects, events, loop);
     this.scheduler =
@@ -422,6 +423,11 @@ public final class TransactionCoordinator implements AutoCloseable {
                       it.recorded(),
                       new Ended.Conflict(
                           TransactionStateMachine.toProducerDecision(it.recorded())));
+              case EndStep.WriteDecision it
+                  when decisionAuthorizer.isUnverifiedRollback(request, it.before()) -> {
+                events.rollbackRefused(request, it.before().sender());
+                yield new Step.Complete<>(new Ended.StillOpen());
+              }
               case EndStep.WriteDecision it ->
                   new Step.Write<>(it.batch(), receipt -> decided(request, it, receipt.applied()));
             });

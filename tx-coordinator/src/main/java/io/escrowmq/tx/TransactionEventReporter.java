@@ -126,6 +126,19 @@ final class TransactionEventReporter {
     }
   }
 
+  void rollbackRefused(DecisionRequest request, String sender) {
+    if (mayLog(nextErrorLineNanos)) {
+      log.warn(
+          "Transaction {} of producer group {} stays open: the rollback came from {}, which may"
+              + " belong to another service than the sender {}. Give each service its own user,"
+              + " or decide the transaction with ./mq tx.",
+          request.handle(),
+          request.producerGroup(),
+          request.decider().identity(),
+          sender);
+    }
+  }
+
   void rearmed(TxHandle handle, DecisionMaker decider) {
     log.info("Check-backs for transaction {} were resumed by {}", handle, decider);
   }

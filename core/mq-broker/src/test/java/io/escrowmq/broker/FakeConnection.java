@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.security.Caller;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ public final class FakeConnection implements ClientConnection {
   private volatile boolean open = true;
   private volatile boolean full;
   private volatile Optional<Caller> caller = Optional.empty();
+  private volatile Optional<GrouplessProducer> producer = Optional.empty();
 
   public FakeConnection(String id) {
     this.id = id;
@@ -58,6 +60,16 @@ public final class FakeConnection implements ClientConnection {
 
   public FakeConnection loggedInAs(Caller user) {
     caller = Optional.of(user);
+    return this;
+  }
+
+  @Override
+  public Optional<GrouplessProducer> grouplessProducer() {
+    return producer;
+  }
+
+  public FakeConnection producingAs(GrouplessProducer groupless) {
+    producer = Optional.of(groupless);
     return this;
   }
 

@@ -153,6 +153,7 @@ final class HttpCheckTest {
             .build(),
         1,
         "sender",
-        Optional.empty());
+        Optional.empty(),
+        0);
   }
 }

@@ -45,4 +45,12 @@ public interface ClientConnection {
   default Optional<Caller> caller() {
     return Optional.empty();
   }
+
+  /**
+   * Returns the client as a producer without a group, or empty if its protocol has producer groups.
+   * The broker uses the result to choose the recipients of check-backs.
+   */
+  default Optional<GrouplessProducer> grouplessProducer() {
+    return Optional.empty();
+  }
 }

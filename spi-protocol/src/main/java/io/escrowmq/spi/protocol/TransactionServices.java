@@ -123,7 +123,10 @@ public interface TransactionServices {
     /** The half message was sent by another producer group; nothing changed. */
     record WrongGroup() implements Ended {}
 
-    /** The producer reported an unknown outcome; the transaction stays open. */
+    /**
+     * The transaction stays open: the producer reported an unknown outcome, or a rollback came from
+     * a {@link GrouplessProducer} that may belong to another service.
+     */
     record StillOpen() implements Ended {}
   }
 }

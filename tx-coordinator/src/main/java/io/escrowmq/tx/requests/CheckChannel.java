@@ -31,12 +31,26 @@ public interface CheckChannel {
   CompletionStage<CheckSendResult> sendCheckBack(CheckRequest checkRequest);
 
   /**
+   * Whether a member of a transaction's producer group is known to belong to the service that sent
+   * the half message. Only that service can know that the local transaction has not committed.
+   * Never blocks.
+   *
+   * @param identity the member's {@link DecisionMaker#identity()}
+   * @param senderId the client id of the half message
+   * @param heldAtMs when the half message arrived, in milliseconds since the epoch
+   */
+  default boolean isSameService(String identity, String senderId, long heldAtMs) {
+    return true;
+  }
+
+  /**
    * A check-back request for one transaction.
    *
    * @param message the held message as it would become visible
    * @param attempt the number of the attempt; 1 for the first check-back that reaches a producer
    * @param preferredClientId the instance that sent the half message
    * @param avoidClientId an instance that received a check-back and did not respond
+   * @param heldAtMs when the half message arrived, in milliseconds since the epoch
    */
   record CheckRequest(
       TxHandle handle,
@@ -44,7 +58,8 @@ public interface CheckChannel {
       Message message,
       int attempt,
       String preferredClientId,
-      Optional<String> avoidClientId) {}
+      Optional<String> avoidClientId,
+      long heldAtMs) {}
 
   /** The result of sending a check-back. */
   sealed interface CheckSendResult {

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.members;
 
+import io.escrowmq.broker.members.SenderMatcher.Match;
 import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.spi.protocol.ClientConnection;
@@ -39,6 +40,7 @@ public final class ProducerGroups implements CheckChannel {
   private final TimeSource time;
   private final IdGenerator idGenerator;
   private final CheckBackRateLimiter rateLimiter;
+  private final SenderMatcher senders;
   private final Authority authority;
   private final Function<Message, List<String>> sagaTopics;
   private final Function<Message, Optional<String>> commandTopic;
@@ -63,6 +65,7 @@ public final class ProducerGroups implements CheckChannel {
     this.sagaTopics = sagaTopics;
     this.authority = authority;
     this.rateLimiter = new CheckBackRateLimiter(checkBacksPerConnection);
+    this.senders = new SenderMatcher(time);
     this.time = time;
     this.idGenerator = idGenerator;
   }
@@ -73,6 +76,7 @@ public final class ProducerGroups implements CheckChannel {
   }
 
   public void join(ClientEndpoint member, String group) {
+    member.connection().grouplessProducer().ifPresent(senders::onHeartbeat);
     boolean added;
     synchronized (groups) {
       added = groups.computeIfAbsent(group, _ -> new LinkedHashSet<>()).add(member);
@@ -153,6 +157,11 @@ public final class ProducerGroups implements CheckChannel {
         busy ? new CheckSendResult.Busy() : new CheckSendResult.NotWritten());
   }
 
+  @Override
+  public boolean isSameService(String identity, String senderId, long heldAtMs) {
+    return senders.isSameService(identity, senderId, heldAtMs);
+  }
+
   private boolean mayReceiveCheckBack(ClientEndpoint member, CheckRequest checkBack) {
     Message held = checkBack.message();
     return Stream.concat(Stream.of(held.topic()), sagaTopics.apply(held).stream())
@@ -168,27 +177,31 @@ public final class ProducerGroups implements CheckChannel {
 
   /**
    * Orders the candidates: the original sender first, then the others round-robin, and last the
-   * client that did not respond to an earlier check-back.
+   * client that did not respond to an earlier check-back. Omits the clients of other services.
    */
   private List<ClientEndpoint> candidates(CheckRequest checkBack) {
     List<ClientEndpoint> members;
     synchronized (groups) {
       members = new ArrayList<>(groups.getOrDefault(checkBack.producerGroup(), Set.of()));
     }
+    Map<ClientEndpoint, Match> matches = new HashMap<>();
+    members.forEach(member -> matches.put(member, senders.match(member, checkBack)));
+    members.removeIf(member -> matches.get(member) == Match.OTHER_SERVICE);
     if (members.isEmpty()) {
       return members;
     }
-    Collections.rotate(members, idGenerator.nextRoundRobin(members.size()));
-    members.sort(Comparator.comparingInt(member -> rank(member, checkBack)));
+    // If only some members may know the answer, each transaction must reach all of them. Start with
+    // the newest member, which is most likely the restarted sender.
+    Collections.rotate(
+        members,
+        matches.containsValue(Match.UNCERTAIN)
+            ? checkBack.attempt()
+            : idGenerator.nextRoundRobin(members.size()));
+    members.sort(
+        Comparator.comparing(
+                (ClientEndpoint it) -> checkBack.avoidClientId().equals(Optional.of(it.clientId())))
+            .thenComparing(it -> matches.getOrDefault(it, Match.UNCERTAIN)));
     return members;
-  }
-
-  private static int rank(ClientEndpoint member, CheckRequest checkBack) {
-    if (checkBack.avoidClientId().isPresent()
-        && checkBack.avoidClientId().get().equals(member.clientId())) {
-      return 2;
-    }
-    return member.clientId().equals(checkBack.preferredClientId()) ? 0 : 1;
   }
 
   /**

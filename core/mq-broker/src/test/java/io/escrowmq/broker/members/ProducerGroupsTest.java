@@ -7,6 +7,7 @@ import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.operating.StoredAuthority;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.settings.SecuritySettings;
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.ServerPush.CheckTransaction;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.QueueId;
@@ -120,6 +121,18 @@ final class ProducerGroupsTest {
         .isEqualTo(new CheckSendResult.Busy());
   }
 
+  @Test
+  void theRestartedSenderIsAskedFirstAndAnotherUserNever() {
+    String sender = new GrouplessProducer("cards", "gone").senderId();
+    join(first.producingAs(new GrouplessProducer("loans", "c1")), "c1");
+    assertThat(ask(sender, Optional.empty())).isEqualTo(new CheckSendResult.NotWritten());
+
+    join(second.producingAs(new GrouplessProducer("cards", "c2")), "c2");
+    join(new FakeConnection("third").producingAs(new GrouplessProducer("cards", "c3")), "c3");
+    assertThat(ask(sender, Optional.empty())).isEqualTo(new CheckSendResult.Written("c3"));
+    assertThat(ask(sender, Optional.of("c3"))).isEqualTo(new CheckSendResult.Written("c2"));
+  }
+
   private void join(FakeConnection connection, String clientId) {
     groups.join(new ClientEndpoint(connection, clientId), GROUP);
   }
@@ -141,7 +154,8 @@ final class ProducerGroupsTest {
                 SampleMessages.message(new QueueId("t", 0), "half"),
                 1,
                 sender,
-                avoid))
+                avoid,
+                time.nowMs()))
         .toCompletableFuture()
         .join();
   }

@@ -1,6 +1,7 @@
 package io.escrowmq.node.names;
 
 import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.security.Caller;
 import java.net.InetSocketAddress;
@@ -65,5 +66,10 @@ record NamedConnection(ClientConnection connection, QueueNumberMapping queueNumb
               queueNumberMapping.toExternal(reset.offsets()),
               reset.elsewhere());
     };
+  }
+
+  @Override
+  public Optional<GrouplessProducer> grouplessProducer() {
+    return connection.grouplessProducer();
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.protocol.grpc;
 
 import io.escrowmq.protocol.net.PollingConsumer;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.Routes;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
@@ -54,5 +55,9 @@ record GrpcCaller(
         description,
         user,
         () -> waiter.isOpen() && memory.hasRoomToRespond(0));
+  }
+
+  GrouplessProducer asProducer() {
+    return GrouplessProducer.ofIdentity(decider());
   }
 }

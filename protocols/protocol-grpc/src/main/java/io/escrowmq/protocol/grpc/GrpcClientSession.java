@@ -7,6 +7,7 @@ import io.escrowmq.protocol.grpc.v2.TelemetryCommand;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.protocol.net.TrafficMetrics;
 import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.security.Caller;
@@ -114,6 +115,11 @@ final class GrpcClientSession implements ClientConnection {
   @Override
   public Optional<Caller> caller() {
     return caller.user();
+  }
+
+  @Override
+  public Optional<GrouplessProducer> grouplessProducer() {
+    return Optional.of(caller.asProducer());
   }
 
   /**

@@ -49,8 +49,10 @@ final class GrpcMessageDecoder {
     addTraceContext(properties, system.getTraceContext());
     put(properties, SystemPropertyNames.BORN_HOST, system.getBornHost());
     long bornMs = system.hasBornTimestamp() ? ProtobufTimes.ms(system.getBornTimestamp()) : 0;
+    String sender =
+        type == MessageType.TRANSACTION ? from.asProducer().senderId() : from.clientId();
     return new SendRequestBuilder(topic)
-        .sender(topic, from.clientId(), from.address(), bornMs)
+        .sender(topic, sender, from.address(), bornMs)
         .contents(MessageProperties.format(properties), bodies.decode(message))
         .build();
   }

@@ -191,7 +191,13 @@ final class SendCalls {
   private static Status status(EndTransactionRequest call, Ended ended) {
     String transaction = "the transaction of message " + call.getMessageId();
     return switch (ended) {
-      case Ended.Decided _, Ended.StillOpen _ -> GrpcStatuses.OK;
+      case Ended.Decided _ -> GrpcStatuses.OK;
+      case Ended.StillOpen _ ->
+          GrpcStatuses.status(
+              Code.PRECONDITION_FAILED,
+              transaction
+                  + " stays open: another client began it, possibly of another service. Give each"
+                  + " service its own user, or decide the transaction with ./mq tx");
       case Ended.Conflict conflict ->
           GrpcStatuses.status(
               Code.PRECONDITION_FAILED,

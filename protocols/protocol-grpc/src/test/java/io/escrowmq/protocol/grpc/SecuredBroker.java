@@ -76,12 +76,16 @@ final class SecuredBroker {
 
   /** A client that signs its calls. */
   WireClient client(String user, String secret) throws Exception {
+    return client(user, secret, "c");
+  }
+
+  WireClient client(String user, String secret, String clientId) throws Exception {
     Mac mac = Mac.getInstance("HmacSHA1");
     mac.init(new SecretKeySpec(secret.getBytes(UTF_8), "HmacSHA1"));
     String signature = HexFormat.of().withUpperCase().formatHex(mac.doFinal(TIME.getBytes(UTF_8)));
     return new WireClient(
         fixture.port(),
-        "c",
+        clientId,
         Map.of(
             "x-mq-date-time",
             TIME,

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.http.api.TraceHeaders;
+import io.escrowmq.protocol.http.alibaba.AlibabaProducer;
 import io.escrowmq.protocol.http.alibaba.AlibabaSendRequest;
 import io.escrowmq.protocol.http.alibaba.ReceiptFault;
 import io.escrowmq.protocol.http.alibaba.SignedLogin;
@@ -132,14 +133,13 @@ final class AlibabaRoutes {
 
   private CompletionStage<RouteResponse> pollHalfMessages(
       RoutedRequest request, int maxMessages, Duration wait) {
-
+    AlibabaProducer producer = producerOf(request);
     CompletableFuture<RouteResponse> response = new CompletableFuture<>();
     receiveRoutes.registerLongPoll(response, responses);
     HttpCaller caller = request.caller().whileOpen(() -> !response.isDone());
     var _ =
         CompletableFuture.supplyAsync(
-                () -> halfMessages.await(caller, request.pathVariable("topic"), maxMessages, wait),
-                node.blocking())
+                () -> halfMessages.await(caller, producer, maxMessages, wait), node.blocking())
             .thenApply(found -> responses.half(found, caller.services().identity().name()))
             .whenComplete((given, failure) -> {
               if (given != null) {
@@ -172,6 +172,13 @@ final class AlibabaRoutes {
   private CompletionStage<List<ReceiptFault>> decide(
       RoutedRequest request, Decision decision, List<String> handles) {
     return completedFuture(
-        halfMessages.decide(request.caller(), request.pathVariable("topic"), decision, handles));
+        halfMessages.decide(request.caller(), producerOf(request), decision, handles));
+  }
+
+  private static AlibabaProducer producerOf(RoutedRequest request) {
+    return new AlibabaProducer(
+        request.pathVariable("topic"),
+        request.caller().userName(),
+        request.queryParameters().one("consumer").orElse(""));
   }
 }

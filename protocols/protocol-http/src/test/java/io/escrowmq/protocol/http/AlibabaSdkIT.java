@@ -12,6 +12,7 @@ import com.aliyun.mq.http.common.AckMessageException;
 import com.aliyun.mq.http.common.ServiceException;
 import com.aliyun.mq.http.model.Message;
 import com.aliyun.mq.http.model.TopicMessage;
+import io.escrowmq.spi.protocol.security.Action;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -148,6 +149,34 @@ final class AlibabaSdkIT {
     assertThat(client.getConsumer("transfers", "books").consumeMessage(16, AWAIT_TIMEOUT_SECONDS))
         .extracting(Message::getMessageBodyString)
         .containsExactly("committed");
+  }
+
+  @Test
+  void anotherServiceCannotDiscardAHalfMessage() {
+    MQTransProducer cards = client.getTransProducer("t", "cards");
+    MQTransProducer loans = client.getTransProducer("t", "loans");
+    assertThat(cards.consumeHalfMessage(16, 0)).isNull();
+    String orphan = half(cards, "orphan");
+
+    var _ = fixture.user("bob", Action.PUB);
+    MQClient bob =
+        new MQClient("http://127.0.0.1:" + fixture.address().getPort(), "bob", "secret-of-bob");
+    try {
+      MQTransProducer otherUser = bob.getTransProducer("t", "savings");
+      String marker = half(otherUser, "marker");
+      assertThat(otherUser.consumeHalfMessage(16, AWAIT_TIMEOUT_SECONDS))
+          .extracting(Message::getReceiptHandle)
+          .containsExactly(marker);
+    } finally {
+      bob.close();
+    }
+
+    assertThat(loans.consumeHalfMessage(16, AWAIT_TIMEOUT_SECONDS))
+        .extracting(Message::getReceiptHandle)
+        .containsExactly(orphan);
+    assertRefused(orphan, "TransactionStillOpen", () -> loans.rollback(orphan));
+    cards.rollback(orphan);
+    assertRefused(orphan, "TransactionConflict", () -> cards.commit(orphan));
   }
 
   @Test

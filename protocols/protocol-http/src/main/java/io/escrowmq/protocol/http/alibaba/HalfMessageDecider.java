@@ -8,16 +8,20 @@ import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.storage.HoldId;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Applies the decisions of producers on their half messages.
  *
- * @param topic the topic of the half messages
  * @param clientId the deciding client, for the audit record
  */
-public record HalfMessageDecider(TransactionServices transactions, String topic, String clientId) {
+public record HalfMessageDecider(
+    TransactionServices transactions,
+    HalfMessagePoller poller,
+    AlibabaProducer producer,
+    String clientId) {
 
   /**
    * Returns the handle of a newly sent half message, as the text of its {@code HoldId}, which is
@@ -43,13 +47,21 @@ public record HalfMessageDecider(TransactionServices transactions, String topic,
     if (transaction.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.of(ReceiptFault.unknown(handle)));
     }
-    String group = AlibabaSendRequest.producerGroup(topic);
+    Set<String> unanswered =
+        decision == Decision.ROLLBACK ? poller.recordRollback(handle, producer) : Set.of();
+    Decision effective = unanswered.isEmpty() ? decision : Decision.UNKNOWN;
+    String group = AlibabaSendRequest.producerGroup(producer.topic());
     return transactions
-        .end(new EndRequest(transaction.get(), group, clientId, "", decision, false, true))
-        .thenApply(ended -> fault(handle, ended));
+        .end(new EndRequest(transaction.get(), group, clientId, "", effective, false, true))
+        .thenApply(ended -> {
+          if (ended instanceof Ended.Decided) {
+            poller.forget(handle);
+          }
+          return fault(handle, ended, unanswered);
+        });
   }
 
-  private static Optional<ReceiptFault> fault(String handle, Ended ended) {
+  private static Optional<ReceiptFault> fault(String handle, Ended ended, Set<String> unanswered) {
     return switch (ended) {
       case Ended.Decided _ -> Optional.empty();
       case Ended.Conflict it ->
@@ -69,7 +81,13 @@ public record HalfMessageDecider(TransactionServices transactions, String topic,
                       + " decision is no longer retained."));
       case Ended.WrongGroup _ -> Optional.of(ReceiptFault.unknown(handle));
       case Ended.StillOpen _ ->
-          throw new IllegalStateException("the transaction is still open after a decision");
+          Optional.of(
+              new ReceiptFault(
+                  handle,
+                  "TransactionStillOpen",
+                  "The half message may belong to another service, and stays open until the groups "
+                      + unanswered
+                      + " have answered. Give each service its own user."));
     };
   }
 }

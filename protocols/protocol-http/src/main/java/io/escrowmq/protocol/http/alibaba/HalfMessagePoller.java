@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http.alibaba;
 
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.transactions.PullChecks;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
@@ -7,10 +8,12 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Serves undecided half messages to producers that poll for them. A message is first returned when
@@ -27,6 +30,7 @@ public final class HalfMessagePoller {
   private static final float LOAD_FACTOR = 0.75f;
 
   private final TimeSource time;
+  private final PollingGroups groups = new PollingGroups();
 
   /**
    * The leases by transaction handle. Beyond {@link #MAX_TRACKED} entries, the least recently used
@@ -42,7 +46,7 @@ public final class HalfMessagePoller {
         }
       };
 
-  private record CheckLease(int times, long firstMs, long endNanos) {}
+  private record CheckLease(int times, long firstMs, long endNanos, Set<String> rolledBackBy) {}
 
   /**
    * A half message that a producer must decide.
@@ -56,10 +60,9 @@ public final class HalfMessagePoller {
    * A producer's poll.
    *
    * @param checks the check-back operations of a caller that may decide the transactions
-   * @param topic the topic of the half messages
    * @param maxMessages the maximum number of messages
    */
-  public record PollRequest(PullChecks checks, String topic, int maxMessages) {}
+  public record PollRequest(PullChecks checks, AlibabaProducer producer, int maxMessages) {}
 
   /** Creates a poller without leases. */
   public HalfMessagePoller(TimeSource time) {
@@ -68,14 +71,17 @@ public final class HalfMessagePoller {
 
   /** Reserves and returns the half messages that are due. Blocks. */
   public List<DueHalfMessage> take(PollRequest pollRequest) {
-    String group = AlibabaSendRequest.producerGroup(pollRequest.topic());
+    synchronized (this) {
+      groups.onPoll(pollRequest.producer(), time.nanos());
+    }
+    String group = AlibabaSendRequest.producerGroup(pollRequest.producer().topic());
     List<DueHalfMessage> taken = new ArrayList<>();
     Optional<String> cursor = Optional.empty();
     do {
       TransactionDesk.Page page = pollRequest.checks().open(group, PAGE, cursor);
       for (TransactionEntry entry : page.entries()) {
         if (taken.size() < pollRequest.maxMessages()) {
-          take(pollRequest.checks(), group, entry).ifPresent(taken::add);
+          take(pollRequest, group, entry).ifPresent(taken::add);
         }
       }
       cursor = page.cursor();
@@ -83,34 +89,74 @@ public final class HalfMessagePoller {
     return taken;
   }
 
-  private Optional<DueHalfMessage> take(PullChecks checks, String group, TransactionEntry entry) {
+  private Optional<DueHalfMessage> take(PollRequest poll, String group, TransactionEntry entry) {
+    GrouplessProducer poller = new GrouplessProducer(poll.producer().user(), "");
     // The time of the next check-back never advances for these producers, because they have no
     // connection on which the broker could send a check-back. A message therefore stays due from
     // its first check-back time on.
-    boolean isDue = entry.open().filter(it -> it.nextCheckAtMs() <= time.nowMs()).isPresent();
-    Optional<CheckLease> checkLease = isDue ? next(entry.handle()) : Optional.empty();
+    boolean isDue =
+        entry
+            .open()
+            .filter(it -> it.nextCheckAtMs() <= time.nowMs())
+            .filter(it -> !GrouplessProducer.ofIdentity(it.sender()).hasOtherUserThan(poller))
+            .isPresent();
+    Optional<CheckLease> checkLease =
+        isDue ? next(entry.handle(), poll.producer()) : Optional.empty();
     return checkLease.flatMap(it ->
-        checks
+        poll.checks()
             .message(entry.handle(), group)
             .map(message -> new DueHalfMessage(entry.handle(), message, it.times(), it.firstMs())));
   }
 
   /**
    * Reserves the half message for one producer for {@code LEASE_DURATION}. Returns empty if an
-   * earlier reservation has not expired.
+   * earlier reservation has not expired, or if the group has answered and other groups have not.
    */
-  private synchronized Optional<CheckLease> next(String handle) {
+  private synchronized Optional<CheckLease> next(String handle, AlibabaProducer producer) {
     CheckLease last = leases.get(handle);
     long now = time.nanos();
-    if (last != null && last.endNanos() - now > 0) {
+    if (last != null
+        && (last.endNanos() - now > 0
+            || (last.rolledBackBy().contains(producer.group())
+                && !unanswered(last, producer).isEmpty()))) {
       return Optional.empty();
     }
     CheckLease next =
         new CheckLease(
             last == null ? 1 : last.times() + 1,
             last == null ? time.nowMs() : last.firstMs(),
-            now + LEASE_DURATION.toNanos());
+            now + LEASE_DURATION.toNanos(),
+            last == null ? new HashSet<>() : last.rolledBackBy());
     leases.put(handle, next);
     return Optional.of(next);
+  }
+
+  /**
+   * Records a group's rollback. A polled half message may belong to any group that polls, so it is
+   * discarded only when all these groups have answered with a rollback.
+   *
+   * @return the groups whose answers are missing; empty if the rollback can be applied
+   */
+  synchronized Set<String> recordRollback(String handle, AlibabaProducer producer) {
+    CheckLease lease = leases.get(handle);
+    if (lease == null) {
+      return Set.of();
+    }
+    Set<String> polling = groups.sharing(producer);
+    if (polling.contains(producer.group())) {
+      lease.rolledBackBy().add(producer.group());
+    }
+    return polling.size() > 1 ? unanswered(lease, producer) : Set.of();
+  }
+
+  private Set<String> unanswered(CheckLease lease, AlibabaProducer producer) {
+    Set<String> missing = groups.sharing(producer);
+    missing.removeAll(lease.rolledBackBy());
+    return missing;
+  }
+
+  /** Drops the state of a decided transaction. */
+  synchronized void forget(String handle) {
+    leases.remove(handle);
   }
 }

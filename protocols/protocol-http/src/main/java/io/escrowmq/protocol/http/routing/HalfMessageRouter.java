@@ -1,6 +1,7 @@
 package io.escrowmq.protocol.http.routing;
 
 import io.escrowmq.http.api.routing.ShardResults;
+import io.escrowmq.protocol.http.alibaba.AlibabaProducer;
 import io.escrowmq.protocol.http.alibaba.HalfMessagePoller.DueHalfMessage;
 import io.escrowmq.protocol.http.alibaba.ReceiptFault;
 import io.escrowmq.protocol.http.shard.HttpCaller;
@@ -35,21 +36,21 @@ public final class HalfMessageRouter {
 
   /** Returns the half messages that are due, or none after the timeout. */
   public List<DueHalfMessage> await(
-      HttpCaller caller, String topic, int maxMessages, Duration timeout) {
+      HttpCaller caller, AlibabaProducer producer, int maxMessages, Duration timeout) {
     long endNanos = time.nanos() + timeout.toNanos();
-    List<DueHalfMessage> due = poll(caller, topic, maxMessages);
+    List<DueHalfMessage> due = poll(caller, producer, maxMessages);
     while (due.isEmpty()
         && endNanos - time.nanos() > 0
         && time.sleep(POLL_INTERVAL)
         && caller.isOpen()) {
-      due = poll(caller, topic, maxMessages);
+      due = poll(caller, producer, maxMessages);
     }
     return due;
   }
 
-  private List<DueHalfMessage> poll(HttpCaller caller, String topic, int maxMessages) {
+  private List<DueHalfMessage> poll(HttpCaller caller, AlibabaProducer producer, int maxMessages) {
     int shards = Math.max(1, router.brokers().size());
-    int first = rotation.next(topic, shards);
+    int first = rotation.next(producer.topic(), shards);
     List<DueHalfMessage> due = new ArrayList<>();
     List<Throwable> failures = new ArrayList<>();
     for (int i = 0; i < shards && due.size() < maxMessages; i++) {
@@ -60,7 +61,7 @@ public final class HalfMessageRouter {
                     (first + i) % shards,
                     ShardOperations.POLL_HALF_MESSAGES,
                     caller,
-                    new ShardOperations.HalfMessagePoll(topic, maxMessages - due.size()))
+                    new ShardOperations.HalfMessagePoll(producer, maxMessages - due.size()))
                 .join());
       } catch (CompletionException e) {
         failures.add(e);
@@ -75,13 +76,13 @@ public final class HalfMessageRouter {
   /** Applies the same decision to all handles, and returns the faults. */
   public List<ReceiptFault> decide(
       HttpCaller caller,
-      String topic,
+      AlibabaProducer producer,
       TransactionServices.Decision decision,
       List<String> handles) {
     List<CompletableFuture<List<ReceiptFault>>> faults =
         handles.stream()
             .map(handle ->
-                decide(caller, new ShardOperations.HalfMessageDecision(topic, decision, handle)))
+                decide(caller, new ShardOperations.HalfMessageDecision(producer, decision, handle)))
             .toList();
     return faults.stream().map(ShardResults::await).flatMap(List::stream).toList();
   }

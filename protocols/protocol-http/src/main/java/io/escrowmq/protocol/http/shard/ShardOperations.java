@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.http.api.TransactionHandlers;
 import io.escrowmq.http.api.routing.TransactionCall;
+import io.escrowmq.protocol.http.alibaba.AlibabaProducer;
 import io.escrowmq.protocol.http.alibaba.HalfMessageDecider;
 import io.escrowmq.protocol.http.alibaba.HalfMessagePoller;
 import io.escrowmq.protocol.http.alibaba.HalfMessagePoller.DueHalfMessage;
@@ -117,9 +118,12 @@ public final class ShardOperations {
           Mode.BLOCKING,
           json(HalfMessageDecision.class),
           _ -> json(ReceiptFault.class).list(),
-          (_, caller, it) ->
+          (shard, caller, it) ->
               new HalfMessageDecider(
-                      caller.services().sending().transactions(), it.topic(), caller.identity())
+                      caller.services().sending().transactions(),
+                      shard.halfMessages(),
+                      it.producer(),
+                      caller.identity())
                   .decide(it.decision(), it.handle())
                   .thenApply(fault -> fault.stream().toList()));
 
@@ -183,11 +187,11 @@ public final class ShardOperations {
   public record HorizonQuery(String group, Set<String> topics) {}
 
   /** The poll of an Alibaba producer. */
-  public record HalfMessagePoll(String topic, int maxMessages) {}
+  public record HalfMessagePoll(AlibabaProducer producer, int maxMessages) {}
 
   /** The decision of an Alibaba producer. */
   public record HalfMessageDecision(
-      String topic, TransactionServices.Decision decision, String handle) {}
+      AlibabaProducer producer, TransactionServices.Decision decision, String handle) {}
 
   /** Returns the operation with the code, if this release has one. */
   public static Optional<ShardOperation<?, ?>> find(int code) {
@@ -216,14 +220,17 @@ public final class ShardOperations {
       ShardEndpoint shard, HttpCaller caller, HalfMessagePoll poll) {
     // Without this check, an unauthorized caller would poll forever, because transactions that the
     // caller may not decide are filtered out.
-    caller.services().authority().require(new Need(Resource.topic(poll.topic()), Action.PUB));
+    caller
+        .services()
+        .authority()
+        .require(new Need(Resource.topic(poll.producer().topic()), Action.PUB));
     return completedFuture(
         shard
             .halfMessages()
             .take(
                 new HalfMessagePoller.PollRequest(
                     caller.services().operations().transactionAdmin().pullChecks(),
-                    poll.topic(),
+                    poll.producer(),
                     poll.maxMessages())));
   }
 }
