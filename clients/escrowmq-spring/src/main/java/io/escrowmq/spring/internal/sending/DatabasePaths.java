@@ -40,7 +40,8 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   static final String NO_JOURNAL =
       "messages cannot join transactions: the database has neither the function"
           + " escrowmq_send nor the table escrow_tx. Create one of them (docs/spring-tables.md),"
-          + " or set escrowmq.client.create-tables=always";
+          + " or set escrowmq.client.create-tables=always. The recommended mode,"
+          + " escrowmq.client.transactions=outbox, needs its own tables instead";
 
   private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(10);
   private static final long CHECK_WAIT_MS = 1_000;
