@@ -303,6 +303,7 @@ interface GroupSettings {
   retryDelaysMs: number[];
   keepUnfinished?: boolean;
   deadLetterRetention?: string;
+  startFrom?: string;
   ordered: boolean;
 }
 

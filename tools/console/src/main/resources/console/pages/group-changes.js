@@ -130,25 +130,32 @@ function delayText(ms) {
 }
 
 /** @param {{name: string, settings: GroupSettings, close: () => void}} props */
-export function EditRetries({name, settings, close}) {
+export function EditSettings({name, settings, close}) {
   const [before] = useState(settings.retryDelaysMs.map(delayText).join(', '));
   const [retries, setRetries] = useState(String(settings.maxRetries));
   const [delays, setDelays] = useState(before);
   const [keepUnfinished, setKeepUnfinished] = useState(/** @type {boolean | undefined} */ (undefined));
   const [retention, setRetention] = useState(/** @type {string | undefined} */ (undefined));
   const [confirm, setConfirm] = useState(/** @type {true | undefined} */ (undefined));
+  const [ordered, setOrdered] = useState(/** @type {boolean | undefined} */ (undefined));
+  const [start, setStart] = useState(/** @type {string | undefined} */ (undefined));
+  const startFrom = start === '' ? 'default' : start;
   const deadLetterRetention = retention === '' ? 'default' : retention;
   const [reason, setReason] = useState('');
   const retryDelays = delays === before ? undefined : delays.split(',').map((it) => it.trim()).filter(Boolean);
   const options = {
     'max-retries': retries || 'N',
     'retry-delays': retryDelays && (retryDelays.join(',') || 'default'),
+    ordered: ordered?.toString(),
+    'start-from': startFrom,
     'keep-unfinished': keepUnfinished?.toString(),
     'dead-letter-retention': deadLetterRetention,
     reason: reason || undefined,
   };
   const run = async () => {
-    const body = {maxRetries: Number(retries), retryDelays, keepUnfinished, deadLetterRetention, confirm, reason: options.reason};
+    const body = {
+      maxRetries: Number(retries), retryDelays, ordered, startFrom, keepUnfinished, deadLetterRetention, confirm, reason: options.reason,
+    };
     try {
       await request('PUT', path('groups', name), {body});
     } catch (error) {
@@ -166,6 +173,9 @@ export function EditRetries({name, settings, close}) {
     <${Field} label=${t('group.delays')} name="retry-delays" value=${delays} onChange=${setDelays}
       placeholder="10s, 1m, 1h" hint=${t('group.delays.hint')} />
     <p>${t('group.edit.clients')}</p>
+    <${Check} label=${t('group.ordered')} name="ordered" checked=${ordered ?? settings.ordered} onChange=${setOrdered} />
+    <${Field} label=${t('group.start')} name="start-from" value=${start ?? settings.startFrom ?? ''} onChange=${setStart}
+      hint=${t('group.start.hint')} />
     <${Check} label=${t('group.keep')} name="keep-unfinished" checked=${keepUnfinished ?? settings.keepUnfinished}
       onChange=${setKeepUnfinished} />
     ${settings.keepUnfinished && keepUnfinished === false && html`<p class="callout">${t('group.keep.off')}</p>`}

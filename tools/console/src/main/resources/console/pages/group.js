@@ -10,7 +10,7 @@ import {HistoryCharts} from '../parts/history.js';
 import {Why} from '../parts/lag.js';
 import {Empty, Problem} from '../parts/problem.js';
 import {table} from '../parts/table.js';
-import {DeleteGroup, EditRetries, PauseGroup, ResetOffsets, SkipMessage} from './group-changes.js';
+import {DeleteGroup, EditSettings, PauseGroup, ResetOffsets, SkipMessage} from './group-changes.js';
 import {GroupQueues, RETRIES_OF} from './group-queues.js';
 
 const LOOK_EVERY_MS = 3000;
@@ -68,7 +68,7 @@ export function GroupDetails({name, changed}) {
     <${Members} group=${data} />
     <${HistoryCharts} group=${name} />
     ${['pause', 'resume'].includes(dialog) && html`<${PauseGroup} name=${name} verb=${dialog} close=${close} />`}
-    ${dialog === 'retries' && data.settings && html`<${EditRetries} name=${name} settings=${data.settings} close=${close} />`}
+    ${dialog === 'retries' && data.settings && html`<${EditSettings} name=${name} settings=${data.settings} close=${close} />`}
     ${dialog === 'reset' && html`<${ResetOffsets} group=${data} close=${close} />`}
     ${skipped && html`<${SkipMessage} name=${name} blocked=${skipped} close=${close} />`}
     ${dialog === 'delete' && html`<${DeleteGroup} group=${data} close=${close} />`}`;

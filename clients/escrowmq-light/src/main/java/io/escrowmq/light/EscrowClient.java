@@ -246,7 +246,7 @@ public final class EscrowClient implements AutoCloseable {
       case ProtocolCodes.PUSH_REPLY ->
           clientContext
               .replyCorrelator()
-              .onReply(new Received.Origin(clientContext, broker), request);
+              .onReply(new Received.Origin(clientContext, broker, false), request);
       case ProtocolCodes.CHECK_TRANSACTION -> checkBackDispatcher.dispatch(broker, request);
       case ProtocolCodes.MEMBERS_CHANGED ->
           notifyRebalancer(request.field("consumerGroup"), request);

@@ -3,6 +3,7 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.FailureSummary;
 import io.escrowmq.light.internal.FetchedBatch;
+import io.escrowmq.light.internal.GroupDefaults;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.light.internal.ListenerThreadFactory;
@@ -51,7 +52,7 @@ final class ListenerPool {
   private static final int MIN_BULK_SIZE = 16;
 
   private final ClientContext clientContext;
-  private final Listening listening;
+
   private final BatchListener batchListener;
   private final PrefetchLimiter prefetchLimiter;
   private final ThreadPoolExecutor threads;
@@ -60,6 +61,8 @@ final class ListenerPool {
   private final Queue<ListenerJob> backingOff = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unsettled = new AtomicInteger();
   private final Runnable onCapacity;
+  private volatile Listening listening;
+  private boolean joined;
   private volatile State state = State.OPEN;
 
   private enum State {
@@ -121,6 +124,15 @@ final class ListenerPool {
 
   Listening listening() {
     return listening;
+  }
+
+  /** Adopts the group's settings once, before the first fetch. */
+  synchronized void onHeartbeat(InboundFrame response) {
+    if (!joined) {
+      joined = true;
+      listening = listening.withDefaults(GroupDefaults.of(response));
+      prefetchLimiter.setOrdered(listening.isOrdered());
+    }
   }
 
   ProgressGate gate() {
@@ -293,7 +305,8 @@ final class ListenerPool {
   }
 
   Received received(InFlightMessage inFlightMessage, int localFailures) {
-    Received.Origin origin = new Received.Origin(clientContext, inFlightMessage.broker());
+    Received.Origin origin =
+        new Received.Origin(clientContext, inFlightMessage.broker(), listening.isOrdered());
     return received(inFlightMessage.message(), origin, localFailures);
   }
 

@@ -2,6 +2,7 @@ package io.escrowmq.light;
 
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.DelayLevels;
+import io.escrowmq.light.internal.GroupDefaults;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.SubscriptionFilter;
 import java.time.Duration;
@@ -15,7 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * The settings of a subscription: topics, filters and consumption mode. Immutable: each method
- * returns a new instance. A new group starts at the oldest message of the topic.
+ * returns a new instance. The group's settings on the broker apply where a subscription states
+ * none. By default, a new group starts at the oldest message of the topic.
  */
 public final class Listening {
 
@@ -259,6 +261,24 @@ public final class Listening {
 
   private Listening with(FailurePolicy others) {
     return new Listening(consumerGroupSpec, ordered, threads, lease, others);
+  }
+
+  /**
+   * Fills in the group's settings. Only ordered consumption needs them, because it retries locally.
+   * A subscription that the group makes ordered keeps the group's attempt limit.
+   */
+  Listening withDefaults(GroupDefaults group) {
+    if (isBroadcast() || !(ordered || group.ordered())) {
+      return this;
+    }
+    return ordered()
+        .with(
+            new FailurePolicy(
+                failurePolicy.backoffs().isEmpty() ? group.backoffs() : failurePolicy.backoffs(),
+                ordered || failurePolicy.attempts().isPresent()
+                    ? failurePolicy.attempts()
+                    : group.attempts(),
+                failurePolicy.handler()));
   }
 
   private static Duration checkRange(Duration min, String name, Duration time) {

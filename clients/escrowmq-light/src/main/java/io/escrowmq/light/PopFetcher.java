@@ -101,12 +101,13 @@ final class PopFetcher {
       idle.set(true);
       resume(); // capacity may have become available in the meantime
     } else if (clientContext.clock().nanos() - nextHeartbeatNanos >= 0) {
-      // The heartbeat makes the client visible to operators as a group member. Pops do not require
-      // it.
+      // The heartbeat makes the client visible to operators as a group member, and returns the
+      // group's settings.
       send(
           listening.consumerGroupSpec().heartbeat(clientContext.clientId()),
           Set.of(),
           response -> {
+            listenerPool.onHeartbeat(response);
             nextHeartbeatNanos =
                 clientContext.clock().nanos() + BrokerRegistry.HEARTBEAT_INTERVAL_NANOS;
             next();
@@ -118,7 +119,7 @@ final class PopFetcher {
 
   private OutboundRequest withOrderFields(OutboundRequest request) {
     // With the attempt id, a retried ordered pop whose response was lost returns the same messages.
-    return listening.isOrdered()
+    return listenerPool.listening().isOrdered()
         ? request.with("order", true).with("attemptId", clientContext.idGenerator().next())
         : request.with("order", false);
   }

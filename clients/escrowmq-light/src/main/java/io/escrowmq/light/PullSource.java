@@ -1,6 +1,7 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.QueueName;
 import java.util.List;
 import java.util.Map;
@@ -168,6 +169,11 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
     return queueRebalancer
         .lastFailure()
         .or(() -> readers.values().stream().flatMap(it -> it.lastFailure().stream()).findFirst());
+  }
+
+  @Override
+  public void onHeartbeat(InboundFrame response) {
+    listenerPool.onHeartbeat(response);
   }
 
   @Override

@@ -311,7 +311,7 @@ final class QueueReader {
     private final List<MessageView> messages;
     private final QueueOffsetTracker.Fetch fetch;
     private final Received.Origin origin =
-        new Received.Origin(clientContext, queueOwnership.broker());
+        new Received.Origin(clientContext, queueOwnership.broker(), isOrdered());
 
     Pull(List<MessageView> messages, QueueOffsetTracker.Fetch fetch) {
       this.messages = messages;

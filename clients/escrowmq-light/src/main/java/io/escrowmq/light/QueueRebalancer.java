@@ -71,6 +71,9 @@ final class QueueRebalancer {
 
   /** Receives assignments and offset resets. Must not block. */
   interface RebalanceListener {
+    /** Receives the response to each heartbeat, before the assignment that follows. */
+    default void onHeartbeat(InboundFrame response) {}
+
     /** Called after each rebalance for each topic whose route lookup has completed. */
     void onAssigned(String topic, List<QueueName> all, List<QueueName> mine);
 
@@ -215,7 +218,11 @@ final class QueueRebalancer {
   private CompletableFuture<ServerChannel> register(ServerChannel broker) {
     ClientTcpConnection before = broker.readyConnection();
     CompletableFuture<InboundFrame> response =
-        send(broker, consumerGroupSpec.heartbeat(clientContext.clientId()));
+        send(broker, consumerGroupSpec.heartbeat(clientContext.clientId()))
+            .thenApply(answer -> {
+              rebalanceListener.onHeartbeat(answer);
+              return answer;
+            });
     for (SubscriptionFilter subscriptionFilter : consumerGroupSpec.subscriptionFilters()) {
       if (subscriptionFilter.isSql() && !registeredConnections.containsKey(broker)) {
         response =

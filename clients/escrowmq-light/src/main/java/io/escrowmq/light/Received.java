@@ -24,8 +24,11 @@ public final class Received {
   private final int attempt;
   private final @Nullable Origin origin;
 
-  /** The client that received the message, and the broker that delivered it. */
-  record Origin(ClientContext clientContext, ServerChannel broker) {}
+  /**
+   * The client that received the message, the broker that delivered it, and whether the
+   * subscription is ordered.
+   */
+  record Origin(ClientContext clientContext, ServerChannel broker, boolean ordered) {}
 
   Received(MessageView message, String topic, int attempt, @Nullable Origin origin) {
     this.message = message;
@@ -54,6 +57,10 @@ public final class Received {
 
   Optional<String> broker() {
     return Optional.ofNullable(origin).map(it -> it.broker().name());
+  }
+
+  boolean isOrdered() {
+    return origin != null && origin.ordered();
   }
 
   Origin origin() {

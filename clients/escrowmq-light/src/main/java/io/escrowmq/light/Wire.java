@@ -103,6 +103,11 @@ public final class Wire {
     return message.stored();
   }
 
+  /** Whether the subscription or its group requires the message to be processed in order. */
+  public static boolean isOrdered(Received message) {
+    return message.isOrdered();
+  }
+
   /** Returns the name of the delivering broker, or empty if the message was created for a test. */
   public static Optional<String> broker(Received message) {
     return message.broker();

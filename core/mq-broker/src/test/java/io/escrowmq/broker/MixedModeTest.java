@@ -278,7 +278,8 @@ final class MixedModeTest {
             Heartbeat.ConsumeFrom.FIRST_OFFSET,
             Set.of(new Subscription("t", Subscription.TAG, Subscription.ALL, 1)),
             false,
-            pops);
+            pops,
+            false);
     fixture
         .broker
         .groups()

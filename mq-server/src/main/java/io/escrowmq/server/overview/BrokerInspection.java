@@ -313,6 +313,7 @@ public final class BrokerInspection {
           .forEach(it -> reportLag(it, lags));
     }
     new GroupRetentionInspection(broker, this).inspect(groups, lags, nowMs);
+    new GroupStartInspection(this).inspect(groups, lags);
     return laggingGroups.size();
   }
 

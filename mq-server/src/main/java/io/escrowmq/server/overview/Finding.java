@@ -208,6 +208,8 @@ public record Finding(
      * or a server of an earlier release ignores a group's retention.
      */
     GROUP_NOT_KEEPING(Severity.LOOK),
+    /** A group without a start position has started behind messages that are still stored. */
+    GROUP_SKIPPED_BACKLOG(Severity.LOOK),
     /** A compacted topic has a key in more than one queue, and keeps the key's old value. */
     COMPACTION_KEYS_SPLIT(Severity.ACT),
     /**

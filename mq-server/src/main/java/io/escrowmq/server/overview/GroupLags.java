@@ -59,7 +59,10 @@ public final class GroupLags {
   }
 
   private GroupLags(BrokerServices broker, List<GroupStatus> all) {
-    this(broker, group -> new GroupStatus(group, Optional.empty(), false, 0, List.of(), List.of()));
+    this(
+        broker,
+        group ->
+            new GroupStatus(group, Optional.empty(), false, 0, List.of(), List.of(), Map.of()));
     all.forEach(status -> statuses.put(status.group(), status));
   }
 

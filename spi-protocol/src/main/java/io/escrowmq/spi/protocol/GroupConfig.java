@@ -1,15 +1,18 @@
 package io.escrowmq.spi.protocol;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * The configuration of a consumer group.
  *
  * @param consumes if false, the group's pulls are rejected
  * @param broadcasts if false, members in broadcast mode are rejected
- * @param ordered whether members consume each queue in order; enforced for HTTP consumers, and
- *     reported to other clients
+ * @param ordered whether members consume each queue in order; applies to consumers that do not
+ *     choose themselves
  * @param notifies whether members are notified of membership changes immediately; otherwise they
  *     notice at their next rebalance, every 20 s
  * @param retryQueues the number of queues of the retry topic
@@ -33,6 +36,9 @@ public record GroupConfig(
     Map<String, String> others,
     RetryPolicy retryPolicy) {
 
+  /** An exponential policy reaches its maximum within this number of retries. */
+  private static final int MAX_DOUBLINGS = 64;
+
   public GroupConfig {
     attributes = Map.copyOf(attributes);
     others = Map.copyOf(others);
@@ -53,6 +59,20 @@ public record GroupConfig(
         all,
         others,
         retryPolicy);
+  }
+
+  /** Returns the delays of the retries, of which the last repeats; empty for the delay levels. */
+  public List<Long> retryDelaysMs() {
+    int retries =
+        retryPolicy instanceof RetryPolicy.Customized listed
+            ? listed.delaysMs().size()
+            : MAX_DOUBLINGS;
+    List<Long> delays = new ArrayList<>();
+    IntStream.range(0, retries).forEach(retry -> retryPolicy.delayMs(retry).ifPresent(delays::add));
+    while (delays.size() > 1 && delays.getLast().equals(delays.get(delays.size() - 2))) {
+      delays.removeLast();
+    }
+    return delays;
   }
 
   /** Returns the configuration of a group without restrictions. */

@@ -41,6 +41,8 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
    * @param keepsUnfinished whether a group that this member creates keeps its unfinished messages
    *     beyond the store's retention; an existing group does not change
    * @param pops whether the member consumes only by POP, and so takes no queues in a rebalance
+   * @param groupDefaults whether the member follows the group's settings; {@code from} then applies
+   *     only to a group without a start position
    */
   public record Consumer(
       String group,
@@ -49,7 +51,8 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
       ConsumeFrom from,
       Set<Subscription> subscriptions,
       boolean keepsUnfinished,
-      boolean pops) {
+      boolean pops,
+      boolean groupDefaults) {
 
     public Consumer {
       subscriptions = Set.copyOf(subscriptions);
@@ -63,7 +66,7 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
         ConsumeFrom from,
         Set<Subscription> subscriptions,
         boolean keepsUnfinished) {
-      this(group, type, model, from, subscriptions, keepsUnfinished, false);
+      this(group, type, model, from, subscriptions, keepsUnfinished, false, false);
     }
 
     /** Creates a membership that accepts the store's retention. */
@@ -73,7 +76,7 @@ public record Heartbeat(String clientId, Set<String> producerGroups, List<Consum
         MessageModel model,
         ConsumeFrom from,
         Set<Subscription> subscriptions) {
-      this(group, type, model, from, subscriptions, false);
+      this(group, type, model, from, subscriptions, false, false, false);
     }
   }
 }

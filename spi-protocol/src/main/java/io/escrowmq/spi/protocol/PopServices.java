@@ -36,8 +36,9 @@ public interface PopServices {
       String consumerGroup, Delivery delivery, long invisibleMs);
 
   /**
-   * Like {@link #changeInvisible}, for a message on which the consumer has failed. After the
-   * group's last attempt, one write ends the lease and stores a dead letter with the failure.
+   * Like {@link #changeInvisible}, for a message on which the consumer has failed. With a time of 0
+   * and {@link RetryPolicy#LEVELS}, the broker's delay levels apply. After the group's last
+   * attempt, one write ends the lease and stores a dead letter with the failure.
    */
   default CompletionStage<Changed> reportFailure(
       String consumerGroup, Delivery delivery, long invisibleMs, ConsumerFailure failure) {

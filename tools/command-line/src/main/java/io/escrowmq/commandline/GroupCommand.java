@@ -35,10 +35,10 @@ final class GroupCommand extends ParentCommand {
   @Command(name = "create", description = "Creates a group; exit code 4 if it exists.")
   int create(
       @Mixin AdminApiClient api,
-      @Mixin Retention retention,
+      @Mixin Settings settings,
       @Parameters(paramLabel = "GROUP") String group) {
     Map<String, Object> body = RestFields.of("name", group);
-    body.putAll(retention.fields());
+    body.putAll(settings.fields());
     JsonNode answer = api.send("POST", "/api/v1/groups", body);
     return api.print(answer, "created " + group);
   }
@@ -53,7 +53,7 @@ final class GroupCommand extends ParentCommand {
     return api.print(answer, out -> GroupReport.printDetails(answer, out));
   }
 
-  static class Retention {
+  static final class Settings {
     @Option(
         names = "--keep-unfinished",
         arity = "0..1",
@@ -70,13 +70,6 @@ final class GroupCommand extends ParentCommand {
             "Keep dead letters at least this long: hours or days such as 90d, 'forever' or 'default'")
     @Nullable String deadLetterRetention;
 
-    Map<String, Object> fields() {
-      return RestFields.of(
-          "keepUnfinished", keepUnfinished, "deadLetterRetention", deadLetterRetention);
-    }
-  }
-
-  static final class Settings extends Retention {
     @Option(
         names = "--max-retries",
         paramLabel = "N",
@@ -95,7 +88,8 @@ final class GroupCommand extends ParentCommand {
         names = "--ordered",
         arity = "1",
         paramLabel = "true|false",
-        description = "Whether gRPC and HTTP consumers receive each queue in order")
+        description =
+            "Whether consumers receive each queue in order. RocketMQ's remoting clients need an orderly listener")
     @Nullable Boolean ordered;
 
     @Option(
@@ -103,6 +97,31 @@ final class GroupCommand extends ParentCommand {
         paramLabel = "PERCENT",
         description = "The share of pops that read a priority topic by priority")
     @Nullable Integer priorityFactor;
+
+    @Option(
+        names = "--start-from",
+        paramLabel = "POSITION",
+        description =
+            "Where the group starts in a topic that it has not read: 'earliest', 'latest' (messages from now on), a time such as 2026-12-01T00:00:00Z, or 'default'")
+    @Nullable String startFrom;
+
+    Map<String, Object> fields() {
+      return RestFields.of(
+          "maxRetries",
+          maxRetries,
+          "retryDelays",
+          List.of("default").equals(retryDelays) ? List.of() : retryDelays,
+          "ordered",
+          ordered,
+          "priorityFactor",
+          priorityFactor,
+          "startFrom",
+          startFrom,
+          "keepUnfinished",
+          keepUnfinished,
+          "deadLetterRetention",
+          deadLetterRetention);
+    }
   }
 
   static final class Reason {
@@ -122,27 +141,14 @@ final class GroupCommand extends ParentCommand {
       @Mixin ConfirmationOption confirmation,
       @Parameters(paramLabel = "GROUP") String group,
       @ArgGroup(exclusive = false, multiplicity = "1") Settings settings) {
-    List<String> delays =
-        List.of("default").equals(settings.retryDelays) ? List.of() : settings.retryDelays;
-    Map<String, Object> body =
-        RestFields.of(
-            "maxRetries",
-            settings.maxRetries,
-            "retryDelays",
-            delays,
-            "ordered",
-            settings.ordered,
-            "priorityFactor",
-            settings.priorityFactor,
-            "reason",
-            reason.text);
+    Map<String, Object> body = RestFields.of("reason", reason.text);
     body.putAll(settings.fields());
     JsonNode answer = sendUpdate(api, confirmation, group, body);
     return api.print(
         answer,
         out -> {
           out.println("updated " + group + ": " + GroupReport.settings(answer));
-          if (settings.maxRetries != null || delays != null) {
+          if (settings.maxRetries != null || settings.retryDelays != null) {
             out.println(CLIENT_PRECEDENCE);
           }
         });

@@ -104,7 +104,8 @@ public record ConsumerGroupSpec(
         .withBody(
             """
             {"clientID":%s,"producerDataSet":[],"consumerDataSet":[{"groupName":%s,"consumeType":"%s",\
-            "messageModel":"%s","consumeFromWhere":"%s","subscriptionDataSet":%s%s}]}\
+            "messageModel":"%s","consumeFromWhere":"%s","groupDefaults":true,\
+            "subscriptionDataSet":%s%s}]}\
             """
                 .formatted(
                     JsonElement.quote(clientId),

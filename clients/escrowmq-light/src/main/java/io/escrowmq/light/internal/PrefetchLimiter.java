@@ -54,7 +54,7 @@ public final class PrefetchLimiter {
   private static final int SMOOTHING_DIVISOR = 8;
 
   private final boolean pulls;
-  private final boolean ordered;
+  private volatile boolean ordered;
   private final int threads;
   private final int batch;
   private final AtomicInteger messages = new AtomicInteger();
@@ -82,6 +82,10 @@ public final class PrefetchLimiter {
     this.ordered = ordered;
     this.threads = threads;
     this.batch = batch;
+  }
+
+  public void setOrdered(boolean inOrder) {
+    ordered = inOrder;
   }
 
   /** Returns the number of messages to fetch next, or 0 for none. */

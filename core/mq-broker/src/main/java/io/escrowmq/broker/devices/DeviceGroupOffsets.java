@@ -3,6 +3,7 @@ package io.escrowmq.broker.devices;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.spi.protocol.devices.DeviceGroups;
 import io.escrowmq.spi.protocol.devices.DeviceLog;
@@ -39,6 +40,9 @@ final class DeviceGroupOffsets implements DeviceGroups {
   @Override
   public synchronized boolean startAtEnd(String group, List<String> topics) {
     TopicNames.checkGroup(group);
+    if (GroupStartPosition.of(groups.stored(group)).isPresent()) {
+      return true; // the first pop starts the group at its own position
+    }
     List<QueueId> queues =
         topics.stream()
             .flatMap(topic ->

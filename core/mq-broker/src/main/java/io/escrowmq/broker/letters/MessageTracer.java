@@ -304,7 +304,7 @@ final class MessageTracer {
 
   private Course byEvidence(String group, Message message, State ifReceived) {
     return switch (evidence(group, message)) {
-      case RangeEvidence.Unread _ -> course(group, State.PASSED);
+      case RangeEvidence.Unread _, RangeEvidence.BeforeStart _ -> course(group, State.PASSED);
       case RangeEvidence.Skipped skip -> new Course(group, State.SKIPPED, 0, List.of(step(skip)));
       case RangeEvidence.Read(String type, String expression) ->
           course(

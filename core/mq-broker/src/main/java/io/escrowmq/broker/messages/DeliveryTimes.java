@@ -70,6 +70,11 @@ public record DeliveryTimes(DelayLevels levels, Duration maxDelay) {
     return delayMs == 0 ? NOW : nowMs + delayMs;
   }
 
+  /** Returns the delay of a level. */
+  public long delayMsOf(int level) {
+    return levels.delayMs(level);
+  }
+
   private long later(long nowMs, long delayMs) {
     if (delayMs <= 0) {
       return NOW;

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -25,10 +26,18 @@ record EvidenceRanges(NavigableMap<Long, RangeEvidence> starts) {
   private static final int UNREAD = 0;
   private static final int READ = 1;
   private static final int SKIPPED = 2;
+  private static final int BEFORE_START = 3;
 
   RangeEvidence at(long offset) {
     Map.Entry<Long, RangeEvidence> range = starts.floorEntry(offset);
     return range == null ? new RangeEvidence.Unread() : range.getValue();
+  }
+
+  /** Returns the end of the backlog that the group skipped at its start, or 0. */
+  long skippedUntil() {
+    return !starts.isEmpty() && starts.firstEntry().getValue() instanceof RangeEvidence.BeforeStart
+        ? Objects.requireNonNullElse(starts.higherKey(starts.firstKey()), 0L)
+        : 0;
   }
 
   /** Whether the whole range has this evidence. */
@@ -91,6 +100,7 @@ record EvidenceRanges(NavigableMap<Long, RangeEvidence> starts) {
   private static void write(RangeEvidence evidence, ByteWriter out) {
     switch (evidence) {
       case RangeEvidence.Unread _ -> out.int8(UNREAD);
+      case RangeEvidence.BeforeStart _ -> out.int8(BEFORE_START);
       case RangeEvidence.Read it -> out.int8(READ).text(it.expressionType()).text(it.expression());
       case RangeEvidence.Skipped it ->
           out.int8(SKIPPED).text(it.operator()).int64(it.atMs()).text(it.reason());
@@ -110,6 +120,7 @@ record EvidenceRanges(NavigableMap<Long, RangeEvidence> starts) {
   private static RangeEvidence read(ByteReader in) {
     return switch (in.uint8()) {
       case UNREAD -> new RangeEvidence.Unread();
+      case BEFORE_START -> new RangeEvidence.BeforeStart();
       case READ -> new RangeEvidence.Read(in.text(), in.text());
       case SKIPPED -> new RangeEvidence.Skipped(in.text(), in.int64(), in.text());
       default -> throw in.malformed("unknown kind of range");

@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.LongPredicate;
@@ -72,6 +73,7 @@ public final class OffsetHistory {
 
   private final Storage storage;
   private final Map<OffsetKey, QueueHistory> queues = new ConcurrentHashMap<>();
+  private final Set<OffsetKey> starting = ConcurrentHashMap.newKeySet();
   private volatile BiFunction<String, QueueId, Optional<LongPredicate>> replaySkips =
       (_, _) -> Optional.empty();
 
@@ -93,6 +95,27 @@ public final class OffsetHistory {
   /** Whether the group has read past the offset since the broker's start and the last reset. */
   public boolean hasRead(String group, QueueId queue, long offset) {
     return offset < get(new OffsetKey(group, queue)).readUntil();
+  }
+
+  /** Returns the end of the backlog that the group skipped at its start, or 0. */
+  public long skippedUntil(String group, QueueId queue) {
+    return get(new OffsetKey(group, queue)).ranges().skippedUntil();
+  }
+
+  /** Records that a group without a start position starts at the offset. */
+  void onStart(OffsetKey key, long offset) {
+    List<OffsetRange> backlog = List.of(new OffsetRange(0, offset));
+    update(
+        key,
+        it ->
+            it.ranges().starts().isEmpty()
+                ? it.with(it.ranges().with(backlog, new RangeEvidence.BeforeStart()))
+                : it);
+  }
+
+  /** Takes the first read for the start, because a new group's client chooses the offset. */
+  void expectStart(OffsetKey key) {
+    starting.add(key);
   }
 
   /** Sets the source of the offsets that a group's reads of a queue pass without a delivery. */
@@ -119,6 +142,9 @@ public final class OffsetHistory {
   /** Records that a consumer receives the matching messages of a range. May block in a replay. */
   public void onRead(String group, QueueId queue, long from, long to, RangeEvidence.Read read) {
     OffsetKey key = new OffsetKey(group, queue);
+    if (starting.remove(key)) {
+      onStart(key, from);
+    }
     Optional<LongPredicate> skips = replaySkips.apply(group, queue);
     long start = from;
     for (long offset = from; skips.isPresent() && offset < to; offset++) {
@@ -205,11 +231,13 @@ public final class OffsetHistory {
 
   /** Records that the group continues at the offset. */
   void onReset(OffsetKey key, long offset) {
+    starting.remove(key);
     update(key, it -> it.until(offset));
   }
 
   /** Deletes the matching histories. Blocks. */
   void delete(Predicate<OffsetKey> filter) {
+    starting.removeIf(filter);
     List<OffsetKey> keys = queues.keySet().stream().filter(filter).toList();
     StoreWrites.inChunks(
         storage,

@@ -9,6 +9,9 @@ public sealed interface RangeEvidence {
   /** The group started behind the range, or a client or tool committed past the range. */
   record Unread() implements RangeEvidence {}
 
+  /** The group had no start position, and its first client started behind the range. */
+  record BeforeStart() implements RangeEvidence {}
+
   /** A consumer received the messages that match this filter. */
   record Read(String expressionType, String expression) implements RangeEvidence {
 

@@ -2,25 +2,29 @@ package io.escrowmq.broker.offsets;
 
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 /**
  * Decides where a group starts in a queue in which it has no offset. A group is new to a topic only
  * if it has no offset in any of the topic's queues, and only a new group may start at the end. Any
- * other group starts at the queue's oldest message, because the queue was added or not yet read.
- * Thread-safe; blocks.
+ * other group starts at the queue's oldest message, because the queue was added or not yet read. A
+ * new group starts where its client states, or else at its {@link GroupStartPosition}, or else at
+ * the client's default. The end counts as a default, because official clients send it when the
+ * application states nothing. Thread-safe; blocks.
  */
 public final class StartOffsets {
 
@@ -29,7 +33,7 @@ public final class StartOffsets {
 
   private record GroupTopic(String group, String topic) {}
 
-  /** The queues that had lost their first message when a new group asked for its offsets. */
+  /** The queues in which the members of a new group choose its start. */
   private record Choice(Set<QueueId> queues, long untilMs) {}
 
   private final Map<GroupTopic, Choice> choices = new ConcurrentHashMap<>();
@@ -62,6 +66,39 @@ public final class StartOffsets {
         || TopicNames.isRetry(subscription.topic())) {
       return;
     }
+    Optional<GroupStartPosition> position =
+        checks.groups().startPosition(consumer.group(), subscription.topic());
+    if (position.isPresent()) {
+      startConfigured(consumer, subscription.topic(), position.get());
+    } else {
+      startByDefault(consumer, subscription);
+    }
+  }
+
+  private void startConfigured(
+      Heartbeat.Consumer consumer, String topic, GroupStartPosition position) {
+    String group = consumer.group();
+    checks.requireNotStreamInput(group, topic);
+    if (offsets.hasStarted(group, topic)) {
+      return;
+    }
+    if (consumer.from() == Heartbeat.ConsumeFrom.TIMESTAMP) {
+      offerChoice(group, topic, Set.copyOf(checks.topics().readQueues(topic)));
+    } else if (statesFirstOffset(consumer)) {
+      initialize(group, topic, this::oldest);
+    } else {
+      initialize(group, topic, queue -> offsetAt(queue, position));
+    }
+  }
+
+  /** The heartbeat of an official pull consumer does not show the application's setting. */
+  private static boolean statesFirstOffset(Heartbeat.Consumer consumer) {
+    return consumer.from() == Heartbeat.ConsumeFrom.FIRST_OFFSET
+        && consumer.type() != Heartbeat.ConsumeType.ACTIVELY
+        && !consumer.groupDefaults();
+  }
+
+  private void startByDefault(Heartbeat.Consumer consumer, Subscription subscription) {
     boolean fromEnd = consumer.from() == Heartbeat.ConsumeFrom.LAST_OFFSET;
     boolean keeps = checks.groups().retentionPolicy(consumer.group()).keepsUnfinished();
     if (fromEnd || (keeps && consumer.from() == Heartbeat.ConsumeFrom.FIRST_OFFSET)) {
@@ -78,19 +115,45 @@ public final class StartOffsets {
   /**
    * Stores the offsets of a new group in all queues of the topic. Does nothing for any other group.
    *
-   * @param fromEnd whether to skip the stored messages of queues that have lost their first message
+   * @param fromEnd whether to skip the stored messages of queues that have lost their first
+   *     message, unless the group has a start position
    */
   public void start(String group, String topic, boolean fromEnd) {
     if (offsets.hasStarted(group, topic)) {
       return;
     }
-    Map<QueueId, Long> first = new HashMap<>();
-    for (QueueId queue : checks.topics().readQueues(topic)) {
-      QueueBounds bounds = storage.log().bounds(queue);
-      boolean skips = fromEnd && !storage.hasFirstMessageLocally(queue);
-      first.put(queue, skips ? rewindGuard.startOffset(queue, bounds.max()) : bounds.min());
+    Optional<GroupStartPosition> position = checks.groups().startPosition(group, topic);
+    if (position.isPresent()) {
+      initialize(group, topic, queue -> offsetAt(queue, position.get()));
+    } else {
+      initialize(
+          group,
+          topic,
+          queue ->
+              fromEnd && !storage.hasFirstMessageLocally(queue)
+                  ? skipBacklog(group, queue)
+                  : oldest(queue));
     }
+  }
+
+  private void initialize(String group, String topic, Function<QueueId, Long> start) {
+    Map<QueueId, Long> first = new HashMap<>();
+    checks.topics().readQueues(topic).forEach(queue -> first.put(queue, start.apply(queue)));
     offsets.initialize(group, topic, first);
+  }
+
+  private long skipBacklog(String group, QueueId queue) {
+    long end = rewindGuard.startOffset(queue, storage.log().bounds(queue).max());
+    offsets.history().onStart(new OffsetKey(group, queue), end);
+    return end;
+  }
+
+  private long offsetAt(QueueId queue, GroupStartPosition position) {
+    return position.isEarliest() ? oldest(queue) : storage.log().offsetAt(queue, position.timeMs());
+  }
+
+  private long oldest(QueueId queue) {
+    return storage.log().bounds(queue).min();
   }
 
   /**
@@ -98,7 +161,8 @@ public final class StartOffsets {
    * new and its client chooses, for example by time.
    */
   OptionalLong ofPull(String group, QueueId queue) {
-    if (storage.hasFirstMessageLocally(queue)) {
+    Optional<GroupStartPosition> position = checks.groups().startPosition(group, queue.topic());
+    if (position.isEmpty() && storage.hasFirstMessageLocally(queue)) {
       return OptionalLong.of(0);
     }
     long nowMs = time.steadyMs();
@@ -109,12 +173,22 @@ public final class StartOffsets {
       return OptionalLong.empty();
     }
     if (offsets.hasStarted(group, queue.topic())) {
-      return OptionalLong.of(storage.log().bounds(queue).min());
+      return OptionalLong.of(oldest(queue));
+    }
+    if (position.isPresent()) {
+      return OptionalLong.of(offsetAt(queue, position.get()));
     }
     if (checks.groups().contains(group)) {
-      choices.put(key, new Choice(trimmedQueues(queue.topic()), nowMs + CHOICE_TIMEOUT_MS));
+      Set<QueueId> trimmed = trimmedQueues(queue.topic());
+      offerChoice(group, queue.topic(), trimmed);
+      trimmed.forEach(it -> offsets.history().expectStart(new OffsetKey(group, it)));
     }
     return OptionalLong.empty();
+  }
+
+  private void offerChoice(String group, String topic, Set<QueueId> queues) {
+    choices.put(
+        new GroupTopic(group, topic), new Choice(queues, time.steadyMs() + CHOICE_TIMEOUT_MS));
   }
 
   private Set<QueueId> trimmedQueues(String topic) {

@@ -9,6 +9,7 @@ import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
@@ -215,16 +216,36 @@ final class BrokerGroupAdmin implements GroupAdmin {
       Map<String, Map<QueueId, Long>> offsets, LagCalculator calculator, Predicate<String> topics) {
     Map<String, Long> waiting = progress.waitingForRetry();
     List<GroupStatus> statuses = new ArrayList<>();
-    offsets.forEach((group, own) ->
-        statuses.add(
-            new GroupStatus(
-                group,
-                registry.table().pauses().since(group),
-                registry.consumers().isActive(group),
-                waiting.getOrDefault(group, 0L),
-                calculator.queues(group, own, topics),
-                pulls.resizeGate().waitsOf(group))));
+    offsets.forEach((group, own) -> {
+      List<QueueStatus> queues = calculator.queues(group, own, topics);
+      statuses.add(
+          new GroupStatus(
+              group,
+              registry.table().pauses().since(group),
+              registry.consumers().isActive(group),
+              waiting.getOrDefault(group, 0L),
+              queues,
+              pulls.resizeGate().waitsOf(group),
+              skippedAtStart(group, queues)));
+    });
     return statuses;
+  }
+
+  /** An operator accepts a skipped backlog by giving the group a start time. */
+  private Map<String, Long> skippedAtStart(String group, List<QueueStatus> queues) {
+    if (GroupStartPosition.of(registry.table().stored(group))
+        .filter(it -> !it.isEarliest())
+        .isPresent()) {
+      return Map.of();
+    }
+    Map<String, Long> skipped = new TreeMap<>();
+    for (QueueStatus it : queues) {
+      long end = Math.min(it.offset(), offsetTable.history().skippedUntil(group, it.queue()));
+      if (end > it.bounds().min()) {
+        skipped.merge(it.queue().topic(), end - it.bounds().min(), Long::sum);
+      }
+    }
+    return skipped;
   }
 
   private LagCalculator calculator(Optional<Collection<String>> popGroups) {

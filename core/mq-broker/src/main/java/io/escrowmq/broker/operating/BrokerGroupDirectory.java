@@ -120,7 +120,7 @@ public final class BrokerGroupDirectory implements GroupDirectory {
     checkPolicy(group);
     GroupRateLimiter.check(group);
     QueueOrder.check(group);
-    registry.table().checkRetention(group);
+    registry.table().checkAttributes(group);
   }
 
   @Override

@@ -18,6 +18,8 @@ import java.util.TreeMap;
  * @param queues in ascending order, all read queues of the topics in which the group has an offset,
  *     and the non-empty queues of its subscriptions and its retry topic
  * @param resizeWaits the resized topics whose newer messages the group does not receive yet
+ * @param skippedAtStart by topic, the number of retained offsets that the group skipped because it
+ *     had no start position
  */
 public record GroupStatus(
     String group,
@@ -25,7 +27,8 @@ public record GroupStatus(
     boolean active,
     long waitingForRetry,
     List<QueueStatus> queues,
-    List<ResizeWait> resizeWaits) {
+    List<ResizeWait> resizeWaits,
+    Map<String, Long> skippedAtStart) {
 
   public GroupStatus {
     queues = List.copyOf(queues);
@@ -47,7 +50,11 @@ public record GroupStatus(
         resizeWaits.stream()
             .filter(wait -> others.stream().anyMatch(it -> it.queue().topic().equals(wait.topic())))
             .toList();
-    return new GroupStatus(group, pausedAt, active, waitingForRetry, others, waits);
+    Map<String, Long> skipped = new TreeMap<>(skippedAtStart);
+    skipped
+        .keySet()
+        .removeIf(topic -> others.stream().noneMatch(it -> it.queue().topic().equals(topic)));
+    return new GroupStatus(group, pausedAt, active, waitingForRetry, others, waits, skipped);
   }
 
   Map<QueueId, GroupProgress.Backlog> backlog() {

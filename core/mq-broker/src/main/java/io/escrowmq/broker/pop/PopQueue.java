@@ -239,12 +239,12 @@ final class PopQueue {
       return outcomes;
     }
 
-    Changed changeInvisible(Delivery delivery, PopLease requested, MessageLease.State result) {
+    Changed change(Delivery delivery, PopLease asked, MessageLease.State result, boolean failed) {
       PopQueueState state = beginLeaseChange();
       PopLease lease =
-          requested.invisibleMs() > 0 || result == MessageLease.State.SUSPENDED
-              ? requested
-              : reader.leaseFromRetryPolicy(state, delivery, requested);
+          asked.invisibleMs() > 0 || result == MessageLease.State.SUSPENDED
+              ? asked
+              : reader.leaseFromRetryPolicy(state, delivery, asked, failed);
       long visibleAtMs = lease.popTimeMs() + lease.invisibleMs();
       LeaseId id = new LeaseId(lease.popTimeMs(), lease.generation());
       Delivery.Outcome outcome =

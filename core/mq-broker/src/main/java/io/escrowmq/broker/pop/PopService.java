@@ -313,7 +313,7 @@ public final class PopService implements PopServices, PopLeases {
                   ? new Changed(
                       round.giveUp(delivery, failure.get()),
                       new PopLease(delivery.popTimeMs(), 0, delivery.generation()))
-                  : round.changeInvisible(delivery, lease, result));
+                  : round.change(delivery, lease, result, failure.isPresent()));
     });
   }
 

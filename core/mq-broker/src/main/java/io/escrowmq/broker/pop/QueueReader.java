@@ -168,11 +168,15 @@ final class QueueReader {
   /**
    * Returns a lease whose duration is the next delay of the group's retry policy. Used when a
    * consumer gives a message back without specifying an invisible time.
+   *
+   * @param failed whether the consumer has reported a failure; only then do the delay levels apply
+   *     to a group without a policy
    */
   PopLease leaseFromRetryPolicy(
-      @Nullable PopQueueState state, Delivery delivery, PopLease requested) {
+      @Nullable PopQueueState state, Delivery delivery, PopLease requested, boolean failed) {
     int attempts = state == null ? 0 : failuresOf(state, delivery.offset());
-    long delayMs = checks.groups().retryPolicy(group).delayMs(attempts).orElse(0);
+    long defaultMs = failed ? redelivery.defaultDelayMs(attempts) : 0;
+    long delayMs = checks.groups().retryPolicy(group).delayMs(attempts).orElse(defaultMs);
     return new PopLease(
         requested.popTimeMs(),
         Math.min(delayMs, PopService.MAX_INVISIBLE_MS),

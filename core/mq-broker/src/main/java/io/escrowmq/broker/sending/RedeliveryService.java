@@ -285,6 +285,11 @@ public final class RedeliveryService {
         : groups.retryPolicy(request.consumerGroup()).delayMs(original.reconsumeTimes());
   }
 
+  /** Returns the delay after this number of retries, for a group without a retry policy. */
+  public long defaultDelayMs(int retries) {
+    return deliveryTimes.delayMsOf(DelayLevels.RETRY_BASE + retries);
+  }
+
   private Message copyTo(Message original, String topic, String text) {
     TopicConfig target = topics.find(topic);
     int queues = target == null ? 1 : target.writeQueues();

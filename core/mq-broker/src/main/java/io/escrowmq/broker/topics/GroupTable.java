@@ -147,8 +147,23 @@ public final class GroupTable {
         .collect(Collectors.toSet());
   }
 
-  /** Rejects retention attributes that are invalid, or that the storage engine cannot honour. */
-  public void checkRetention(GroupConfig group) {
+  /**
+   * Returns the group's start position for a topic. A time does not apply to its own retries and
+   * dead letters.
+   */
+  public Optional<GroupStartPosition> startPosition(String group, String topic) {
+    return GroupStartPosition.of(groups.get(group))
+        .filter(it ->
+            it.isEarliest()
+                || !(TopicNames.isRetry(topic) || topic.equals(TopicNames.deadLetterOf(group))));
+  }
+
+  /**
+   * Rejects a start position or retention attributes that are invalid, or that the storage engine
+   * cannot honour.
+   */
+  public void checkAttributes(GroupConfig group) {
+    GroupStartPosition.check(group, time.nowMs());
     GroupRetentionPolicy.check(group, canKeepMessages());
   }
 

@@ -17,6 +17,7 @@ final class EvidenceRangesFuzzTest {
   private static final List<RangeEvidence> KINDS =
       List.of(
           new RangeEvidence.Unread(),
+          new RangeEvidence.BeforeStart(),
           RangeEvidence.Read.ALL,
           new RangeEvidence.Skipped("ann", 7, "ticket"));
 

@@ -7,6 +7,7 @@ import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
+import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.MessageLossGuard;
@@ -40,12 +41,14 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
   private static final String KEEP_UNFINISHED = "keep-unfinished";
   private static final String DEAD_LETTER_RETENTION = "dead-letter-retention";
 
+  private static final String START_FROM = "start-from";
   private static final List<String> KEYS =
       List.of(
           "max-retries",
           "retry-delays",
           "retry-backoff",
           "retry-queues",
+          START_FROM,
           KEEP_UNFINISHED,
           DEAD_LETTER_RETENTION,
           "ordered",
@@ -133,6 +136,8 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
         .ifPresent(it -> description.put(DEAD_LETTER_RETENTION, it));
     Map<String, String> attributes = new TreeMap<>(group.attributes());
     GroupRetentionPolicy.ATTRIBUTES.forEach(attributes::remove);
+    Optional.ofNullable(attributes.remove(GroupStartPosition.ATTRIBUTE))
+        .ifPresent(it -> description.put(START_FROM, it));
     putUnless(description, "attributes", attributes, Map.of());
     return description;
   }
@@ -170,6 +175,12 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
     } catch (BrokerException e) {
       throw value.get(DEAD_LETTER_RETENTION).cannotBe(e.remedy());
     }
+    group =
+        group.withAttributes(
+            value
+                .find(START_FROM)
+                .map(it -> Map.of(GroupStartPosition.ATTRIBUTE, it.text()))
+                .orElse(Map.of()));
     if (!group.attributes().entrySet().containsAll(listed.attributes().entrySet())) {
       throw value
           .get("attributes")

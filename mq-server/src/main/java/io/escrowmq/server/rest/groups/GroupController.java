@@ -15,7 +15,6 @@ import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.ResultPage;
 import io.escrowmq.server.rest.groups.ClientView.ConsumerView;
 import io.escrowmq.server.rest.scope.ScopeResolver;
-import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.TimeSource;
@@ -217,6 +216,13 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
   /**
    * A group to create, or the group that was created.
    *
+   * @param maxRetries the number of retries before a message becomes a dead letter, 0 to 10,000
+   * @param retryDelays durations such as {@code 10s}, of which the last repeats
+   * @param ordered whether consumers receive each queue in order
+   * @param priorityFactor the percentage of pops that read a priority topic by priority
+   * @param startFrom where the group starts in a topic that it has not read: {@code earliest},
+   *     {@code latest} for the time of this request, a past time in ISO 8601, or {@code default}
+   *     for the client's default
    * @param keepUnfinished whether messages, retries and open dead letters outlast the store's
    *     retention until the group has finished them
    * @param deadLetterRetention the minimum time for which dead letters stay: whole hours or days
@@ -225,8 +231,26 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record NewGroup(
       @Nullable String name,
+      @Nullable Integer maxRetries,
+      @Nullable List<String> retryDelays,
+      @Nullable Boolean ordered,
+      @Nullable Integer priorityFactor,
+      @Nullable String startFrom,
       @Nullable Boolean keepUnfinished,
-      @Nullable String deadLetterRetention) {}
+      @Nullable String deadLetterRetention) {
+    GroupUpdate toUpdate() {
+      return new GroupUpdate(
+          maxRetries,
+          retryDelays,
+          ordered,
+          priorityFactor,
+          keepUnfinished,
+          deadLetterRetention,
+          startFrom,
+          true,
+          null);
+    }
+  }
 
   /** Creates a group. Absent settings have their defaults. */
   @RequiresRole(Role.OPERATE)
@@ -239,10 +263,9 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
           "'name' is required",
           "Send a JSON object with 'name', for example {\"name\":\"billing\"}.");
     }
+    long nowMs = time.nowMs();
     new GroupWriteService(scopes.current())
-        .create(
-            name,
-            new GroupRetentionChange(request.keepUnfinished(), request.deadLetterRetention()));
+        .create(name, it -> request.toUpdate().applyTo(it, nowMs));
     return ResponseEntity.status(HttpStatus.CREATED).body(request);
   }
 

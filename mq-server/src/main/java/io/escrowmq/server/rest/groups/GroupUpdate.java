@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest.groups;
 
 import io.escrowmq.broker.pop.QueueOrder;
+import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.retention.GroupRetentionChange;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  *     retention until the group has finished them
  * @param deadLetterRetention the minimum time for which dead letters stay: whole hours or days such
  *     as {@code 90d}, {@code forever} or {@code default}
+ * @param startFrom where the group starts in a topic that it has not read: {@code earliest}, {@code
+ *     latest} for the time of this request, a past time in ISO 8601, or {@code default} for the
+ *     client's default
  * @param confirm true to accept that a shorter retention deletes the expired messages
  * @param reason the reason, which is kept in the audit log
  */
@@ -33,22 +37,30 @@ record GroupUpdate(
     @Nullable Integer priorityFactor,
     @Nullable Boolean keepUnfinished,
     @Nullable String deadLetterRetention,
+    @Nullable String startFrom,
     @Nullable Boolean confirm,
     @Nullable String reason) {
 
   /** Returns the changed group, or rejects a change that lacks its confirmation. */
-  GroupConfig applyTo(GroupConfig old) {
+  GroupConfig applyTo(GroupConfig old, long nowMs) {
     GroupConfig changed =
         new GroupRetentionChange(keepUnfinished, deadLetterRetention)
-            .applyTo(withDeliverySettings(old));
+            .applyTo(withDeliverySettings(old, nowMs));
     GroupWriteService.requireConfirmation(old, changed, Boolean.TRUE.equals(confirm));
     return changed;
   }
 
-  private GroupConfig withDeliverySettings(GroupConfig old) {
+  private GroupConfig withDeliverySettings(GroupConfig old, long nowMs) {
     Map<String, String> attributes = new HashMap<>(old.attributes());
     if (priorityFactor != null) {
       attributes.put(QueueOrder.PRIORITY_FACTOR, priorityFactor.toString());
+    }
+    if (GroupStartPosition.DEFAULT.equals(startFrom)) {
+      attributes.remove(GroupStartPosition.ATTRIBUTE);
+    } else if (startFrom != null) {
+      attributes.put(
+          GroupStartPosition.ATTRIBUTE,
+          startFrom.equals("latest") ? new GroupStartPosition(nowMs).text() : startFrom);
     }
     return new GroupConfig(
         old.name(),

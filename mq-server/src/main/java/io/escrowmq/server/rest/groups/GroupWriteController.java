@@ -274,8 +274,9 @@ record GroupWriteController(
       @PathVariable String name, GroupCreation options, @RequestBody GroupUpdate request) {
     requireGroup(name, options);
     caller.recordReason(request.reason());
+    long nowMs = time.nowMs();
     return GroupSettingsView.of(
-        new GroupWriteService(scopes.current()).update(name, request::applyTo));
+        new GroupWriteService(scopes.current()).update(name, it -> request.applyTo(it, nowMs)));
   }
 
   /**

@@ -9,7 +9,6 @@ import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
-import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.spi.protocol.GroupConfig;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,11 +30,11 @@ public final class GroupWriteService {
   }
 
   /** Creates a group on the brokers that lack it. */
-  void create(String name, GroupRetentionChange retention) {
+  void create(String name, UnaryOperator<GroupConfig> settings) {
     Map<Integer, GroupConfig> stored = scope.byShard(CatalogKind.GROUP, name);
     if (!stored.isEmpty() && !stored.keySet().containsAll(scope.admin().shards())) {
       GroupConfig existing = stored.values().iterator().next();
-      if (!retention.applyTo(existing).equals(existing)) {
+      if (!settings.apply(existing).equals(existing)) {
         throw exists(name);
       }
       scope.change(ConfigurationEdit.createIfAbsent(existing));
@@ -48,7 +47,7 @@ public final class GroupWriteService {
           if (current.isPresent()) {
             throw exists(name);
           }
-          return Optional.of(retention.applyTo(defaults(name)));
+          return Optional.of(settings.apply(defaults(name)));
         });
   }
 

@@ -60,7 +60,7 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
    * @param leaseMs the time until unacknowledged messages are delivered again, up to 12 hours; one
    *     minute by default
    * @param ordered true to receive a queue's next messages only after all earlier ones are
-   *     acknowledged
+   *     acknowledged; by default the group's setting
    * @param join true to receive although the group has connected members
    */
   record ReceiveRequest(
@@ -108,7 +108,8 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
   record Settled(List<Delivery.Outcome> outcomes) {}
 
   /**
-   * Leases the group's next messages of a topic. A new group starts at the oldest message.
+   * Leases the group's next messages of a topic. By default, a new group starts at the oldest
+   * message.
    *
    * @param group the consumer group
    */
@@ -127,8 +128,7 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
             input.checkedWaitMs(),
             false,
             Optional.empty(),
-            Objects.requireNonNullElse(input.ordered(), false)
-                || ReceiveOrder.isRequired(brokers.current(), group),
+            ReceiveOrder.isOrdered(brokers.current(), group, input.ordered()),
             "");
     BrokerServices broker = brokers.current();
     BodyAccess bodies = broker.authority().bodies();

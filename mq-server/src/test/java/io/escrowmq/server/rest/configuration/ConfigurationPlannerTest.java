@@ -240,6 +240,15 @@ final class ConfigurationPlannerTest {
   }
 
   @Test
+  void aStartPositionIsExportedAndCleared() {
+    apply("groups: {g: {start-from: earliest}, h: {start-from: 2001-01-01T00:00:00Z}}");
+    assertThat(export()).contains("start-from: earliest", "2001-01-01T00:00:00Z");
+    assertThat(plan(export(), false).preview().changes()).isEmpty();
+    apply("groups: {g: {}, h: {}}");
+    assertThat(export()).doesNotContain("start-from");
+  }
+
+  @Test
   void aGroupKeepsLessOnlyAfterAConfirmation() {
     apply("groups: {g: {keep-unfinished: true, dead-letter-retention: 90d}}");
     assertThat(

@@ -34,12 +34,6 @@ final class ClientSettingsFactory {
     10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1_200, 1_800, 3_600, 7_200
   };
 
-  /**
-   * An exponential backoff that approximates {@code LEVELS_SECONDS}, for clients that ignore a list
-   * of delays.
-   */
-  private static final ExponentialBackoff LEVELS_AS_EXPONENTIAL = exponential(10_000, 7_200_000, 2);
-
   private ClientSettingsFactory() {}
 
   static Settings ofProducer(Settings requested) {
@@ -72,7 +66,7 @@ final class ClientSettingsFactory {
         && requested.getUserAgent().getLanguage() == Language.NODE_JS) {
       // The Node.js client (1.0.8) ignores a list of delays, and then gives up on an ordered
       // message immediately.
-      policy.setExponentialBackoff(LEVELS_AS_EXPONENTIAL);
+      policy.setExponentialBackoff(approximate(policy.getCustomizedBackoff()));
     }
     response
         .getSubscriptionBuilder()
@@ -80,6 +74,14 @@ final class ClientSettingsFactory {
         .setReceiveBatchSize(RECEIVE_BATCH)
         .setLongPollingTimeout(ProtobufTimes.duration(LONG_POLLING.toMillis()));
     return response.build();
+  }
+
+  /** Returns a backoff that doubles from the first delay, at least 1 s, to the longest one. */
+  private static ExponentialBackoff approximate(CustomizedBackoff delays) {
+    long firstMs = Math.max(1_000, ProtobufTimes.ms(delays.getNext(0)));
+    long maxMs =
+        delays.getNextList().stream().mapToLong(ProtobufTimes::ms).reduce(firstMs, Math::max);
+    return exponential(firstMs, maxMs, 2);
   }
 
   private static CustomizedBackoff list(LongStream delaysMs) {

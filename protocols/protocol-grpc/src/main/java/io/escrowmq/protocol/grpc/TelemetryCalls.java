@@ -232,7 +232,8 @@ final class TelemetryCalls
         Heartbeat.ConsumeFrom.LAST_OFFSET,
         subscriptions,
         false,
-        requested.getClientType() != ClientType.PULL_CONSUMER);
+        requested.getClientType() != ClientType.PULL_CONSUMER,
+        false);
   }
 
   static Subscription subscription(String topic, FilterExpression filter, long version) {

@@ -118,7 +118,7 @@ final class AlibabaRoutes {
         LEASE.toMillis(),
         wait.toMillis(),
         ReceiveRoutes.filter(topic, request.queryParameters().one("tag"), Optional.empty()),
-        ordered,
+        ordered ? true : null,
         "",
         false);
   }

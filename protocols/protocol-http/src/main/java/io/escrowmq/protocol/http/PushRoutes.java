@@ -70,7 +70,8 @@ final class PushRoutes {
             node.router().brokers().size(),
             shard ->
                 node.router()
-                    .callWhenServed(shard, ShardOperations.WATCH, request.caller(), callOf(spec)))
+                    .callWhenServed(
+                        shard, ShardOperations.WATCH, request.caller(), callOf(request, spec)))
         .thenApply(_ ->
             streamingResponse ->
                 begin(new PushStream(request, streamingResponse, spec), initialCredits));
@@ -86,7 +87,7 @@ final class PushRoutes {
     return stream;
   }
 
-  private static ReceiveCall callOf(PushSubscription.Wish spec) {
+  private static ReceiveCall callOf(RoutedRequest request, PushSubscription.Wish spec) {
     return new ReceiveCall(
         spec.consumerGroup(),
         spec.topic(),
@@ -94,7 +95,7 @@ final class PushRoutes {
         spec.lease().toMillis(),
         0,
         spec.filter(),
-        spec.ordered(),
+        request.queryParameters().one("ordered").map(_ -> spec.ordered()).orElse(null),
         "",
         true);
   }
@@ -120,7 +121,7 @@ final class PushRoutes {
       this.request = request;
       this.streamingResponse = streamingResponse;
       this.spec = spec;
-      this.popping = new PushPopAdapter(node.router(), caller, callOf(spec));
+      this.popping = new PushPopAdapter(node.router(), caller, callOf(request, spec));
       this.subscription = new PushSubscription(popping, caller, spec, this, node.blocking());
     }
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class ReceiptRoutes {
 
   private static final int MAX_RECEIPTS = 1_000;
+  private static final long NO_DELAY_STATED = -1;
   private static final int OK = 200;
   private static final int MULTI_STATUS = 207;
   private static final int CONFLICT = 409;
@@ -79,7 +80,9 @@ final class ReceiptRoutes {
   /** Returns the messages to the group for another attempt. */
   CompletionStage<RouteResponse> retry(RoutedRequest request, ByteBuffer body) {
     JsonObject fields = HttpJson.readObject(body);
-    long delayMs = fields.number("delayMs", 0, 0, ReceiveRoutes.MAX_LEASE_MS);
+    long statedMs = fields.number("delayMs", NO_DELAY_STATED, 0, ReceiveRoutes.MAX_LEASE_MS);
+    // The broker takes 0 for the group's backoff.
+    long delayMs = statedMs == NO_DELAY_STATED ? 0 : Math.max(1, statedMs);
     return settle(request, fields, SettleCall.Kind.RETRY, delayMs, fields.textOr("error", ""));
   }
 

@@ -139,6 +139,7 @@ final class ReceiveRoutes {
   private static ReceiveCall callOf(RoutedRequest request, ByteBuffer body, int maxMessages) {
     JsonObject params = HttpJson.readObject(body);
     String topic = params.text("topic");
+    boolean ordered = params.flag("ordered");
     ReceiveCall call =
         new ReceiveCall(
             request.pathVariable("group"),
@@ -147,7 +148,7 @@ final class ReceiveRoutes {
             params.number("leaseMs", DEFAULT_LEASE_MS, 1, MAX_LEASE_MS),
             params.number("waitMs", 0, 0, MAX_WAIT_MS),
             filter(topic, params.optionalText("filter"), params.optionalText("filterType")),
-            params.flag("ordered"),
+            params.has("ordered") ? ordered : null,
             params.optionalText("attemptId").orElse(""),
             false);
     params.rejectUnknownMembers();

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.protocol.http.ApiClient.Reply;
+import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -102,7 +104,7 @@ final class MessagesTest {
     JsonNode first = receive("g", "once", ",\"leaseMs\":60000").path(0);
     assertThat(receive("g", "once", "").size()).as("while it is somebody's").isZero();
     assertThat(word("g", "extend", first, ",\"leaseMs\":120000").status()).isEqualTo(200);
-    assertThat(word("g", "retry", first, "").status()).isEqualTo(200);
+    assertThat(word("g", "retry", first, ",\"delayMs\":0").status()).isEqualTo(200);
     JsonNode second = receive("g", "once", ",\"waitMs\":10000").path(0);
     assertThat(second.path("attempt").asInt()).isEqualTo(2);
     Reply stale = word("g", "ack", first, "");
@@ -112,6 +114,40 @@ final class MessagesTest {
     assertThat(done.status()).isEqualTo(200);
     assertThat(done.json().toString()).isEqualTo("{\"outcomes\":[\"DONE\"]}");
     assertThat(word("g", "ack", second, "").status()).as("repeated").isEqualTo(200);
+  }
+
+  @Test
+  void aRetryWithoutADelayIsNotImmediate() throws Exception {
+    assertThat(client.raw("messages?topic=outage", new byte[] {1}).status()).isEqualTo(201);
+    assertThat(word("g", "retry", receive("g", "outage", "").path(0), "").status()).isEqualTo(200);
+    assertThat(receive("g", "outage", "").size()).isZero();
+  }
+
+  @Test
+  void theLastRetryMakesADeadLetterWithoutItsDelay() throws Exception {
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("last", 0));
+    assertThat(client.raw("messages?topic=final", new byte[] {1}).status()).isEqualTo(201);
+    JsonNode message = receive("last", "final", "").path(0);
+    assertThat(word("last", "retry", message, ",\"delayMs\":600000").status()).isEqualTo(200);
+    assertThat(receive("undertaker", "%DLQ%last", "").size()).isOne();
+  }
+
+  @Test
+  void aRequestCanWaiveTheOrderOfItsGroup() throws Exception {
+    fixture
+        .broker
+        .operations()
+        .groups()
+        .createOrUpdate(
+            new GroupConfig(
+                "fifo", true, true, true, true, 1, 16, Map.of(), Map.of(), RetryPolicy.LEVELS));
+    for (byte body = 0; body < 2; body++) {
+      assertThat(client.raw("messages?topic=keyed&orderingKey=k", new byte[] {body}).status())
+          .isEqualTo(201);
+    }
+    assertThat(receive("fifo", "keyed", ",\"max\":1").size()).isOne();
+    assertThat(receive("fifo", "keyed", "").size()).isZero();
+    assertThat(receive("fifo", "keyed", ",\"ordered\":false").size()).isOne();
   }
 
   @Test
@@ -127,7 +163,8 @@ final class MessagesTest {
     assertThat(client.raw("messages?topic=erring", "x".getBytes(UTF_8)).status()).isEqualTo(201);
     for (String route : List.of("retry", "dead")) {
       JsonNode message = receive("e", "erring", ",\"waitMs\":10000").path(0);
-      assertThat(word("e", route, message, ",\"error\":\"at " + route + "\"").status())
+      String delay = route.equals("retry") ? ",\"delayMs\":0" : "";
+      assertThat(word("e", route, message, delay + ",\"error\":\"at " + route + "\"").status())
           .isEqualTo(200);
     }
     assertThat(

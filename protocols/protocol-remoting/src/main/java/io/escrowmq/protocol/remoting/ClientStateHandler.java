@@ -12,6 +12,7 @@ import io.escrowmq.protocol.remoting.request.RemotingRequest.Unregister;
 import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -61,7 +63,21 @@ final class ClientStateHandler {
     // Only the light client reads the following fields.
     fields.put("recordBatches", "true");
     fields.put("priorities", "true");
+    // The light client sends a separate heartbeat for each group.
+    effective.consumers().stream()
+        .filter(Heartbeat.Consumer::groupDefaults)
+        .findFirst()
+        .flatMap(it -> services.operations().groups().find(it.group()))
+        .ifPresent(group -> addGroupDefaults(fields, group));
     return RemotingResponse.success(fields);
+  }
+
+  private static void addGroupDefaults(Map<String, String> fields, GroupConfig group) {
+    fields.put("groupOrdered", Boolean.toString(group.ordered()));
+    fields.put("groupAttempts", Integer.toString(group.maxRetries() + 1));
+    fields.put(
+        "groupRetryDelaysMs",
+        group.retryDelaysMs().stream().map(String::valueOf).collect(Collectors.joining(",")));
   }
 
   RemotingResponse unregister(Unregister leave, RemotingConnection from) {

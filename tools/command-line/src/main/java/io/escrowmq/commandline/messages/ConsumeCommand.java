@@ -92,11 +92,16 @@ public final class ConsumeCommand implements Callable<Integer> {
   private ReadLoop.Batch read(MessageOutput output, String broker, long max) {
     Map<String, Object> request =
         RestFields.of(
-            "topic", topic,
-            "max", Math.min(max, batchSize),
-            "leaseMs", Duration.parse(lease).toMillis(),
-            "ordered", ordered,
-            "join", join);
+            "topic",
+            topic,
+            "max",
+            Math.min(max, batchSize),
+            "leaseMs",
+            Duration.parse(lease).toMillis(),
+            "ordered",
+            ordered ? true : null,
+            "join",
+            join);
     JsonNode received = post("receive", broker, request);
     JsonNode messages = received.path("messages");
     if (messages.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.ReceiveInterceptor;
@@ -132,7 +133,7 @@ final class TransactionSharing {
       Object key = keyOf(message);
       List<IncomingMessage> shared = open.get(key);
       if (shared == null || shared.size() == size) {
-        if (config.deliveryMode().ordered()) {
+        if (config.deliveryMode().ordered() || Wire.isOrdered(message.content().received())) {
           open.clear(); // only consecutive messages may share
         }
         shared = new ArrayList<>();

@@ -7,11 +7,12 @@ import io.escrowmq.spi.protocol.Subscription;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer's request for messages from any queue; see {@link PopRequest}.
  *
- * @param ordered whether the consumer asks for order; an ordered group always gets order
+ * @param ordered whether the consumer asks for order; null for the group's setting
  * @param pushed whether each message costs a credit of a push consumer
  */
 public record ReceiveCall(
@@ -21,7 +22,7 @@ public record ReceiveCall(
     long leaseMs,
     long waitMs,
     Optional<Subscription> filter,
-    boolean ordered,
+    @Nullable Boolean ordered,
     String attemptId,
     boolean pushed) {
 
@@ -53,7 +54,7 @@ public record ReceiveCall(
   }
 
   PopRequest toPop(HttpCaller caller) {
-    boolean inOrder = ordered || ReceiveOrder.isRequired(caller.services(), group);
+    boolean inOrder = ReceiveOrder.isOrdered(caller.services(), group, ordered);
     return new PopRequest(
         caller,
         group,

@@ -13,7 +13,7 @@ import java.util.function.Function;
 /**
  * A consumer's action on messages that one broker has leased.
  *
- * @param timeMs the new lease, or the delay of a retry
+ * @param timeMs the new lease, or the delay of a retry, where 0 stands for the group's backoff
  * @param error the consumer's description of its failure, or empty
  */
 public record SettleCall(
@@ -47,9 +47,8 @@ public record SettleCall(
       case EXTEND -> popping.leases().hold(group, deliveries, timeMs);
       case RETRY ->
           each(delivery ->
-              (failure.equals(ConsumerFailure.UNKNOWN)
-                      ? popping.changeInvisible(group, delivery, timeMs)
-                      : popping.reportFailure(group, delivery, timeMs, failure))
+              popping
+                  .reportFailure(group, delivery, timeMs, failure)
                   .thenApply(PopServices.Changed::outcome));
       case DEAD -> each(delivery -> popping.leases().giveUp(group, delivery, failure));
     };

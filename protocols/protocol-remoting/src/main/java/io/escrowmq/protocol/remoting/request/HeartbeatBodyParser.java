@@ -40,7 +40,8 @@ final class HeartbeatBodyParser {
             .map(HeartbeatBodyParser::subscription)
             .collect(Collectors.toSet()),
         data.flag("keepUnfinished"),
-        type.equals("CONSUME_POP"));
+        type.equals("CONSUME_POP"),
+        data.flag("groupDefaults"));
   }
 
   /**

@@ -79,7 +79,7 @@ final class GroupTaskIT {
       for (int i = 0; i < 6; i++) {
         client.send(Outgoing.to("statements", "statement " + i));
       }
-      browser.click("Edit retries…");
+      browser.click("Edit settings…");
       browser.write("max-retries", "5");
       browser.write("retry-delays", "10s, 2m");
       browser.screenshot("group-retries");

@@ -66,7 +66,7 @@ record GrpcProtocol() implements ProtocolUnderTest {
     return () -> Thread.ofVirtual().start(() -> close(consumer));
   }
 
-  private static void close(PushConsumer consumer) {
+  static void close(PushConsumer consumer) {
     try {
       consumer.close();
     } catch (IOException e) {
@@ -86,7 +86,7 @@ record GrpcProtocol() implements ProtocolUnderTest {
   }
 
   /** Returns the default configuration, which uses TLS and trusts any certificate. */
-  private static ClientConfiguration configuration(ServerUnderTest server, Login login) {
+  static ClientConfiguration configuration(ServerUnderTest server, Login login) {
     return ClientConfiguration.newBuilder()
         .setEndpoints(RemotingAdmin.text(server.address(ID)))
         .setRequestTimeout(Duration.ofSeconds(20))

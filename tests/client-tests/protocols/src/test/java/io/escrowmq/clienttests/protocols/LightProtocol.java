@@ -39,7 +39,7 @@ record LightProtocol() implements ProtocolUnderTest {
     return RemotingProtocol.ID;
   }
 
-  private static EscrowClient.Builder at(ServerUnderTest server, Login login) {
+  static EscrowClient.Builder at(ServerUnderTest server, Login login) {
     return EscrowClient.at(RemotingAdmin.text(server.address("nameServer")))
         .user(login.user(), login.secret())
         .timeout(TIMEOUT);

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.common.message.MessageRequestMode;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
@@ -81,6 +82,15 @@ final class RemotingAdmin implements AutoCloseable {
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** Lets the group's push consumers read the topic by POP. */
+  void usePop(String topic, String group) throws Exception {
+    client
+        .getDefaultMQProducerImpl()
+        .getMqClientFactory()
+        .getMQClientAPIImpl()
+        .setMessageRequestMode(broker, topic, group, MessageRequestMode.POP, 0, TIMEOUT_MS);
   }
 
   /** Makes a group whose members get messages in order. */
