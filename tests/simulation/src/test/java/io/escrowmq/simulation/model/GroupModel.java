@@ -295,11 +295,13 @@ public final class GroupModel {
     PendingDelivery delivery =
         candidates.stream()
             .filter(it -> isDeliverable(it, attempts, nowMs))
-            // Two resends of one letter look alike, so a due copy is matched before a leased one.
+            // Two resends of one letter look alike, so a due copy is matched before a leased one,
+            // and a forced copy before a superseded one.
             .max(
                 Comparator.<PendingDelivery, Boolean>comparing(
                         it -> it.required() && it.availableAtMs() <= nowMs)
-                    .thenComparing(it -> it.required()))
+                    .thenComparing(it -> it.required())
+                    .thenComparing(it -> !isSuperseded(it)))
             .orElseThrow(() ->
                 Invariant.DELIVERY.violation(
                     "%s reached %s too early, or with the wrong count of %s attempts",
