@@ -116,6 +116,11 @@ public final class RehearsalCommand implements Callable<Integer> {
     if (!drills.stream().dropWhile(drill -> !drill.isRecovery()).allMatch(Drill::isRecovery)) {
       throw usageError("the recovery drills must come last");
     }
+    for (Drill drill : drills.subList(0, drills.size() - 1)) {
+      if (drill.mustBeLast()) {
+        throw usageError(drill.name() + " can only be the last drill");
+      }
+    }
     Substitutions substitutions = Substitutions.onFreePorts(Duration.ofSeconds(seconds));
     if (drills.getFirst().isRecovery()) {
       if (retentionSeconds != null) {

@@ -28,7 +28,8 @@ public final class TestCertificates {
   public TestCertificates(Path folder)
       throws IOException, InterruptedException, GeneralSecurityException {
     this.folder = folder;
-    makeKey("ca", "CN=test-authority", "-ext", "bc:c");
+    // Python 3.13 and later refuse an authority without a key usage.
+    makeKey("ca", "CN=test-authority", "-ext", "bc:c", "-ext", "ku:c=keyCertSign,cRLSign");
     write(authority(), "CERTIFICATE", keys().getCertificate("ca").getEncoded());
   }
 

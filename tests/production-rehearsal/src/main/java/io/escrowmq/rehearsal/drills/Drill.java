@@ -27,7 +27,8 @@ public interface Drill {
         new LostSiteDrill(),
         new ReceiverRestoreDrill(),
         new SenderRestoreDrill(),
-        new StagingCopyDrill());
+        new StagingCopyDrill(),
+        new MixedLanguagesDrill(tree.toAbsolutePath()));
   }
 
   /** Returns the name for {@code --drill}. */
@@ -38,8 +39,13 @@ public interface Drill {
     return false;
   }
 
-  /** Whether a store goes back in time or is copied. Such a drill needs the guide's retention. */
+  /** Whether a store goes back in time or is copied, or services crash repeatedly. Such a drill needs the guide's retention. */
   default boolean isRecovery() {
+    return false;
+  }
+
+  /** Whether the drill leaves services and settings that the other drills do not expect. */
+  default boolean mustBeLast() {
     return false;
   }
 

@@ -3,6 +3,8 @@ package io.escrowmq.rehearsal.load;
 import static io.escrowmq.rehearsal.site.Checks.await;
 import static io.escrowmq.rehearsal.site.Checks.require;
 
+import io.escrowmq.rehearsal.partners.PartnerNetwork;
+import java.nio.file.Path;
 import io.escrowmq.rehearsal.site.Cleanup;
 import io.escrowmq.rehearsal.site.Progress;
 import io.escrowmq.rehearsal.site.Site;
@@ -18,6 +20,7 @@ public final class Load {
   private static final int MAX_PRINTED_VIOLATIONS = 10;
 
   private final Site site;
+  private final Cleanup cleanup;
   private final BankWorkload banks;
   private final LightWorkload statements;
   private final List<Workload> workloads;
@@ -25,6 +28,7 @@ public final class Load {
   /** Starts the applications, with or without the guide's repairs of a restore. */
   public Load(Site site, boolean repairs, Cleanup cleanup) throws Exception {
     this.site = site;
+    this.cleanup = cleanup;
     banks = new BankWorkload(site, repairs, cleanup);
     OfficialClients clients = new OfficialClients(site, cleanup);
     statements = cleanup.add(new LightWorkload(site));
@@ -55,6 +59,16 @@ public final class Load {
     }
   }
 
+  /** Stops the senders until the end of the next recount. */
+  public void pause() {
+    workloads.forEach(Workload::pause);
+  }
+
+  /** Installs and starts the partner banks, which have a recount of their own. */
+  public PartnerNetwork addPartners(Path tree) throws Exception {
+    return new PartnerNetwork(tree, site, cleanup);
+  }
+
   public BankWorkload banks() {
     return banks;
   }
@@ -78,7 +92,7 @@ public final class Load {
    * is exact.
    */
   public void recount() throws Exception {
-    workloads.forEach(Workload::pause);
+    pause();
     try {
       // A held or unread message could still turn out to be a duplicate or a visible rollback.
       await(

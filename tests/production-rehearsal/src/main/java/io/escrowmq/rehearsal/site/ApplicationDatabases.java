@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The database server of the Spring services. Each service has a database and a role of the same
+ * The database server of the services. Each service has a database and a role of the same
  * name, which owns no table.
  */
 public final class ApplicationDatabases {
@@ -49,6 +49,12 @@ public final class ApplicationDatabases {
             .formatted(name));
   }
 
+  /** Runs a script in a database as the administrator. */
+  public void execute(String name, String script) throws Exception {
+    machine.write("script.sql", script);
+    machine.run("bin/bankdb execute " + name + " < script.sql");
+  }
+
   /** Copies a database. Only the administrator has privileges in the copy. */
   public void copy(String name, String copy) throws Exception {
     machine.run(
@@ -76,6 +82,18 @@ public final class ApplicationDatabases {
 
   public String url(String name) {
     return product.url(machine.address() + ":" + port, name, name, password);
+  }
+
+  public String urlWithoutLogin(String name) {
+    String options = product.vendor() == Vendor.MYSQL ? "?sslMode=REQUIRED" : "";
+    return "jdbc:%s://%s:%s/%s%s"
+        .formatted(product.vendor().id(), machine.address(), port, name, options);
+  }
+
+  /** Returns the URL for the drivers of Python and Node.js. */
+  public String nativeUrl(String name) {
+    return "%s://%s:%s@%s:%s/%s"
+        .formatted(product.vendor().id(), name, password, machine.address(), port, name);
   }
 
   public String administratorUrl(String name) {

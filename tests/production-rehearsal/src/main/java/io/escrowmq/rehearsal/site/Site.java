@@ -11,11 +11,13 @@ import java.util.stream.Collectors;
  * The running installation of the production guide.
  *
  * @param applications the machine of the banks and the official client
+ * @param loadBalancer runs nothing until a drill adds services that use HTTP
  */
 public record Site(
     ServerCluster servers,
     DatabasePair database,
     Machine applications,
+    Machine loadBalancer,
     ApplicationDatabases applicationDatabases,
     StagingSite staging,
     CertificateAuthority authority,
@@ -85,11 +87,18 @@ public record Site(
         servers,
         database,
         applications,
+        prepareLoadBalancer(machines.create("lb")),
         applicationDatabases,
         staging,
         authority,
         secrets,
         substitutions);
+  }
+
+  private static Machine prepareLoadBalancer(Machine machine) throws IOException {
+    machine.prepareService("haproxy", "/var/run/haproxy/haproxy.pid");
+    machine.setVariable("PATH", System.getenv("PATH") + ":/usr/sbin");
+    return machine;
   }
 
   /** Waits until the site has the guide's architecture again. */

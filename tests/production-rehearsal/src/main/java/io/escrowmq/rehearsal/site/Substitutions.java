@@ -20,9 +20,9 @@ import java.util.stream.IntStream;
  */
 public final class Substitutions {
   private static final List<String> HOSTS =
-      List.of("mq1", "mq2", "mq3", "db1", "db2", "apps", "apps-db", "staging", "staging-db");
+      List.of("mq1", "mq2", "mq3", "db1", "db2", "apps", "apps-db", "staging", "staging-db", "lb");
 
-  private static final List<Integer> PORTS = List.of(5432, 3306, 8080, 9876, 10911);
+  private static final List<Integer> PORTS = List.of(5432, 3306, 8080, 9876, 10911, 8082);
 
   /**
    * Leaves room for the further shards' ports above the first broker's, and the VIP ports below it.

@@ -58,7 +58,7 @@ final class ManualTest {
       assertThat(adapt(block.text()))
           .as(block.source())
           .doesNotContain(".example", "0.0.0.0", "'*'", "localhost:")
-          .doesNotContainPattern("[\\s='\":]/(?!machine/)\\w");
+          .doesNotContainPattern("[\\s='\":]/(?!machine/|api/v1/)\\w");
     }
   }
 
