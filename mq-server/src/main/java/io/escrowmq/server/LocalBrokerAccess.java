@@ -4,15 +4,40 @@ import io.escrowmq.job.protocol.WorkerAssignment.BrokerAccess;
 import io.escrowmq.node.RunningServer;
 import java.net.InetAddress;
 import java.util.Map;
+import java.util.List;
+import io.escrowmq.certificates.BrokerTrustManager;
+import io.escrowmq.server.tls.CertificateRenewed;
+import org.springframework.context.event.EventListener;
+import org.springframework.stereotype.Component;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the clients that a server runs, for SQL jobs and outboxes, to that server. */
+@Component
 public final class LocalBrokerAccess {
-  private LocalBrokerAccess() {}
+  private final HttpEndpoint api;
+  private volatile List<String> authorities;
+
+  LocalBrokerAccess(HttpEndpoint api) {
+    this.api = api;
+    this.authorities = authoritiesOf(api);
+  }
+
+  @EventListener
+  void renewed(CertificateRenewed event) {
+    authorities = authoritiesOf(api);
+  }
+
+  /** Returns the authorities by which this server's REST API recognizes the other servers. */
+  private static List<String> authoritiesOf(HttpEndpoint api) {
+    return api.tls()
+        .map(bundle -> bundle.getStores().getTrustStore())
+        .map(BrokerTrustManager::encodeAuthorities)
+        .orElse(List.of());
+  }
 
   /** Returns empty if the server has no name server port. */
-  public static Optional<BrokerAccess> of(RunningServer server, @Nullable String secret) {
+  public Optional<BrokerAccess> of(RunningServer server, @Nullable String secret) {
     Map<String, String> remoting = server.settings().protocols().getOrDefault("remoting", Map.of());
     String certificate =
         Optional.ofNullable(remoting.get("tls-certificate"))
@@ -29,6 +54,7 @@ public final class LocalBrokerAccess {
           return new BrokerAccess(
               (host.contains(":") ? "[" + host + "]" : host) + ":" + bound.getPort(),
               certificate,
+              authorities,
               secret);
         });
   }

@@ -9,6 +9,8 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -20,21 +22,42 @@ import javax.net.ssl.X509TrustManager;
 /**
  * For the clients that a server runs: trusts the certificate of that server under any host name.
  * The certificate of any other server must match its host name, and be issued by an authority that
- * the Java runtime trusts or that is in the chain of the client's server. The chain file is read
+ * the Java runtime trusts, that is given, or that is in the chain of the client's server. The chain file is read
  * for every handshake, because certificates are renewed.
  */
 public final class BrokerTrustManager extends X509ExtendedTrustManager {
   private final Path chainFile;
+  private final List<String> encodedAuthorities;
 
-  private BrokerTrustManager(Path chainFile) {
+  private BrokerTrustManager(Path chainFile, List<String> encodedAuthorities) {
     this.chainFile = chainFile;
+    this.encodedAuthorities = List.copyOf(encodedAuthorities);
   }
 
-  /** Returns a context for the server with this certificate file. */
-  public static SSLContext context(Path chainFile) {
+  /** Returns a trust store's certificates as DER in Base64, for a client in another process. */
+  public static List<String> encodeAuthorities(KeyStore store) {
+    try {
+      List<String> encoded = new ArrayList<>();
+      for (String alias : Collections.list(store.aliases())) {
+        if (store.getCertificate(alias) instanceof X509Certificate certificate) {
+          encoded.add(Base64.getEncoder().encodeToString(certificate.getEncoded()));
+        }
+      }
+      return encoded.stream().sorted().toList();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the trust store cannot be read", e);
+    }
+  }
+
+  /**
+   * Returns a context for the server with this certificate file.
+   *
+   * @param authorities a result of {@link #encodeAuthorities}, or empty
+   */
+  public static SSLContext context(Path chainFile, List<String> authorities) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new BrokerTrustManager(chainFile)}, null);
+      context.init(null, new TrustManager[] {new BrokerTrustManager(chainFile, authorities)}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("the Java runtime does not support TLS", e);
@@ -101,6 +124,9 @@ public final class BrokerTrustManager extends X509ExtendedTrustManager {
   private X509ExtendedTrustManager authorities() throws CertificateException {
     List<X509Certificate> trusted = new ArrayList<>(ownChain());
     try {
+      for (String authority : encodedAuthorities) {
+        trusted.addAll(TlsIdentity.certificates(Base64.getDecoder().decode(authority)));
+      }
       TrustManagerFactory runtime =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       runtime.init((KeyStore) null);

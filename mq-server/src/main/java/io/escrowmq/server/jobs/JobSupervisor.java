@@ -47,15 +47,17 @@ public final class JobSupervisor implements SmartLifecycle {
   private static final long POLL_INTERVAL_MS = 250;
 
   private final NodeLifecycle lifecycle;
+  private final LocalBrokerAccess localAccess;
   private final DestinationRegistry destinations;
   private final PlannerClient planner;
   private final JobWorkerManager workers;
   private volatile @Nullable ScheduledExecutorService poller;
 
-  JobSupervisor(NodeLifecycle lifecycle, EscrowSettings settings, TimeSource time) {
+  JobSupervisor(NodeLifecycle lifecycle, LocalBrokerAccess localAccess, EscrowSettings settings, TimeSource time) {
 
     ChildLauncher launcher = new ChildLauncher(settings.jobs());
     this.lifecycle = lifecycle;
+    this.localAccess = localAccess;
     this.destinations = new DestinationRegistry(settings.jobs().destinationsFile(), time);
     this.planner = new PlannerClient(launcher, time);
     this.workers =
@@ -172,7 +174,7 @@ public final class JobSupervisor implements SmartLifecycle {
               .principal(job.login())
               .map(it -> new String(it.sharedKey().getEncoded(), UTF_8));
       if (active && (secret.isPresent() || !authority.enforced())) {
-        LocalBrokerAccess.of(server, secret.orElse(null))
+        localAccess.of(server, secret.orElse(null))
             .ifPresent(
                 access -> runnable.add(new AssignedJob(job, access, destinations.allowedFor(job))));
       }

@@ -51,6 +51,7 @@ final class RelayRunner implements AutoCloseable {
   private final OutboxOptions options;
   private final String advertisedHost;
   private final NodeLifecycle lifecycle;
+  private final LocalBrokerAccess localAccess;
   private final TimeSource time;
   private final ConnectionPool pool;
   private final StallTracker stalls;
@@ -65,12 +66,13 @@ final class RelayRunner implements AutoCloseable {
       String name,
       OutboxOptions options,
       String advertisedHost,
-      NodeLifecycle lifecycle,
+      NodeLifecycle lifecycle, LocalBrokerAccess localAccess,
       TimeSource time) {
     this.name = name;
     this.options = options;
     this.advertisedHost = advertisedHost;
     this.lifecycle = lifecycle;
+    this.localAccess = localAccess;
     this.time = time;
     this.pool = ConnectionPool.ofApplication(options.database(name), "outbox", MAX_CONNECTIONS);
     this.stalls = new StallTracker(time);
@@ -120,7 +122,7 @@ final class RelayRunner implements AutoCloseable {
             .flatMap(user -> server.services().authority().principal(user))
             .filter(Principal::canSign)
             .map(it -> new String(it.sharedKey().getEncoded(), UTF_8));
-    Optional<BrokerAccess> access = LocalBrokerAccess.of(server, secret.orElse(null));
+    Optional<BrokerAccess> access = localAccess.of(server, secret.orElse(null));
     if (options.sendAs() != null && secret.isEmpty()) {
       endSession();
       onFailure(
@@ -168,7 +170,7 @@ final class RelayRunner implements AutoCloseable {
       builder.user(user, access.secret());
     }
     if (access.certificateFile() != null) {
-      builder.tls(BrokerTrustManager.context(Path.of(access.certificateFile())));
+      builder.tls(BrokerTrustManager.context(Path.of(access.certificateFile()), access.authorities()));
     }
     EscrowClient client = builder.start();
     String address =

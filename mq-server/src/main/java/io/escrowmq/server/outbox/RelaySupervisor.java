@@ -1,6 +1,7 @@
 package io.escrowmq.server.outbox;
 
 import io.escrowmq.broker.intake.TableStall;
+import io.escrowmq.server.LocalBrokerAccess;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.settings.EscrowSettings;
 import io.escrowmq.spi.storage.TimeSource;
@@ -20,12 +21,14 @@ import org.springframework.stereotype.Component;
 @Component
 public final class RelaySupervisor implements SmartLifecycle {
   private final NodeLifecycle lifecycle;
+  private final LocalBrokerAccess localAccess;
   private final EscrowSettings settings;
   private final TimeSource time;
   private volatile Map<String, RelayRunner> runners = Map.of();
 
-  RelaySupervisor(NodeLifecycle lifecycle, EscrowSettings settings, TimeSource time) {
+  RelaySupervisor(NodeLifecycle lifecycle, LocalBrokerAccess localAccess, EscrowSettings settings, TimeSource time) {
     this.lifecycle = lifecycle;
+    this.localAccess = localAccess;
     this.settings = settings;
     this.time = time;
   }
@@ -44,7 +47,7 @@ public final class RelaySupervisor implements SmartLifecycle {
     settings
         .outbox()
         .forEach((name, options) ->
-            created.put(name, new RelayRunner(name, options, host, lifecycle, time)));
+            created.put(name, new RelayRunner(name, options, host, lifecycle, localAccess, time)));
     created.values().forEach(RelayRunner::start);
     runners = created;
   }

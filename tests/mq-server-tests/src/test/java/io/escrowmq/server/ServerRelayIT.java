@@ -171,7 +171,7 @@ final class ServerRelayIT {
     try (EscrowClient client =
         EscrowClient.at(server.nameServer())
             .user("admin", "admin-secret")
-            .tls(BrokerTrustManager.context(directory.resolve("mq.pem")))
+            .tls(BrokerTrustManager.context(directory.resolve("mq.pem"), List.of()))
             .start()) {
       var _ =
           client.listen(Listening.to("credits", "audit").ordered(), it -> received.add(it.text()));

@@ -23,10 +23,11 @@ public record WorkerAssignment(long number, List<AssignedJob> jobs) {
    * The address and credentials with which a job connects to the brokers.
    *
    * @param certificateFile the server's certificate chain; null to connect without TLS
+   * @param authorities further issuers of the other servers' certificates, as DER in Base64
    * @param secret the secret of the job's login; null without authentication
    */
   public record BrokerAccess(
-      String nameServer, @Nullable String certificateFile, @Nullable String secret) {
+      String nameServer, @Nullable String certificateFile, List<String> authorities, @Nullable String secret) {
     @Override
     public String toString() {
       return nameServer;
