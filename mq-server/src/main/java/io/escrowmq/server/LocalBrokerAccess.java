@@ -1,16 +1,16 @@
 package io.escrowmq.server;
 
+import io.escrowmq.certificates.BrokerTrustManager;
 import io.escrowmq.job.protocol.WorkerAssignment.BrokerAccess;
 import io.escrowmq.node.RunningServer;
-import java.net.InetAddress;
-import java.util.Map;
-import java.util.List;
-import io.escrowmq.certificates.BrokerTrustManager;
 import io.escrowmq.server.tls.CertificateRenewed;
-import org.springframework.context.event.EventListener;
-import org.springframework.stereotype.Component;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.event.EventListener;
+import org.springframework.stereotype.Component;
 
 /** Connects the clients that a server runs, for SQL jobs and outboxes, to that server. */
 @Component

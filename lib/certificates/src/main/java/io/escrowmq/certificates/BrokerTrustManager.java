@@ -22,14 +22,14 @@ import javax.net.ssl.X509TrustManager;
 /**
  * For the clients that a server runs: trusts the certificate of that server under any host name.
  * The certificate of any other server must match its host name, and be issued by an authority that
- * the Java runtime trusts, that is given, or that is in the chain of the client's server. The chain file is read
- * for every handshake, because certificates are renewed.
+ * the Java runtime trusts, that is given, or that is in the chain of the client's server. The chain
+ * file is read for every handshake, because certificates are renewed.
  */
 public final class BrokerTrustManager extends X509ExtendedTrustManager {
   private final Path chainFile;
   private final List<String> encodedAuthorities;
 
-  private BrokerTrustManager(Path chainFile, List<String> encodedAuthorities) {
+  BrokerTrustManager(Path chainFile, List<String> encodedAuthorities) {
     this.chainFile = chainFile;
     this.encodedAuthorities = List.copyOf(encodedAuthorities);
   }

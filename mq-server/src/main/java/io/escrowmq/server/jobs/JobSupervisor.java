@@ -53,7 +53,11 @@ public final class JobSupervisor implements SmartLifecycle {
   private final JobWorkerManager workers;
   private volatile @Nullable ScheduledExecutorService poller;
 
-  JobSupervisor(NodeLifecycle lifecycle, LocalBrokerAccess localAccess, EscrowSettings settings, TimeSource time) {
+  JobSupervisor(
+      NodeLifecycle lifecycle,
+      LocalBrokerAccess localAccess,
+      EscrowSettings settings,
+      TimeSource time) {
 
     ChildLauncher launcher = new ChildLauncher(settings.jobs());
     this.lifecycle = lifecycle;
@@ -174,7 +178,8 @@ public final class JobSupervisor implements SmartLifecycle {
               .principal(job.login())
               .map(it -> new String(it.sharedKey().getEncoded(), UTF_8));
       if (active && (secret.isPresent() || !authority.enforced())) {
-        localAccess.of(server, secret.orElse(null))
+        localAccess
+            .of(server, secret.orElse(null))
             .ifPresent(
                 access -> runnable.add(new AssignedJob(job, access, destinations.allowedFor(job))));
       }

@@ -66,7 +66,8 @@ final class RelayRunner implements AutoCloseable {
       String name,
       OutboxOptions options,
       String advertisedHost,
-      NodeLifecycle lifecycle, LocalBrokerAccess localAccess,
+      NodeLifecycle lifecycle,
+      LocalBrokerAccess localAccess,
       TimeSource time) {
     this.name = name;
     this.options = options;
@@ -170,7 +171,8 @@ final class RelayRunner implements AutoCloseable {
       builder.user(user, access.secret());
     }
     if (access.certificateFile() != null) {
-      builder.tls(BrokerTrustManager.context(Path.of(access.certificateFile()), access.authorities()));
+      builder.tls(
+          BrokerTrustManager.context(Path.of(access.certificateFile()), access.authorities()));
     }
     EscrowClient client = builder.start();
     String address =

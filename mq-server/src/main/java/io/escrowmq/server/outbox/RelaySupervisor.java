@@ -26,7 +26,11 @@ public final class RelaySupervisor implements SmartLifecycle {
   private final TimeSource time;
   private volatile Map<String, RelayRunner> runners = Map.of();
 
-  RelaySupervisor(NodeLifecycle lifecycle, LocalBrokerAccess localAccess, EscrowSettings settings, TimeSource time) {
+  RelaySupervisor(
+      NodeLifecycle lifecycle,
+      LocalBrokerAccess localAccess,
+      EscrowSettings settings,
+      TimeSource time) {
     this.lifecycle = lifecycle;
     this.localAccess = localAccess;
     this.settings = settings;

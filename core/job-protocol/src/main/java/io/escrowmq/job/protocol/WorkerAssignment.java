@@ -27,7 +27,10 @@ public record WorkerAssignment(long number, List<AssignedJob> jobs) {
    * @param secret the secret of the job's login; null without authentication
    */
   public record BrokerAccess(
-      String nameServer, @Nullable String certificateFile, List<String> authorities, @Nullable String secret) {
+      String nameServer,
+      @Nullable String certificateFile,
+      List<String> authorities,
+      @Nullable String secret) {
     @Override
     public String toString() {
       return nameServer;

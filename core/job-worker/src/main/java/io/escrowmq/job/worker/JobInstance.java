@@ -173,7 +173,8 @@ final class JobInstance {
       client.user(job.login(), access.secret());
     }
     if (access.certificateFile() != null) {
-      client.tls(BrokerTrustManager.context(Path.of(access.certificateFile()), access.authorities()));
+      client.tls(
+          BrokerTrustManager.context(Path.of(access.certificateFile()), access.authorities()));
     }
     return client.start();
   }

@@ -39,7 +39,10 @@ public interface Drill {
     return false;
   }
 
-  /** Whether a store goes back in time or is copied, or services crash repeatedly. Such a drill needs the guide's retention. */
+  /**
+   * Whether a store goes back in time or is copied, or services crash repeatedly. Such a drill
+   * needs the guide's retention.
+   */
   default boolean isRecovery() {
     return false;
   }

@@ -4,11 +4,11 @@ import static io.escrowmq.rehearsal.site.Checks.await;
 import static io.escrowmq.rehearsal.site.Checks.require;
 
 import io.escrowmq.rehearsal.partners.PartnerNetwork;
-import java.nio.file.Path;
 import io.escrowmq.rehearsal.site.Cleanup;
 import io.escrowmq.rehearsal.site.Progress;
 import io.escrowmq.rehearsal.site.Site;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;

@@ -26,7 +26,7 @@ final class OrderLedger {
   synchronized CustomerOrder next(Partner bank) {
     int number = counts.merge(bank, 1, Integer::sum);
     String id = String.format(Locale.ROOT, "%s-%06d", bank.id(), number);
-    long cents = 1 + number % 97;
+    long cents = 1L + number % 97;
     String payer = number % 2 == 0 ? "Anna" : "Ben";
     CustomerOrder order =
         switch (number % CYCLE_LENGTH) {

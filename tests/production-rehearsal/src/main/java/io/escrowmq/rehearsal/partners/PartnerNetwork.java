@@ -78,12 +78,14 @@ public final class PartnerNetwork {
   /** Waits for new orders of every kind in each bank, and for all effects up to these orders. */
   public void awaitProgress() throws Exception {
     Map<Partner, Integer> targets = new EnumMap<>(Partner.class);
-    processes.forEach((bank, it) -> targets.put(bank, it.acceptedOrders() + OrderLedger.CYCLE_LENGTH));
+    processes.forEach(
+        (bank, it) -> targets.put(bank, it.acceptedOrders() + OrderLedger.CYCLE_LENGTH));
     await(
         "each bank accepts payments and sagas",
         () ->
             targets.entrySet().stream()
-                .allMatch(target -> process(target.getKey()).acceptedOrders() >= target.getValue()));
+                .allMatch(
+                    target -> process(target.getKey()).acceptedOrders() >= target.getValue()));
     Set<Effect> due = ledger.dueEffects();
     await(
         "these payments and sagas have ended",

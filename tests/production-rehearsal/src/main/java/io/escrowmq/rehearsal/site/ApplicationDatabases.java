@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The database server of the services. Each service has a database and a role of the same
- * name, which owns no table.
+ * The database server of the services. Each service has a database and a role of the same name,
+ * which owns no table.
  */
 public final class ApplicationDatabases {
   private final Machine machine;
