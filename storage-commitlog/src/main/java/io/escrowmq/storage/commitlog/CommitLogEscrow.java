@@ -17,9 +17,11 @@ import io.escrowmq.storage.commitlog.views.HoldRow;
 import io.escrowmq.storage.commitlog.views.HoldsView;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads held messages. Thread-safe. */
 record CommitLogEscrow(HoldsView holdsView, RecordReader records, WriteAdmissionControl admission)
@@ -78,16 +80,26 @@ record CommitLogEscrow(HoldsView holdsView, RecordReader records, WriteAdmission
   @Override
   public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int scanLimit) {
     Map<String, Long> hashes = new HashMap<>();
+    Set<HoldId> candidates = new HashSet<>();
+    List<HoldEntry> page =
+        holdsView.scan(
+            kind,
+            after,
+            scanLimit,
+            row -> {
+              long hash =
+                  hashes.computeIfAbsent(
+                      row.entry().queue().topic(), topic -> IndexKeys.hash(topic, Field.KEY, key));
+              if (row.keys().has(hash)) {
+                candidates.add(row.entry().id());
+              }
+            });
     return Matches.among(
-        scan(kind, after, scanLimit),
+        page,
         scanLimit,
-        entry -> {
-          long hash =
-              hashes.computeIfAbsent(
-                  entry.queue().topic(), topic -> IndexKeys.hash(topic, Field.KEY, key));
-          return holdsView.find(entry.id()).filter(row -> row.keys().has(hash)).isPresent()
-              && get(entry.id()).filter(held -> held.message().keys().contains(key)).isPresent();
-        });
+        entry ->
+            candidates.contains(entry.id())
+                && get(entry.id()).filter(held -> held.message().keys().contains(key)).isPresent());
   }
 
   @Override

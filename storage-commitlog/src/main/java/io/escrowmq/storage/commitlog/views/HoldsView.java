@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * The index of held messages (half messages, delayed messages and retries), and of the decisions
@@ -144,20 +145,33 @@ public final class HoldsView {
 
   /** See {@link io.escrowmq.spi.storage.Escrow#scan}. */
   public List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit) {
+    return scan(kind, after, limit, _ -> {});
+  }
+
+  /** Also passes the page's rows, and possibly further ones, to the observer. */
+  public List<HoldEntry> scan(
+      HoldKind kind, Optional<HoldId> after, int limit, Consumer<HoldRow> observer) {
     byte[] from =
         after
             .map(id -> RowKeys.after(RowKeys.ofKind(kind, id)))
             .orElseGet(() -> new byte[] {(byte) kind.code()});
     byte[] end = new byte[] {(byte) (kind.code() + 1)};
     HoldPage page = new HoldPage(entry -> RowKeys.ofKind(kind, entry.id()), from, end, limit);
-    buffered.forEach(kind, (id, row) -> page.buffered(row.entry()));
+    buffered.forEach(
+        kind,
+        (id, row) -> {
+          observer.accept(row);
+          page.buffered(row.entry());
+        });
     store.scan(
         ViewFamily.HOLDS,
         // The range of a kind without rows may still have tombstones.
         stored(kind).rows.get() == 0 ? end : from,
         end,
         (key, value) -> {
-          page.stored(HoldRow.decode(kind, RowKeys.lastId(key), value).entry());
+          HoldRow row = HoldRow.decode(kind, RowKeys.lastId(key), value);
+          observer.accept(row);
+          page.stored(row.entry());
           return !page.isFull();
         });
     return page.holds();

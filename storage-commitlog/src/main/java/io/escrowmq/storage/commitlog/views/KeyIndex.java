@@ -1,6 +1,7 @@
 package io.escrowmq.storage.commitlog.views;
 
 import io.escrowmq.rocksdb.files.RowKeys;
+import io.escrowmq.rocksdb.files.RowVisitor;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
 import java.nio.ByteBuffer;
@@ -9,10 +10,14 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,15 +125,29 @@ public final class KeyIndex {
   public Set<Long> present(Set<Long> hashes) {
     Set<Long> found = bufferedAmong(hashes);
     for (KeyRowFormat format : KeyRowFormat.values()) {
-      StoredKeyCursor.StoredDays days = StoredKeyCursor.StoredDays.of(store, format);
-      for (long hash : hashes) {
-        byte[] from = key(hash, Long.MAX_VALUE, Long.MAX_VALUE);
-        if (!found.contains(hash)
-            && new StoredKeyCursor(store, format, hash, 0, from, days).peek() != null) {
-          found.add(hash);
-        }
+      int lastDay = format.lastDay(store);
+      for (int day = format.firstDay(store); day <= lastDay; day++) {
+        found.addAll(storedAmong(hashes, format, day));
       }
     }
+    return found;
+  }
+
+  private Set<Long> storedAmong(Set<Long> hashes, KeyRowFormat format, int day) {
+    SortedMap<byte[], RowVisitor> visitors = new TreeMap<>(Arrays::compareUnsigned);
+    Set<Long> found = new HashSet<>();
+    Map<Bytes, List<Long>> byPrefix =
+        hashes.stream().collect(Collectors.groupingBy(it -> Bytes.wrap(format.prefix(day, it))));
+    byPrefix.forEach((prefix, wanted) ->
+        visitors.put(
+            prefix.toArray(),
+            (key, value) -> {
+              for (long hash : wanted) {
+                format.forEachEntry(key, value, hash, _ -> found.add(hash));
+              }
+              return !found.containsAll(wanted);
+            }));
+    store.scanPrefixes(ViewFamily.KEYS, visitors);
     return found;
   }
 

@@ -33,30 +33,17 @@ final class StoredKeyCursor implements KeyCursor {
   /** The row key at which the scan of the current day continues; null at the start of a day. */
   private byte @Nullable [] resumeAt;
 
-  /** The days from the first to the last row of a format; {@code last} is -1 without rows. */
-  record StoredDays(int first, int last) {
-    static StoredDays of(ViewStore store, KeyRowFormat format) {
-      int last = format.lastDay(store);
-      return new StoredDays(last < 0 ? 0 : format.firstDay(store), last);
-    }
-  }
-
   /**
    * Starts a search at the index key {@code from}; entries older than {@code fromMs} are ignored.
    */
   StoredKeyCursor(ViewStore store, KeyRowFormat format, long hash, long fromMs, byte[] from) {
-    this(store, format, hash, fromMs, from, StoredDays.of(store, format));
-  }
-
-  StoredKeyCursor(
-      ViewStore store, KeyRowFormat format, long hash, long fromMs, byte[] from, StoredDays days) {
     this.store = store;
     this.format = format;
     this.hash = hash;
     this.fromMs = fromMs;
     this.from = from;
-    this.day = Math.min(KeyRowFormat.dayOf(from), days.last());
-    this.oldestDay = Math.max(KeyIndex.dayOf(fromMs), days.first());
+    this.day = Math.min(KeyRowFormat.dayOf(from), format.lastDay(store));
+    this.oldestDay = day < 0 ? 0 : Math.max(KeyIndex.dayOf(fromMs), format.firstDay(store));
   }
 
   @Override

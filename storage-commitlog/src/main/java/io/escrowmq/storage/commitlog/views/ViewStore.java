@@ -12,6 +12,7 @@ import io.escrowmq.rocksdb.files.DeletedRowCompaction;
 import io.escrowmq.rocksdb.files.FlushedFilesCopier;
 import io.escrowmq.rocksdb.files.RecycledRecordRepair;
 import io.escrowmq.rocksdb.files.RocksDbLibraryLoader;
+import io.escrowmq.rocksdb.files.RowKeys;
 import io.escrowmq.rocksdb.files.RowVisitor;
 import io.escrowmq.rocksdb.files.StoredTables;
 import io.escrowmq.spi.storage.StorageException;
@@ -20,7 +21,10 @@ import io.escrowmq.spi.storage.engine.HeapScaling;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -220,6 +224,44 @@ public final class ViewStore implements AutoCloseable {
     families.scan(family, from, end, visitor);
   }
 
+  /**
+   * Passes the rows with each prefix to its visitor, until that visitor returns false. Bypasses the
+   * block cache, which so many rows would displace.
+   *
+   * @param visitors by prefixes of equal length, in unsigned byte order
+   */
+  void scanPrefixes(ViewFamily family, SortedMap<byte[], RowVisitor> visitors) {
+    try (Access _ = families.enter();
+        ReadOptions uncached = new ReadOptions().setFillCache(false);
+        RocksIterator rows = database.newIterator(families.handle(family), uncached)) {
+      byte[] key = {};
+      for (Map.Entry<byte[], RowVisitor> entry : visitors.entrySet()) {
+        byte[] prefix = entry.getKey();
+        if (key != null && Arrays.compareUnsigned(key, prefix) < 0) {
+          rows.seek(prefix);
+          key = keyOf(rows);
+        }
+        while (key != null
+            && RowKeys.startsWith(key, prefix)
+            && entry.getValue().row(key, rows.value())) {
+          rows.next();
+          key = keyOf(rows);
+        }
+      }
+    } catch (RocksDBException e) {
+      throw failure("scanning", e);
+    }
+  }
+
+  /** Returns null at the end. An iterator is also invalid after a read error, which is thrown. */
+  private static byte @Nullable [] keyOf(RocksIterator rows) throws RocksDBException {
+    if (rows.isValid()) {
+      return rows.key();
+    }
+    rows.status();
+    return null;
+  }
+
   /** Returns the first key in {@code [from, end)}, or {@code end} if there is none. */
   byte[] firstKey(ViewFamily family, byte[] from, byte[] end) {
     byte[][] first = {end};
@@ -241,13 +283,7 @@ public final class ViewStore implements AutoCloseable {
     try (Access _ = families.enter();
         RocksIterator rows = database.newIterator(families.handle(family))) {
       rows.seekForPrev(key);
-      if (rows.isValid()) {
-        return rows.key();
-      }
-      // An iterator is also invalid after a read error, which must not be mistaken for a missing
-      // key.
-      rows.status();
-      return null;
+      return keyOf(rows);
     } catch (RocksDBException e) {
       throw failure("reading", e);
     }

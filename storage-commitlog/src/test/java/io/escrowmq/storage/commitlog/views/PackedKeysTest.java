@@ -9,12 +9,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -185,6 +187,11 @@ class PackedKeysTest {
   }
 
   private void compareSearches() {
+    Set<Long> stored = new HashSet<>();
+    random.ints(200, 0, indexed.size()).forEach(i -> stored.addAll(indexed.get(i).hashes()));
+    Set<Long> asked = new HashSet<>(stored);
+    stored.forEach(hash -> asked.addAll(List.of(hash ^ (1 << 30), random.nextLong())));
+    assertThat(views.keys().present(asked)).as("seed %d", SEED).isEqualTo(stored);
     compare(COMMON, 0, Long.MAX_VALUE, 333);
     compare(RARE, 0, Long.MAX_VALUE, 50);
     for (int i = 0; i < 4; i++) {
