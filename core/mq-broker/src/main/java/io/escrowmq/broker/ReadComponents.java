@@ -16,6 +16,7 @@ import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.StartOffsets;
 import io.escrowmq.broker.operating.StoredRequestModes;
 import io.escrowmq.broker.pop.PopService;
+import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.topics.GroupRateLimiter;
 import io.escrowmq.broker.topics.ReadChecks;
@@ -142,7 +143,12 @@ public final class ReadComponents {
       CheckpointService checkpoints, LongSupplier keepSentMs) {
     DeliveryHorizon horizon =
         new DeliveryHorizon(
-            core.storage(), core.topicManager(), core.offsets(), core.runtime().time(), keepSentMs);
+            core.storage(),
+            core.topicManager(),
+            core.offsets(),
+            core.runtime().time(),
+            keepSentMs,
+            () -> SagaEngine.oldestOpenMs(core.storage().tables()));
     core.writes().setHoldListener(horizon::onHeld);
     return new BrokerOffsetService(
         core.storage(),

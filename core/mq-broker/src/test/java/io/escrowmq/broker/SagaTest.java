@@ -138,6 +138,18 @@ final class SagaTest {
   }
 
   @Test
+  void theHorizonOfAStepCoversTheOpenSagas() {
+    start("t-1");
+    pass(Duration.ofMinutes(10));
+    var offsets = fixture.broker.offsets();
+
+    assertThat(offsets.oldestDeliverableAge("mail", Set.of("mail")).toMinutes()).isEqualTo(10);
+    assertThat(offsets.oldestDeliverableAge("audit", Set.of("mail"))).isZero();
+    done("flight", "hotel", "pay", "mail");
+    assertThat(offsets.oldestDeliverableAge("mail", Set.of("mail")).toMinutes()).isZero();
+  }
+
+  @Test
   void aRefusalUndoesTheOthersInReverse() {
     String id = start("t-1");
     done("flight", "hotel");

@@ -47,6 +47,7 @@ public final class DeliveryHorizon {
   private final OffsetTable offsets;
   private final TimeSource time;
   private final LongSupplier keepSentMs;
+  private final LongSupplier oldestOpenSagaMs;
   private final HeldRetrySummary heldRetries;
   private final Map<QueueId, FailedMessageSummary> summaries = new HashMap<>();
 
@@ -55,12 +56,14 @@ public final class DeliveryHorizon {
       TopicManager topicManager,
       OffsetTable offsets,
       TimeSource time,
-      LongSupplier keepSentMs) {
+      LongSupplier keepSentMs,
+      LongSupplier oldestOpenSagaMs) {
     this.storage = storage;
     this.topicManager = topicManager;
     this.offsets = offsets;
     this.time = time;
     this.keepSentMs = keepSentMs;
+    this.oldestOpenSagaMs = oldestOpenSagaMs;
     this.heldRetries =
         new HeldRetrySummary(storage, time, topic -> topicManager.find(topic) != null);
   }
@@ -77,7 +80,9 @@ public final class DeliveryHorizon {
     topics.add(TopicNames.retryOf(group));
     topics.add(TopicNames.deadLetterOf(group));
     topics.removeIf(topic -> topicManager.find(topic) == null);
-    long oldestMs = oldestMs(topics);
+    // The group of a step has the name of its topic, and any open saga may send it another command.
+    long sagaMs = subscribed.contains(group) ? oldestOpenSagaMs.getAsLong() : Long.MAX_VALUE;
+    long oldestMs = Math.min(sagaMs, oldestMs(topics));
     return Duration.ofMillis(Math.max(keepSentMs.getAsLong(), time.nowMs() - oldestMs));
   }
 

@@ -171,6 +171,13 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
     return new SagaTables(tables).progress().offset();
   }
 
+  /** Returns the start time of the store's oldest open saga, or the largest time. Blocks. */
+  public static long oldestOpenMs(Tables tables) {
+    SagaTables sagas = new SagaTables(tables);
+    // One pass can miss a saga that moves to a status which the pass has already read.
+    return Math.min(sagas.oldestOpenMs(), sagas.oldestOpenMs());
+  }
+
   private void startPolling() {
     if (!polling.get() && polling.compareAndSet(false, true)) {
       schedulePoll();

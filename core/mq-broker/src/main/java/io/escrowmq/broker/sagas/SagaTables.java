@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.tx.ServerSecret;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -148,6 +149,15 @@ final class SagaTables implements PayloadStore {
     return tables.scan(LIST, Bytes.utf8(prefix), after, limit).stream()
         .map(row -> toTimedEntry(row, prefix.length(), !status.isOpen()))
         .toList();
+  }
+
+  /** Returns the start time of the oldest open saga, or the largest time if no saga is open. */
+  long oldestOpenMs() {
+    return Arrays.stream(SagaStatus.values())
+        .filter(SagaStatus::isOpen)
+        .flatMap(status -> listed(status, Optional.empty(), 1).stream())
+        .mapToLong(TimedEntry::atMs)
+        .reduce(Long.MAX_VALUE, Math::min);
   }
 
   static String prefix(SagaStatus status) {
