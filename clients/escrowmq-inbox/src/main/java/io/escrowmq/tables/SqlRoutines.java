@@ -35,6 +35,9 @@ public final class SqlRoutines {
   /** Without this, a variable would have the database's character set and ignore case. */
   private static final String MYSQL_TEXT = "longtext character set utf8mb4 collate utf8mb4_bin";
 
+  /** The time of a row between a session's {@code begin} and {@code end} procedures. */
+  private static final String MYSQL_RUNNING_MARK = "(9223372036854775807 - connection_id())";
+
   private static final Pattern POSTGRESQL_ROUTINE = Pattern.compile("(?ms)^create .*?^\\$\\$");
   private static final Pattern MYSQL_ROUTINE =
       Pattern.compile("(?ms)^create procedure ([\\w.]+).*?^end");
@@ -83,6 +86,7 @@ public final class SqlRoutines {
         .collect(Collectors.joining("\n"))
         .replace("${schema}", schema.qualify(""))
         .replace("${text}", MYSQL_TEXT)
+        .replace("${runningMark}", MYSQL_RUNNING_MARK)
         .replace("${isoTime}", ISO_TIME)
         .replace("${reservedProperties}", RESERVED_PROPERTIES);
   }

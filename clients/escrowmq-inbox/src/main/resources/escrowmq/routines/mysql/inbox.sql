@@ -36,15 +36,14 @@ begin
   declare is_new boolean default true;
   declare is_other boolean;
   declare given_hash varbinary(64) default sha2(content, 256);
-  declare now_ms bigint;
+  declare mark bigint default ${runningMark};
   call escrow_internal_require(char_length(group_name) between 1 and 255 and char_length(inbox_key) between 1 and 255,
     'the group and the key must have 1 to 255 characters');
   call escrow_internal_require_transaction();
-  call escrow_internal_now_ms(now_ms);
   begin
     declare continue handler for 1062 set is_new = false;
     insert into escrow_inbox (consumer_group, message_key, processed_at_ms, content_hash)
-      values (group_name, inbox_key, now_ms, given_hash);
+      values (group_name, inbox_key, mark, given_hash);
   end;
   if not is_new then
     -- A locking read also sees a row that is newer than the snapshot. No row matches if the table equates different keys.
@@ -57,6 +56,8 @@ begin
     end if;
   end if;
   savepoint escrow_inbox;
+  set @escrow_inbox_group = group_name, @escrow_inbox_key = if(is_new, inbox_key, null);
+  call escrow_internal_set_cause(group_name, @escrow_inbox_key, null);
   select is_new;
 end$$
 
@@ -79,10 +80,18 @@ end$$
 create procedure ${schema}escrow_inbox_end()
 sql security invoker
 begin
+  declare group_name varbinary(1020) default @escrow_inbox_group;
+  declare inbox_key varbinary(1020) default @escrow_inbox_key;
+  declare now_ms bigint;
   declare exit handler for 1305
     call escrow_internal_require(false,
       'this transaction has no escrow_inbox_begin, or was rolled back since; roll back, and do not acknowledge');
   release savepoint escrow_inbox;
+  set @escrow_cause = null;
+  if inbox_key is not null then
+    call escrow_internal_now_ms(now_ms);
+    update escrow_inbox set processed_at_ms = now_ms where consumer_group = group_name and message_key = inbox_key;
+  end if;
 end$$
 
 -- Rows stay for one more day, which covers wrong clocks and the messages that consumers still hold.
@@ -95,21 +104,30 @@ begin
 end$$
 
 -- Reads keys without locks and deletes by primary key, because a delete locks every row that it scans.
+-- The row with an empty group and the group's name as its key has the time at which the next call resumes.
 create procedure ${schema}escrow_inbox_clean(group_name ${text}, age_ms bigint)
 sql security invoker
 begin
-  declare before_ms bigint;
+  declare from_ms, last_ms, before_ms bigint;
   declare deleted integer default 0;
   declare old_key varbinary(1020);
   declare old_keys cursor for
-    select message_key from escrow_inbox ignore index (primary)
-      where processed_at_ms < before_ms and consumer_group = cast(group_name as binary) order by processed_at_ms limit 1000;
-  declare exit handler for not found select deleted;
+    select message_key, processed_at_ms from escrow_inbox ignore index (primary)
+      where processed_at_ms >= from_ms and processed_at_ms < before_ms and consumer_group = cast(group_name as binary)
+      order by processed_at_ms limit 1000;
+  declare exit handler for not found
+    begin
+      insert into escrow_inbox (consumer_group, message_key, processed_at_ms) values ('', group_name, coalesce(last_ms, before_ms))
+        on duplicate key update processed_at_ms = coalesce(last_ms, before_ms);
+      select deleted;
+    end;
   call escrow_internal_require(length(group_name) > 0, 'the group must not be empty');
   call escrow_internal_expiry_ms(age_ms, before_ms);
+  select coalesce(max(processed_at_ms), 0) into from_ms from escrow_inbox
+    where consumer_group = '' and message_key = cast(group_name as binary);
   open old_keys;
   loop
-    fetch old_keys into old_key;
+    fetch old_keys into old_key, last_ms;
     delete from escrow_inbox where consumer_group = cast(group_name as binary) and message_key = old_key;
     set deleted = deleted + row_count();
   end loop;

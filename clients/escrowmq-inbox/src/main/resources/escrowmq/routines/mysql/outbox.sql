@@ -116,13 +116,49 @@ begin
   end if;
 end$$
 
+-- Names the incoming message from which this transaction derives the ids of its own messages; null for none.
+-- The step is null for a message of the inbox.
+create procedure ${schema}escrow_internal_set_cause(group_name ${text}, incoming_id ${text}, step ${text})
+sql security invoker
+begin
+  set @escrow_step_id = step, @escrow_sent_by_topic = '{}', @escrow_cause = concat(
+    length(convert(group_name using utf16)) div 2, ':', group_name, '0:', length(convert(incoming_id using utf16)) div 2, ':', incoming_id);
+end$$
+
+-- Returns the next derived id (docs/formats/checkpoints.md), or null without an incoming message.
+-- Variables survive a rollback, so they count only while the inbox or step row is marked as running in this session.
+create procedure ${schema}escrow_internal_derived_id(topic ${text}, out message_id ${text})
+sql security invoker
+begin
+  declare counter ${text} default concat('$.t', md5(topic));
+  declare id varchar(32) character set ascii default @escrow_step_id;
+  declare group_name varbinary(1020) default @escrow_inbox_group;
+  declare inbox_key varbinary(1020) default @escrow_inbox_key;
+  declare running boolean default false;
+  declare sent integer;
+  if @escrow_cause is not null and id is not null then
+    select count(*) into running from escrow_step force index (primary) where step_id = id and processed_at_ms = ${runningMark};
+  elseif @escrow_cause is not null then
+    select count(*) into running from escrow_inbox force index (primary)
+      where consumer_group = group_name and message_key = inbox_key and processed_at_ms = ${runningMark};
+  end if;
+  if running then
+    set sent = coalesce(json_unquote(json_extract(@escrow_sent_by_topic, counter)), 0);
+    set @escrow_sent_by_topic = json_set(@escrow_sent_by_topic, counter, sent + 1);
+    set message_id = concat('F0DE21ED', upper(left(sha2(concat(@escrow_cause, length(topic), ':', topic, length(sent), ':', sent), 256), 24)));
+  else
+    set @escrow_cause = null;
+  end if;
+end$$
+
 -- Inserts a valid message. The key hash is the low half of a version 3 UUID, as in Java.
 create procedure ${schema}escrow_internal_insert(topic ${text}, body longblob, properties ${text}, ordering_key ${text}, out message_id ${text})
 sql security invoker
 begin
   declare digits ${text} default sha2(concat(uuid(), rand()), 256);
   declare nonce, key_hash, now_ms bigint;
-  set message_id = upper(left(digits, 32));
+  call escrow_internal_derived_id(topic, message_id);
+  set message_id = coalesce(message_id, upper(left(digits, 32)));
   set nonce = conv(right(digits, 16), 16, -10);
   set key_hash = conv(right(md5(concat(topic, ' ', ordering_key)), 16), 16, -10);
   set key_hash = cast(key_hash & 4611686018427387903 as signed) - 9223372036854775807 - 1;

@@ -114,7 +114,8 @@ begin
     set step_state = 'CONFIRMED';
   end if;
   call escrow_internal_now_ms(now_ms);
-  update escrow_step set state = step_state, answer = saved, processed_at_ms = now_ms where step_id = id and state <> step_state;
+  -- A repeated command also renews the time, because the row must outlive that message.
+  update escrow_step set state = step_state, answer = saved, processed_at_ms = now_ms where step_id = id;
   call escrow_internal_reply(command, case
     when action in ('undo', 'confirm') then '"done":null'
     when step_state = 'CLOSED' then concat('"refused":', saved)
@@ -126,14 +127,17 @@ end$$
 create procedure ${schema}escrow_step_begin(message ${text})
 sql security invoker
 begin
-  declare command, action, step_state, saved, due ${text};
+  declare command, action, step_name, step_state, saved, due ${text};
   declare id varchar(32) character set ascii;
   call escrow_internal_command(message, command, id, action);
   call escrow_internal_lock_step(command, id, action, false, step_state, saved, due);
   savepoint escrow_step;
   if due <> 'none' then
-    update escrow_step set processed_at_ms = 9223372036854775807 where step_id = id;
+    update escrow_step set processed_at_ms = ${runningMark} where step_id = id;
   end if;
+  call escrow_internal_member(command, 'step', step_name);
+  call escrow_internal_set_cause(coalesce(step_name, ''),
+    concat(id, case due when 'do' then '/STEP' when 'undo' then '/UNDO' when 'confirm' then '/CONFIRM' end), id);
   -- Some drivers return a text with a binary collation as bytes.
   select due collate utf8mb4_general_ci as action,
     if(due in ('undo', 'confirm'), substr(saved, if(ascii(saved) in (9, 32), 2, 1)), null) collate utf8mb4_general_ci as answer,
@@ -152,6 +156,7 @@ begin
         'this transaction has no escrow_step_begin, or was rolled back since; roll back, and do not acknowledge');
     release savepoint escrow_step;
   end;
+  set @escrow_cause = null;
   call escrow_internal_finish_step(message, 'DONE', concat(prefix, answer));
 end$$
 

@@ -15,6 +15,7 @@ begin
   perform ${schema}escrow_internal_require(exists (select from pg_cursors where name = kind || subject),
     format('this transaction has no %s_begin, or was rolled back since; roll back, and do not acknowledge', kind));
   execute format('close %I', kind || subject);
+  perform ${schema}escrow_internal_set_cause(null, null);
 end
 $$;
 
@@ -59,6 +60,7 @@ begin
     end if;
   end if;
   perform ${schema}escrow_internal_begin('escrow_inbox', '');
+  perform ${schema}escrow_internal_set_cause(group_name, case when is_new then inbox_key end);
 end
 $$;
 
@@ -93,16 +95,24 @@ end
 $$;
 
 -- The "case" keeps the planner away from the primary key, which has all rows of the group.
+-- The row with an empty group and the group's name as its key has the time at which the next call resumes.
 create or replace procedure ${schema}escrow_inbox_clean(group_name text, age_ms bigint, inout deleted integer default null)
 language plpgsql set enable_seqscan = off set enable_bitmapscan = off as $$
 declare
   before_ms bigint := ${schema}escrow_internal_expiry_ms(age_ms);
+  from_ms   bigint;
+  last_ms   bigint;
+  old_keys  text[];
 begin
   perform ${schema}escrow_internal_require(group_name <> '', 'the group must not be empty');
-  delete from ${schema}escrow_inbox where consumer_group = group_name and message_key = any (array(
-    select message_key from ${schema}escrow_inbox
-      where processed_at_ms < before_ms and case when consumer_group = group_name then true end
-      order by processed_at_ms limit 1000));
+  select processed_at_ms into from_ms from ${schema}escrow_inbox where consumer_group = '' and message_key = group_name;
+  select array_agg(message_key), max(processed_at_ms) into old_keys, last_ms from (
+    select message_key, processed_at_ms from ${schema}escrow_inbox
+      where processed_at_ms >= coalesce(from_ms, 0) and processed_at_ms < before_ms and case when consumer_group = group_name then true end
+      order by processed_at_ms limit 1000) batch;
+  delete from ${schema}escrow_inbox where consumer_group = group_name and message_key = any (old_keys);
   get diagnostics deleted = row_count;
+  insert into ${schema}escrow_inbox (consumer_group, message_key, processed_at_ms) values ('', group_name, coalesce(last_ms, before_ms))
+    on conflict (consumer_group, message_key) do update set processed_at_ms = excluded.processed_at_ms;
 end
 $$;

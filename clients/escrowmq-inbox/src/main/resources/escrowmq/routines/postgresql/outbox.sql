@@ -104,12 +104,50 @@ begin
 end
 $$;
 
+-- Names the incoming message from which this transaction derives the ids of its own messages; null for none.
+-- The settings are local to the transaction, so they never reach another user of a pooled connection.
+create or replace function ${schema}escrow_internal_set_cause(group_name text, incoming_id text) returns void
+language plpgsql as $$
+begin
+  perform set_config('escrowmq.group_name', coalesce(group_name, ''), true),
+    set_config('escrowmq.incoming_id', coalesce(incoming_id, ''), true), set_config('escrowmq.sent_by_topic', '{}', true);
+end
+$$;
+
+-- Prefixes a text with its length in UTF-16 units.
+create or replace function ${schema}escrow_internal_id_part(part text) returns text
+language sql as $$
+  select (length(part) + count(*)) || ':' || part
+    from unnest(string_to_array(part, null)) symbol where octet_length(convert_to(symbol, 'UTF8')) = 4
+$$;
+
+-- Returns the next derived id (docs/formats/checkpoints.md), or null without an incoming message.
+create or replace function ${schema}escrow_internal_derived_id(topic text) returns text
+language plpgsql as $$
+declare
+  incoming_id   text := nullif(current_setting('escrowmq.incoming_id', true), '');
+  sent_by_topic jsonb;
+  sent          integer;
+  parts         text;
+begin
+  if incoming_id is null then
+    return null;
+  end if;
+  sent_by_topic := current_setting('escrowmq.sent_by_topic');
+  sent := coalesce(sent_by_topic ->> topic, '0');
+  perform set_config('escrowmq.sent_by_topic', (sent_by_topic || jsonb_build_object(topic, sent + 1))::text, true);
+  select string_agg(${schema}escrow_internal_id_part(part), '' order by place) into parts
+    from unnest(array[current_setting('escrowmq.group_name'), '', incoming_id, topic, sent::text]) with ordinality as given (part, place);
+  return 'F0DE21ED' || upper(left(encode(sha256(convert_to(parts, 'UTF8')), 'hex'), 24));
+end
+$$;
+
 -- Inserts a valid message, and returns its id. The key hash is the low half of a version 3 UUID, as in Java.
 create or replace function ${schema}escrow_internal_insert(topic text, body bytea, properties text, ordering_key text) returns text
 language plpgsql as $$
 declare
   digits     text := encode(sha256(uuid_send(gen_random_uuid())), 'hex');
-  message_id text := upper(left(digits, 32));
+  message_id text := coalesce(${schema}escrow_internal_derived_id(topic), upper(left(digits, 32)));
   nonce      bigint := ('x' || right(digits, 16))::bit(64)::bigint;
   key_bits   bit(64) := ('x' || right(md5(convert_to(topic || ' ' || ordering_key, 'UTF8')), 16))::bit(64);
 begin

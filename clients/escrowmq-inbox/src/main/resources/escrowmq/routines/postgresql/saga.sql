@@ -102,10 +102,11 @@ begin
   elsif action = 'confirm' then
     step.step_state := 'CONFIRMED';
   end if;
+  -- A repeated command also renews the time, because the row must outlive that message.
   update ${schema}escrow_step
     set state = step.step_state, answer = step.stored,
       processed_at_ms = case state when 'NEW' then processed_at_ms else ${schema}escrow_internal_now_ms() end
-    where step_id = command ->> 'id' and state <> step.step_state;
+    where step_id = command ->> 'id';
   perform ${schema}escrow_internal_reply(command, case
     when action in ('undo', 'confirm') then '"done":null'
     when step.step_state = 'CLOSED' then '"refused":' || step.stored
@@ -126,6 +127,8 @@ begin
   answer := case when step.due in ('undo', 'confirm') then ltrim(step.stored, ' ' || chr(9)) end;
   reserved := left(step.stored, 1) = chr(9);
   perform ${schema}escrow_internal_begin('escrow_step', command ->> 'id');
+  perform ${schema}escrow_internal_set_cause(command ->> 'step',
+    (command ->> 'id') || case step.due when 'do' then '/STEP' when 'undo' then '/UNDO' when 'confirm' then '/CONFIRM' end);
 end
 $$;
 

@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.inbox.ReusedKeyException;
+import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.saga.JavaDebitStep;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -31,6 +33,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -285,6 +288,79 @@ public abstract class SqlRoutinesContract {
     assertThat(receive(sql, second, "g", sagaEnd, new byte[2])).isFalse();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      ints = {
+        Connection.TRANSACTION_READ_COMMITTED,
+        Connection.TRANSACTION_REPEATABLE_READ,
+        Connection.TRANSACTION_SERIALIZABLE
+      })
+  void aReplaySendsTheIdsThatJavaDerives(int isolation) throws SQLException {
+    String key = "ü😀 ";
+    try (SqlSession session = SqlSession.open(url)) {
+      session.connection().setTransactionIsolation(isolation);
+      for (int run = 0; run < 2; run++) {
+        session.call("escrow_inbox_begin", "g", delivery(key, new byte[1]));
+        for (String topic : List.of("a-b", "A-b", "a-b")) {
+          session.call("escrow_send", topic, "x", null);
+        }
+        session.call("escrow_saga_start", "s", "k", json("[{'name':'a','command':1}]"));
+        session.call("escrow_inbox_end");
+        session.commit();
+
+        assertThat(sql.take("message_id", "escrow_outbox"))
+            .containsExactlyInAnyOrder(
+                DerivedIds.of("g", "", key, "a-b", 0), DerivedIds.of("g", "", key, "A-b", 0),
+                DerivedIds.of("g", "", key, "a-b", 1), DerivedIds.of("g", "", key, "EMQ_SAGA", 0));
+        assertThat(sql.take("message_key", "escrow_inbox")).containsExactly(key);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"undo,UNDO", "confirm,CONFIRM"})
+  void aStepSendsTheIdsThatJavaDerives(String followUp, String purpose) throws SQLException {
+    for (String action : List.of("do", followUp)) {
+      sql.call("escrow_step_begin", command(1, action));
+      send();
+      sql.call("escrow_step_end_reserved", command(1, action), null);
+      sql.commit();
+    }
+
+    String step = "%032x/".formatted(1);
+    assertThat(sql.take("message_id", "escrow_outbox"))
+        .filteredOn(DerivedIds::isDerived)
+        .containsExactlyInAnyOrder(
+            DerivedIds.of("debit", "", step + "STEP", "t", 0),
+            DerivedIds.of("debit", "", step + purpose, "t", 0));
+  }
+
+  @Test
+  void theNextTransactionOfAConnectionSendsRandomIds() throws SQLException {
+    List<String> ids = new ArrayList<>();
+    try (SqlSession other = SqlSession.open(url)) {
+      sql.call("escrow_inbox_begin", "g", MESSAGE);
+      sql.rollback();
+      receive(other, Form.SQL, "g", "A", new byte[1]);
+      other.commit();
+      ids.add(send());
+
+      sql.call("escrow_step_begin", command(1, "do"));
+      sql.rollback();
+      serveInSql(other, false, command(1, "do"));
+      ids.add(send());
+    }
+    receive(sql, Form.SQL, "g", "B", new byte[1]);
+    sql.commit();
+    ids.add(send());
+
+    assertThat(ids).noneMatch(DerivedIds::isDerived);
+  }
+
+  private String send() throws SQLException {
+    return sql.call("escrow_send", "t", "x", null).getFirst();
+  }
+
   @Test
   void aCompressedDeliveryIsRecognizedByItsId() throws SQLException {
     receive(sql, Form.JAVA, "g", "A", new byte[9]);
@@ -490,8 +566,39 @@ public abstract class SqlRoutinesContract {
     assertThat(sql.call("escrow_inbox_clean", "g", Duration.ofHours(23).toMillis()))
         .containsExactly("2");
     assertThat(sql.call("escrow_step_clean", Duration.ofHours(23).toMillis())).containsExactly("1");
-    assertThat(sql.take("message_key", "escrow_inbox")).containsExactly("other");
+    assertThat(sql.run("select message_key from escrow_inbox where consumer_group <> ''"))
+        .containsExactly("other");
     assertThat(sql.take("step_id", "escrow_step")).containsExactly("database-id");
+  }
+
+  @Test
+  void cleaningResumesWithinAMillisecondAndAfterARollback() throws SQLException {
+    sql.run(
+        IntStream.range(0, 1001)
+            .mapToObj("('g', '%s', 5, null)"::formatted)
+            .collect(
+                Collectors.joining(
+                    ",", "insert into escrow_inbox values ('h', 'k', 1, null),", "")));
+    sql.commit();
+    sql.call("escrow_inbox_clean", "h", 0);
+    sql.rollback();
+
+    for (String deleted : List.of("1000", "1", "0")) {
+      assertThat(sql.call("escrow_inbox_clean", "g", 0)).containsExactly(deleted);
+    }
+    assertThat(sql.call("escrow_inbox_clean", "h", 0)).containsExactly("1");
+  }
+
+  @Test
+  void cleaningKeepsAStepWhoseCommandWasRepeatedLater() throws SQLException {
+    serveInSql(sql, false, command(1, "do"));
+    sql.run("update escrow_step set processed_at_ms = 1 where state = 'DONE'");
+    serveInSql(sql, false, command(1, "do"));
+
+    sql.call("escrow_step_clean", 0);
+    serveInSql(sql, false, command(1, "do"));
+
+    assertThat(sql.take("name", "effect")).hasSize(1);
   }
 
   private void assertRefused(String problem, ThrowingCallable call) throws SQLException {

@@ -96,6 +96,14 @@ public enum ProcessedRows {
    * Returns the time of the group's newest row, or 0. All steps of a database count as one group.
    */
   long lastProcessedMs(Sql sql, TableSchema schema, String group) throws SQLException {
+    if (this == INBOX && Dialect.of(sql.connection()) == Dialect.MYSQL) {
+      // For a maximum, MySQL would read all rows of the group through the primary key.
+      String newest =
+          "select processed_at_ms from "
+              + schema.qualify(ApplicationTable.INBOX)
+              + " ignore index (primary) where consumer_group = ? order by processed_at_ms desc limit 1";
+      return sql.query(newest, row -> row.getLong(1), group).stream().findFirst().orElse(0L);
+    }
     String query =
         "select max(processed_at_ms) from "
             + (this == INBOX

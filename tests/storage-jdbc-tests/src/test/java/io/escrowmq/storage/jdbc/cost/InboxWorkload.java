@@ -55,6 +55,8 @@ public final class InboxWorkload implements Workload {
     return Map.of(
         "ProcessedRows: select count(*) from",
         "not on PostgreSQL",
+        "ProcessedRows: select processed_at_ms from",
+        "MySQL only",
         "InboxWriter: insert ignore",
         "MySQL only",
         "InboxWriter: select cast(",
@@ -163,8 +165,10 @@ public final class InboxWorkload implements Workload {
       CostRun.Step calls =
           () -> {
             statement.execute("call escrow_inbox_begin_key('g0', 'routine', 'content')");
+            statement.execute("call escrow_send('t', 'body', null)");
             statement.execute("call escrow_inbox_end()");
             statement.execute("call escrow_step_begin(" + command + ")");
+            statement.execute("call escrow_send('t', 'body', null)");
             statement.execute("call escrow_step_end(" + command + ", null)");
             connection.commit();
           };
@@ -176,6 +180,9 @@ public final class InboxWorkload implements Workload {
             statement.execute("call escrow_inbox_clean('g0', 0)");
             statement.execute("call escrow_step_clean(0)");
           });
+      CostRun.Step cleanBesideOthers = () -> statement.execute("call escrow_inbox_clean('g2', 0)");
+      cleanBesideOthers.run();
+      run.measure("routines that clean again", cleanBesideOthers);
       connection.rollback();
     }
   }
