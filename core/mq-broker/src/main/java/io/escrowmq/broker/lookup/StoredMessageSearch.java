@@ -39,7 +39,10 @@ final class StoredMessageSearch {
   private static final long MAX_READ_BYTES = 32L << 20;
 
   private static final int PAGE_SIZE = 16;
-  private static final int TOPICS_PER_PROBE = 256;
+
+  /** Each probe scans the commitlog's buffered keys. The deadline is checked between probes. */
+  private static final int TOPICS_PER_PROBE = 2_048;
+
   private static final String REMEDY =
       "Name a topic, or use './mq message get --topic TOPIC --key KEY'.";
 

@@ -152,14 +152,15 @@ public final class KeyIndex {
   }
 
   private Set<Long> bufferedAmong(Set<Long> hashes) {
-    // The low 16 bits exclude nearly all rows without boxing their hashes.
+    // The low bits exclude nearly all rows without boxing their hashes.
+    int mask = (1 << 20) - 1;
     BitSet lowBits = new BitSet();
-    hashes.forEach(hash -> lowBits.set(Short.toUnsignedInt(hash.shortValue())));
+    hashes.forEach(hash -> lowBits.set(hash.intValue() & mask));
     Set<Long> found = new HashSet<>();
     for (RowBuffer rows : buffered.both()) {
       rows.forEach(row -> {
         long hash = rows.get(row, HASH);
-        if (lowBits.get(Short.toUnsignedInt((short) hash)) && hashes.contains(hash)) {
+        if (lowBits.get((int) hash & mask) && hashes.contains(hash)) {
           found.add(hash);
         }
         return true;
