@@ -3,7 +3,9 @@ package io.escrowmq.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.blocks.BlockQueue;
+import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
@@ -141,6 +143,23 @@ final class ArchivedLookupTest {
                 .deadLetters()
                 .resends(new QueueId("%DLQ%g", 0), List.of(0L)))
         .isEmpty();
+  }
+
+  @Test
+  void aResetFindsTheArchivedOriginalOfARetryThatAClientHasSent() {
+    site.topic("mails", 1);
+    site.topic("%RETRY%g", 1);
+    site.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 2));
+    site.send(Requests.to("mails").key("K").body("m"));
+    site.send(Requests.to("%RETRY%g").key("K").property("RETRY_TOPIC", "mails").body("m"));
+    Map<QueueId, Long> end = Map.of(new QueueId("mails", 0), 1L);
+    end.forEach((queue, offset) -> site.broker.offsets().commit("g", queue, offset));
+    archive.archivedBelow.put("mails", 1L);
+    GroupAdmin groups = BrokerAdmin.of(site.broker).groups();
+
+    assertThat(groups.previewReset("g", end).getFirst().skipped()).isEqualTo(1);
+    archive.outage = true;
+    assertThat(groups.previewReset("g", end).getFirst().skipped()).isZero();
   }
 
   @Test

@@ -251,12 +251,27 @@ public final class FailedMessageResetter {
    * A copy whose original is gone is all that remains of its message, so no replay ends that copy.
    */
   private Optional<OriginalReference> affectedOriginal(Message copy, Map<QueueId, Long> targets) {
-    return OriginalReference.find(storage, copy)
+    return originalOf(copy)
         .filter(it -> targets.containsKey(it.queue()))
         .filter(it ->
             isSkipped(it, targets)
                 ? targets.getOrDefault(it.queue(), 0L) > storage.log().bounds(it.queue()).min()
                 : isStored(it, copy));
+  }
+
+  private Optional<OriginalReference> originalOf(Message copy) {
+    if (time.steadyMs() >= archiveFailingUntilMs) {
+      try {
+        return OriginalReference.findInAllTiers(storage, copy);
+      } catch (StorageException e) {
+        LOG.warn(
+            "a reset keeps the copies of archived messages in {}: {}",
+            copy.queueId(),
+            e.getMessage());
+        archiveFailingUntilMs = time.steadyMs() + ARCHIVE_BACKOFF_MS;
+      }
+    }
+    return OriginalReference.find(storage, copy);
   }
 
   /**

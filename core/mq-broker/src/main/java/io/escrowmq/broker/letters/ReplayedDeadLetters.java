@@ -153,7 +153,7 @@ final class ReplayedDeadLetters {
         QueueMessages.between(storage.log(), queue, stored.first(), stored.last() + 1)
             .filter(letter -> stored.contains(letter.queueOffset()))
             .forEach(letter ->
-                OriginalReference.find(storage, letter)
+                OriginalReference.findInAllTiers(storage, letter)
                     .ifPresent(it -> add(queue, letter.queueOffset(), it)));
       }
       unloaded.remove(queue);

@@ -4,12 +4,15 @@ import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.codec.OriginalPlace;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.engine.TieredIndex;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The message of which a retry, a dead letter or a resend is a copy. The original may have been
@@ -72,15 +75,25 @@ public record OriginalReference(QueueId queue, long offset, long storeMs) {
    * not search the archive. Blocks.
    */
   public static Optional<OriginalReference> find(Storage storage, Message copy) {
-    return in(copy)
-        .or(() -> firstQueueOf(copy).flatMap(first -> search(storage, first.topic(), copy)));
+    return in(copy).or(() -> search(query -> storage.index().find(query).messages(), copy));
   }
 
-  private static Optional<OriginalReference> search(Storage storage, String topic, Message copy) {
+  /**
+   * Like {@link #find}, but continues in the archive.
+   *
+   * @throws io.escrowmq.spi.storage.StorageException if the archive cannot be searched
+   */
+  public static Optional<OriginalReference> findInAllTiers(Storage storage, Message copy) {
+    return in(copy).or(() -> search(TieredIndex.of(storage)::findNewest, copy));
+  }
+
+  private static Optional<OriginalReference> search(
+      Function<MessageIndex.Query, List<Message>> index, Message copy) {
+    String key = copy.uniqueKey().orElse("");
     List<Message> found =
-        copy.uniqueKey()
-            .filter(key -> !key.isEmpty())
-            .map(key -> MessageLookups.byUniqueKey(storage.index(), topic, key, 0, MAX_CANDIDATES))
+        firstQueueOf(copy)
+            .filter(_ -> !key.isEmpty())
+            .map(first -> index.apply(MessageLookups.query(first.topic(), key, 0, MAX_CANDIDATES)))
             .orElse(List.of());
     // A producer can reuse a key for another body.
     return found.stream()
