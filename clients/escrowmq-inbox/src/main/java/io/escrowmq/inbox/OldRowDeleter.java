@@ -27,10 +27,8 @@ final class OldRowDeleter {
   private final String table;
   private final Clock clock;
 
-  @FunctionalInterface
-  private interface Deletion {
-    int run(Connection connection, long afterMs, long untilMs) throws SQLException;
-  }
+  /** The next old rows in the order of time. Further rows may have the time of the last one. */
+  private record Batch(int rows, long untilMs) {}
 
   OldRowDeleter(String table, Clock clock) {
     this.table = table;
@@ -39,7 +37,7 @@ final class OldRowDeleter {
 
   /** Deletes all old rows, and returns their number. Ends early on an interrupt. */
   int deleteAll(DataSource database, Duration olderThan) throws SQLException {
-    return run(database, olderThan, null, this::deleteRange);
+    return run(database, null, olderThan, null);
   }
 
   /**
@@ -50,11 +48,7 @@ final class OldRowDeleter {
   int deleteOfGroup(
       DataSource database, String group, Duration olderThan, @Nullable Duration youngerThan)
       throws SQLException {
-    return run(
-        database,
-        olderThan,
-        youngerThan,
-        (connection, afterMs, untilMs) -> deleteOfGroup(connection, group, afterMs, untilMs));
+    return run(database, group, olderThan, youngerThan);
   }
 
   /**
@@ -83,25 +77,21 @@ final class OldRowDeleter {
     return deleted;
   }
 
-  private int deleteRange(Connection connection, long afterMs, long untilMs) throws SQLException {
-    // Without the order and the limit, MySQL may scan and lock the whole table.
-    boolean limited = Dialect.of(connection) == Dialect.MYSQL;
-    String sql =
-        "delete from "
-            + table
-            + IN_RANGE
-            + (limited ? " order by processed_at_ms limit " + BATCH_SIZE : "");
-    int deleted = 0;
-    int last;
-    do {
-      last = Sql.on(connection).update(sql, afterMs, untilMs);
-      deleted += last;
-    } while (limited && last == BATCH_SIZE);
-    return deleted;
+  /** MySQL may ignore the range, and scan and lock the whole index until it reaches the limit. */
+  private int deleteRange(Connection connection, long afterMs, Batch batch) throws SQLException {
+    String limit =
+        Dialect.of(connection) == Dialect.MYSQL
+            ? " order by processed_at_ms limit " + batch.rows()
+            : "";
+    return Sql.on(connection)
+        .update("delete from " + table + IN_RANGE + limit, afterMs, batch.untilMs());
   }
 
   private int run(
-      DataSource database, Duration olderThan, @Nullable Duration youngerThan, Deletion deletion)
+      DataSource database,
+      @Nullable String group,
+      Duration olderThan,
+      @Nullable Duration youngerThan)
       throws SQLException {
     // The clock is read first, because a connection may take long to get.
     long startMs = clock.millis();
@@ -112,27 +102,34 @@ final class OldRowDeleter {
           long lastMs = nowMs - olderThan.toMillis() - 1;
           long afterMs = youngerThan == null ? Long.MIN_VALUE : nowMs - youngerThan.toMillis();
           int deleted = 0;
+          Batch batch;
           do {
-            long untilMs = Math.min(lastMs, endOfBatchMs(connection, afterMs));
-            deleted += deletion.run(connection, afterMs, untilMs);
-            afterMs = untilMs;
-          } while (afterMs < lastMs && !Thread.currentThread().isInterrupted());
+            batch = nextBatch(connection, afterMs, lastMs);
+            int rows =
+                group == null
+                    ? deleteRange(connection, afterMs, batch)
+                    : deleteOfGroup(connection, group, afterMs, batch.untilMs());
+            deleted += rows;
+            // A delete with a limit can leave rows of the last millisecond.
+            afterMs = batch.untilMs() - (group == null && rows > 0 ? 1 : 0);
+          } while (batch.rows() == BATCH_SIZE && !Thread.currentThread().isInterrupted());
           return deleted;
         });
   }
 
-  /**
-   * Returns the time of the next batch's last row, or the largest time if no full batch remains.
-   */
-  private long endOfBatchMs(Connection connection, long afterMs) throws SQLException {
+  private Batch nextBatch(Connection connection, long afterMs, long lastMs) throws SQLException {
     String sql =
         "select count(*), max(processed_at_ms) from (select processed_at_ms from "
             + table
             + " where processed_at_ms > ? order by processed_at_ms"
             + Dialect.of(connection).limit(BATCH_SIZE)
-            + ") next_rows";
+            + ") next_rows where processed_at_ms <= ?";
     return Sql.on(connection)
-        .query(sql, row -> row.getInt(1) < BATCH_SIZE ? Long.MAX_VALUE : row.getLong(2), afterMs)
+        .query(
+            sql,
+            row -> new Batch(row.getInt(1), row.getInt(1) < BATCH_SIZE ? lastMs : row.getLong(2)),
+            afterMs,
+            lastMs)
         .get(0);
   }
 
