@@ -189,6 +189,19 @@ public final class Fence {
             && dialect == Dialect.POSTGRESQL;
   }
 
+  /**
+   * Sets the time of a locked row to the present. Call for a repeated command that leaves the row
+   * unchanged, because {@link #clean} must keep the row for as long as the broker has that command.
+   */
+  public void renew(Connection connection, String stepId) throws SQLException {
+    String sql =
+        "update "
+            + table
+            + " set processed_at_ms = case when processed_at_ms < ? then ? else processed_at_ms end where step_id = ?";
+    long nowMs = clock.millis();
+    Sql.on(connection).update(sql, nowMs, nowMs, stepId);
+  }
+
   /** Updates a row that the transaction has locked. */
   public void write(Connection connection, String stepId, Row row) throws SQLException {
     write(connection, stepId, row, "", NO_MARK);

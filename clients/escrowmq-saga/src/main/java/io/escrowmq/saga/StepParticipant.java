@@ -134,7 +134,7 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
           return isOpen(row)
               ? fence()
                   .apply(connection, id, row, nonce(), () -> functions.run(attempt, connection))
-              : row;
+              : store(connection, id, row, row);
         });
   }
 
@@ -372,7 +372,9 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
 
   private Fence.Row store(Connection connection, String id, Fence.Row row, Fence.Row next)
       throws SQLException {
-    if (!next.equals(row)) {
+    if (next.equals(row)) {
+      fence().renew(connection, id);
+    } else {
       fence().write(connection, id, next);
     }
     return next;

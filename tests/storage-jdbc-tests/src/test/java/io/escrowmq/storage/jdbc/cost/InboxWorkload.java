@@ -191,6 +191,7 @@ public final class InboxWorkload implements Workload {
     Fence.Row closed = new Fence.Row(Fence.State.CLOSED, "null");
     fence.databaseId(connection, "id");
     fence.write(connection, "step", fence.lock(connection, "step"));
+    fence.renew(connection, "step");
     for (int attempt = 1; attempt <= 2; attempt++) {
       fence.apply(connection, "step", fence.lock(connection, "step"), attempt, () -> closed);
       connection.commit();
