@@ -67,6 +67,7 @@ sql security invoker
 begin
   declare unique_id, packed ${text};
   declare content longblob;
+  call escrow_internal_require_json('the message', message);
   call escrow_internal_member(message, 'uniqueId', unique_id);
   call escrow_internal_member(message, 'packed', packed);
   call escrow_internal_body(message, content);

@@ -15,6 +15,22 @@ begin
   end if;
 end$$
 
+-- MariaDB accepts unknown escapes and incomplete numbers, which the server refuses after the commit.
+-- The pattern skips all valid tokens, and has ~ for a backslash, whose literal depends on sql_mode.
+create procedure ${schema}escrow_internal_require_json(subject ${text}, document ${text})
+sql security invoker
+begin
+  declare slash ${text} default char(92 using utf8mb4);
+  declare bad_token ${text} default
+    '(?:"[^"~x00-~x1f]*+"|-?[0-9]++(?:[.][0-9]++)?+(?:[eE][-+]?[0-9]++)?+|true|false|null)(*SKIP)(*F)|[^][{}:,~x20~t~r~n]';
+  if version() like '%MariaDB%' then
+    set document = replace(replace(document, concat(slash, slash), '__'), concat(slash, '"'), '__');
+    call escrow_internal_require(
+      document not regexp replace('~~[^/bfnrtu]', '~', slash) and document not regexp replace(bad_token, '~', slash),
+      concat(subject, ' must be valid JSON; use a JSON library'));
+  end if;
+end$$
+
 -- Returns the text of a JSON scalar that may become part of a property.
 create procedure ${schema}escrow_internal_text(subject ${text}, scalar ${text}, out plain ${text})
 sql security invoker
@@ -180,6 +196,7 @@ begin
   call escrow_internal_require(length(body) <= 4194304,
     'the body is null or exceeds 4194304 bytes; store large data elsewhere and send a reference');
   if options <> 'null' then
+    call escrow_internal_require_json('the options', options);
     call escrow_internal_require(json_valid(options) and json_type(options) = 'OBJECT', 'the options must be a JSON object or null');
     while i < json_length(json_keys(options)) do
       call escrow_internal_option(properties, ordering_key, json_unquote(json_extract(json_keys(options), concat('$[', i, ']'))), options);

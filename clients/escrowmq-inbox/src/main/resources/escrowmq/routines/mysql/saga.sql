@@ -12,6 +12,7 @@ begin
   call escrow_internal_require(
     json_valid(steps) and json_type(steps) = 'ARRAY' and json_length(steps) between 1 and 64 and length(body) <= 1048576,
     'the steps must be a JSON array with 1 to 64 steps and at most 1 MiB');
+  call escrow_internal_require_json('the steps', steps);
   while i < json_length(steps) do
     set step = json_extract(steps, concat('$[', i, ']'));
     call escrow_internal_member(step, 'name', step_name);
@@ -33,14 +34,16 @@ begin
 end$$
 
 -- Returns the command of a delivered message, or of its body alone.
+-- The member "outcome" is what the saga has recorded for an answered command. A command that must not run gets the action "skip".
 -- The id is ASCII, so that a comparison uses the collation and the index of the table.
 create procedure ${schema}escrow_internal_command(message ${text}, out command ${text}, out id varchar(32) character set ascii, out action ${text})
 sql security invoker
 begin
-  declare given_id ${text};
+  declare given_id, outcome ${text};
   call escrow_internal_body(message, command);
   -- Unicode escapes occur only in payloads, and are defused because the parser refuses some.
   set command = replace(coalesce(command, message), char(92, 117 using utf8mb4), char(92, 47 using utf8mb4));
+  call escrow_internal_require_json('the command', command);
   call escrow_internal_member(command, 'id', given_id);
   call escrow_internal_member(command, 'action', action);
   call escrow_internal_require(
@@ -48,6 +51,13 @@ begin
       and given_id regexp '^[0-9a-f]{32}$' and action in ('do', 'settle', 'undo', 'confirm'),
     'the message is not the command of a saga step; pass one received message unchanged, as JSON');
   set id = given_id;
+  call escrow_internal_member(message, 'properties.EMQ_SAGA_OUTCOME', outcome);
+  if outcome is not null then
+    set command = json_set(command, '$.outcome', outcome);
+  end if;
+  if outcome = 'SKIP' then
+    set command = json_remove(command, '$.answer'), action = 'skip';
+  end if;
 end$$
 
 -- Locks the row of a step. A missing row is inserted first, because locks on nonexistent rows cause deadlocks.
@@ -58,6 +68,8 @@ sql security invoker
 begin
   declare now_ms bigint;
   declare running boolean;
+  declare outcome ${text};
+  call escrow_internal_member(command, 'outcome', outcome);
   call escrow_internal_require_transaction();
   call escrow_internal_now_ms(now_ms);
   insert into escrow_step (step_id, state, answer, processed_at_ms) values (id, 'NEW', 'null', now_ms)
@@ -66,7 +78,8 @@ begin
     from escrow_step where step_id = id for update;
   call escrow_internal_require(step_state in ('NEW', 'DONE', 'CONFIRMED', 'CLOSED'),
     concat('the step is ', step_state, ', which only the Java libraries support; let a Java instance finish the step'));
-  call escrow_internal_require(step_state <> 'NEW' or not json_contains_path(command, 'one', '$.answer'),
+  call escrow_internal_require(
+    step_state <> 'NEW' or not (json_contains_path(command, 'one', '$.answer') or action = 'settle' and outcome <=> 'DONE'),
     'the step was done, but this database has no row for it: another database serves it, or escrow_step was cleaned too early');
   call escrow_internal_require((action, step_state) not in (('undo', 'CONFIRMED'), ('confirm', 'NEW'), ('confirm', 'CLOSED')),
     concat('the step is ', step_state, ' in this database, which conflicts with the requested action ', action));
@@ -75,6 +88,8 @@ begin
     when (action, step_state) = ('confirm', 'DONE') and ascii(saved) <> 32 then action
     else 'none'
   end;
+  call escrow_internal_require(due = 'none' or not (outcome <=> 'UNKNOWN'),
+    'the server has deleted this saga, so the outcome of the step is unknown; reconcile the step, and skip the message');
   call escrow_internal_require(running = (ending and due <> 'none'),
     concat('escrow_step_begin and escrow_step_end were not paired for step ', id, '; see docs/sql-routines.md'));
 end$$
@@ -116,12 +131,14 @@ begin
   call escrow_internal_now_ms(now_ms);
   -- A repeated command also renews the time, because the row must outlive that message.
   update escrow_step set state = step_state, answer = saved, processed_at_ms = now_ms where step_id = id;
-  call escrow_internal_reply(command, case
-    when action in ('undo', 'confirm') then '"done":null'
-    when step_state = 'CLOSED' then concat('"refused":', saved)
-    when ascii(saved) = 9 then concat('"done":', substr(saved, 2), ',"confirm":true')
-    else concat('"done":', ltrim(saved))
-  end);
+  if action <> 'skip' then
+    call escrow_internal_reply(command, case
+      when action in ('undo', 'confirm') then '"done":null'
+      when step_state = 'CLOSED' then concat('"refused":', saved)
+      when ascii(saved) = 9 then concat('"done":', substr(saved, 2), ',"confirm":true')
+      else concat('"done":', ltrim(saved))
+    end);
+  end if;
 end$$
 
 create procedure ${schema}escrow_step_begin(message ${text})
@@ -150,6 +167,7 @@ sql security invoker
 begin
   set answer = coalesce(answer, 'null');
   call escrow_internal_require(json_valid(answer) and length(answer) <= 262144, 'the answer must be JSON of at most 256 KiB');
+  call escrow_internal_require_json('the answer', answer);
   begin
     declare exit handler for 1305
       call escrow_internal_require(false,
@@ -191,6 +209,8 @@ begin
   if refusing and action = 'do' and place <> 'after-pivot' then
     call escrow_internal_finish_step(message, 'CLOSED', quoted);
   else
+    call escrow_internal_require(not json_contains_path(command, 'one', '$.outcome'),
+      'the server will not resend this answered command; do not acknowledge the message, but retry it');
     call escrow_internal_reply(command, concat('"failed":', quoted));
   end if;
 end$$
@@ -211,7 +231,10 @@ create procedure ${schema}escrow_step_clean(age_ms bigint)
 sql security invoker
 begin
   declare before_ms bigint;
+  declare old_rows integer;
   call escrow_internal_expiry_ms(age_ms, before_ms);
-  delete from escrow_step where processed_at_ms < before_ms order by processed_at_ms limit 1000;
+  -- A delete that does not reach its limit may scan and lock the whole index.
+  select count(*) into old_rows from (select 1 from escrow_step where processed_at_ms < before_ms order by processed_at_ms limit 1000) batch;
+  delete from escrow_step where processed_at_ms < before_ms order by processed_at_ms limit old_rows;
   select row_count() as deleted;
 end$$

@@ -71,7 +71,8 @@ declare
   parsed  jsonb := ${schema}escrow_internal_message(message);
   content bytea := ${schema}escrow_internal_body(parsed);
 begin
-  perform ${schema}escrow_internal_require(jsonb_typeof(parsed -> 'uniqueId') = 'string' and content is not null,
+  perform ${schema}escrow_internal_require(
+    jsonb_typeof(parsed -> 'uniqueId') = 'string' and strpos(parsed ->> 'uniqueId', chr(1)) = 0 and content is not null,
     'the message needs uniqueId and body; pass one received message unchanged, as JSON');
   -- A compressed body is not comparable with the body of another delivery.
   call ${schema}escrow_inbox_begin_key(group_name, parsed ->> 'uniqueId', case when parsed ->> 'packed' is null then content end, is_new);

@@ -7,7 +7,7 @@ $$;
 create or replace procedure ${schema}escrow_saga_start(saga text, saga_key text, steps text, inout message_id text default null)
 language plpgsql as $$
 declare
-  parsed jsonb := ${schema}escrow_internal_envelope(steps::json::text);
+  parsed jsonb := ${schema}escrow_internal_message(steps);
   body   bytea := convert_to(format('{"saga":%s,"key":%s,"steps":%s}', to_json(saga), to_json(saga_key), steps), 'UTF8');
   names  text[] := '{}';
   step   jsonb;
@@ -33,10 +33,12 @@ end
 $$;
 
 -- Returns the command of a delivered message, or of the message's body alone.
+-- The member "outcome" is what the saga has recorded for an answered command. A command that must not run gets the action "skip".
 create or replace function ${schema}escrow_internal_command(message text) returns jsonb
 language plpgsql as $$
 declare
   command jsonb := ${schema}escrow_internal_envelope(message);
+  outcome text := command #>> '{properties,EMQ_SAGA_OUTCOME}';
 begin
   if command -> 'token' is null then
     command := ${schema}escrow_internal_envelope(convert_from(${schema}escrow_internal_body(${schema}escrow_internal_message(message)), 'UTF8'));
@@ -44,7 +46,10 @@ begin
   perform ${schema}escrow_internal_require(
     command ->> 'id' ~ '^[0-9a-f]{32}$' and command ->> 'action' in ('do', 'settle', 'undo', 'confirm') and command ->> 'token' <> '',
     'the message is not the command of a saga step; pass one received message unchanged, as JSON');
-  return command;
+  if outcome = 'SKIP' then
+    command := (command - 'answer') || '{"action":"skip"}';
+  end if;
+  return command || jsonb_build_object('outcome', outcome);
 end
 $$;
 
@@ -61,7 +66,8 @@ begin
   select state, answer into strict step_state, stored from ${schema}escrow_step where step_id = command ->> 'id' for update;
   perform ${schema}escrow_internal_require(step_state in ('NEW', 'DONE', 'CONFIRMED', 'CLOSED'),
     'the step is ' || step_state || ', which only the Java libraries support; let a Java instance finish the step');
-  perform ${schema}escrow_internal_require(step_state <> 'NEW' or command -> 'answer' is null,
+  perform ${schema}escrow_internal_require(
+    step_state <> 'NEW' or command -> 'answer' is null and (action, command ->> 'outcome') is distinct from ('settle', 'DONE'),
     'the step was done, but this database has no row for it: another database serves it, or escrow_step was cleaned too early');
   perform ${schema}escrow_internal_require((action, step_state) not in (('undo', 'CONFIRMED'), ('confirm', 'NEW'), ('confirm', 'CLOSED')),
     'the step is ' || step_state || ' in this database, which conflicts with the requested action ' || action);
@@ -70,6 +76,8 @@ begin
     when (action, step_state) = ('confirm', 'DONE') and left(stored, 1) <> ' ' then action
     else 'none'
   end;
+  perform ${schema}escrow_internal_require(due = 'none' or command ->> 'outcome' is distinct from 'UNKNOWN',
+    'the server has deleted this saga, so the outcome of the step is unknown; reconcile the step, and skip the message');
 end
 $$;
 
@@ -107,6 +115,9 @@ begin
     set state = step.step_state, answer = step.stored,
       processed_at_ms = case state when 'NEW' then processed_at_ms else ${schema}escrow_internal_now_ms() end
     where step_id = command ->> 'id';
+  if action = 'skip' then
+    return;
+  end if;
   perform ${schema}escrow_internal_reply(command, case
     when action in ('undo', 'confirm') then '"done":null'
     when step.step_state = 'CLOSED' then '"refused":' || step.stored
@@ -139,6 +150,7 @@ declare
   command jsonb := ${schema}escrow_internal_command(message);
 begin
   answer := coalesce(answer, 'null')::json;
+  perform ${schema}escrow_internal_message(answer);  -- refuses half a surrogate pair, as MySQL does
   perform ${schema}escrow_internal_require(octet_length(convert_to(answer, 'UTF8')) <= 262144, 'the answer must be JSON of at most 256 KiB');
   perform ${schema}escrow_internal_end('escrow_step', command ->> 'id');
   perform ${schema}escrow_internal_finish_step(command, 'DONE', prefix || answer);
@@ -171,6 +183,8 @@ begin
   if refusing and command ->> 'action' = 'do' and command ->> 'place' <> 'after-pivot' then
     perform ${schema}escrow_internal_finish_step(command, 'CLOSED', quoted);
   else
+    perform ${schema}escrow_internal_require(command ->> 'outcome' is null,
+      'the server will not resend this answered command; do not acknowledge the message, but retry it');
     perform ${schema}escrow_internal_reply(command, '"failed":' || quoted);
   end if;
 end

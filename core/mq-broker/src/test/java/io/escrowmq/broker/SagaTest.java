@@ -11,8 +11,10 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.saga.coordinator.CommandReplay;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.SendRequestBuilder;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.messages.PlainMessage;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDetails;
 import io.escrowmq.spi.protocol.sagas.SagaEntry;
@@ -525,6 +527,45 @@ final class SagaTest {
         .asString()
         .contains("step flight counts as confirmed")
         .doesNotContain("step mail counts");
+  }
+
+  @Test
+  void aPoppedCommandCarriesTheOutcomeThatItsSagaHasRecorded() {
+    String id = start("t-1");
+    assertThat(poppedOutcomes("flight")).containsExactly("none");
+    done("flight");
+    answer("hotel", "\"refused\":\"full\"");
+    fixture.restart();
+
+    assertThat(poppedOutcomes("hotel")).containsExactly("SKIP");
+    assertThat(poppedOutcomes("flight")).containsExactly("DONE", "none");
+    done("flight");
+    assertThat(poppedOutcomes("flight")).containsExactly("DONE", "DONE");
+    StoreWrites.atomic(fixture.storage, new Mutation.Delete("saga", Bytes.utf8(id)));
+    assertThat(poppedOutcomes("hotel")).containsExactly("UNKNOWN");
+  }
+
+  @Test
+  void aTimedOutCommandHasNoOutcomeUntilAnOperatorAnswers() {
+    String id = start("t-1");
+    pass(Duration.ofHours(2));
+    assertThat(poppedOutcomes("flight")).containsExactly("none", "none");
+
+    desk().steer(id, new SagaWish(SagaWish.Kind.UNDONE, "flight", ""), "ann", "no service");
+
+    assertThat(poppedOutcomes("flight")).containsExactly("SKIP", "SKIP");
+  }
+
+  /** Pops the step's commands, and gives them back. */
+  private List<String> poppedOutcomes(String step) {
+    PopFixture service = new PopFixture(fixture, step, step);
+    PopAnswer answer = BrokerFixture.get(service.door().pop(service.request(9, 60_000, 0)));
+    List<String> outcomes =
+        answer.messages().stream()
+            .map(it -> PlainMessage.of(it).properties().getOrDefault("EMQ_SAGA_OUTCOME", "none"))
+            .toList();
+    PopFixture.got(answer).forEach(it -> service.change(it, 0));
+    return outcomes;
   }
 
   private CommandReplay replayOf(String step) {

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import tools.jackson.core.json.JsonWriteFeature;
@@ -572,6 +573,21 @@ public abstract class SqlRoutinesContract {
   }
 
   @Test
+  void javaCleansMoreThanOneBatchOfTheSameMillisecond() throws SQLException {
+    sql.run(
+        IntStream.range(0, 1001)
+            .mapToObj("('g', '%s', 5, null)"::formatted)
+            .collect(Collectors.joining(",", "insert into escrow_inbox values ", "")));
+    receive(sql, Form.SQL, "g", "young", new byte[1]);
+    sql.commit();
+
+    assertThat(
+            Inbox.create()
+                .clean(new SingleConnectionDataSource(sql.connection(), true), Duration.ofDays(1)))
+        .isEqualTo(1001);
+  }
+
+  @Test
   void cleaningResumesWithinAMillisecondAndAfterARollback() throws SQLException {
     sql.run(
         IntStream.range(0, 1001)
@@ -589,16 +605,57 @@ public abstract class SqlRoutinesContract {
     assertThat(sql.call("escrow_inbox_clean", "h", 0)).containsExactly("1");
   }
 
-  @Test
-  void cleaningKeepsAStepWhoseCommandWasRepeatedLater() throws SQLException {
-    serveInSql(sql, false, command(1, "do"));
+  @ParameterizedTest
+  @CsvSource({"SQL,do", "JAVA,do", "JAVA,settle"})
+  void cleaningKeepsAStepWhoseCommandWasRepeatedLater(Form form, String action) throws Exception {
+    outcome(form, false, command(1, "do"));
     sql.run("update escrow_step set processed_at_ms = 1 where state = 'DONE'");
-    serveInSql(sql, false, command(1, "do"));
+    sql.commit();
+    outcome(form, false, command(1, action));
 
-    sql.call("escrow_step_clean", 0);
-    serveInSql(sql, false, command(1, "do"));
-
+    assertThat(sql.call("escrow_step_clean", 0)).containsExactly("0");
+    assertThat(outcome(form, false, command(1, action))).isEqualTo("5");
     assertThat(sql.take("name", "effect")).hasSize(1);
+  }
+
+  @Test
+  void aReplayedCommandThatWasDoneCannotBeGivenBackToTheServer() throws SQLException {
+    assertRefused("retry it", () -> sql.call("escrow_step_fail", replayed("do", "DONE"), "no"));
+    assertRefused("retry it", () -> sql.call("escrow_step_refuse", replayed("undo", "DONE"), "no"));
+    assertRefused("has no row", () -> sql.call("escrow_step_begin", replayed("settle", "DONE")));
+
+    assertThat(sql.call("escrow_step_begin", replayed("do", "DONE"))).startsWith("do");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"do", "undo", "confirm"})
+  void aSkippedCommandClosesItsStepWithoutAReply(String action) throws Exception {
+    assertThat(sql.call("escrow_step_begin", replayed(action, "SKIP"))).startsWith("none");
+    sql.call("escrow_step_end", replayed(action, "SKIP"), null);
+
+    assertThat(sql.take("body", "escrow_outbox")).isEmpty();
+    assertThat(outcome(Form.JAVA, false, command(1, "do"))).isEqualTo("closed");
+  }
+
+  @Test
+  void aCommandOfADeletedSagaPassesOnlyAsADuplicate() throws SQLException {
+    assertRefused("reconcile", () -> sql.call("escrow_step_begin", replayed("do", "UNKNOWN")));
+    serveInSql(sql, false, command(1, "do"));
+
+    assertThat(sql.call("escrow_step_begin", replayed("do", "UNKNOWN"))).startsWith("none");
+  }
+
+  private static String replayed(String action, String outcome) {
+    return JSON.writeValueAsString(
+        Map.of("body", command(1, action), "properties", Map.of("EMQ_SAGA_OUTCOME", outcome)));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void mutatedJsonIsRefusedOrStoredFaithfully(RoutineFuzzer.Input input) throws SQLException {
+    assertThat(new RoutineFuzzer(sql, new Random(SEED)).faults(input))
+        .as("seed %s", SEED)
+        .isEmpty();
   }
 
   private void assertRefused(String problem, ThrowingCallable call) throws SQLException {

@@ -15,6 +15,7 @@ import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.saga.coordinator.CommandReplay;
+import io.escrowmq.saga.coordinator.SagaMessages;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
@@ -192,8 +193,20 @@ public final class ReplayTracker implements ReplayFilter.Source {
     return givenUp;
   }
 
+  @Override
+  public Message asDelivered(String group, Message message) {
+    return SagaMessages.isCommandOrEnd(message.body()) && isOfStep(group, message)
+        ? SagaReplies.withOutcome(message, storage.tables())
+        : message;
+  }
+
+  /** The group of a saga step has the name of its topic. */
+  private static boolean isOfStep(String group, Message message) {
+    return MessageOrigin.of(message).orElse(message.topic()).equals(group);
+  }
+
   private boolean isExcludedBySaga(String group, Message message, Replay replay) {
-    if (!MessageOrigin.of(message).orElse(message.topic()).equals(group)) {
+    if (!isOfStep(group, message)) {
       return false;
     }
     CommandReplay decision = SagaReplies.replayOf(message, storage.tables());

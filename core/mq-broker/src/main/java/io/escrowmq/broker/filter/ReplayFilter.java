@@ -24,6 +24,9 @@ public record ReplayFilter(MessageFilter subscribed, Predicate<Message> excluded
      */
     MessageFilter filter(String group, QueueId queue, MessageFilter subscribed);
 
+    /** Returns a popped message as its group receives it. May block. */
+    Message asDelivered(String group, Message message);
+
     /** Whether a message is a retry or resend that the group must no longer receive. May block. */
     default boolean isObsoleteRetry(String group, Message message) {
       return false;

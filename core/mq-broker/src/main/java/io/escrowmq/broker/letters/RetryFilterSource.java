@@ -53,6 +53,11 @@ public final class RetryFilterSource implements ReplayFilter.Source {
         && (cancelled.contains(group, message) || cancelIfSuperseded(group, message));
   }
 
+  @Override
+  public Message asDelivered(String group, Message message) {
+    return replays.asDelivered(group, message);
+  }
+
   private boolean cancelIfSuperseded(String group, Message copy) {
     Optional<OriginalReference> original =
         new SupersededDeadLetters(storage, topics).supersededOriginalOf(copy);

@@ -112,6 +112,7 @@ final class QueueReader {
       } else {
         plan.end = Math.max(plan.cursor, storage.log().bounds(queue).max());
       }
+      plan.messages.replaceAll(it -> checks.replays().asDelivered(group, it));
       completed = true;
       return plan;
     } finally {

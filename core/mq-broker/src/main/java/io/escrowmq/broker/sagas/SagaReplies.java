@@ -1,17 +1,22 @@
 package io.escrowmq.broker.sagas;
 
+import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.topics.TopicManager;
+import io.escrowmq.saga.coordinator.CommandOutcome;
 import io.escrowmq.saga.coordinator.CommandReplay;
 import io.escrowmq.saga.coordinator.SagaInputMessage;
 import io.escrowmq.saga.coordinator.SagaInstance;
 import io.escrowmq.saga.coordinator.SagaMessageParser;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Tables;
 import java.util.Optional;
 
 /** Relates the replies of saga steps to their commands. Stateless; blocks. */
 public final class SagaReplies {
+
+  private static final String OUTCOME_PROPERTY = "EMQ_SAGA_OUTCOME";
 
   private SagaReplies() {}
 
@@ -37,5 +42,18 @@ public final class SagaReplies {
   /** Decides whether a restored service may receive a message of its step's topic again. */
   public static CommandReplay replayOf(Message message, Tables tables) {
     return CommandReplay.of(message.body(), new SagaTables(tables)::saga);
+  }
+
+  /** Adds the {@link CommandOutcome}, if there is one, to a message that is being delivered. */
+  public static Message withOutcome(Message message, Tables tables) {
+    return CommandOutcome.of(message.body(), new SagaTables(tables)::saga)
+        .map(it -> MessageProperties.set(message.propertiesText(), OUTCOME_PROPERTY, it.name()))
+        .filter(PropertyTrimmer::fits)
+        .map(text ->
+            message.toBuilder()
+                .propertiesText(text)
+                .build()
+                .stamped(message.queueOffset(), message.position(), message.storeTimeMs()))
+        .orElse(message);
   }
 }
