@@ -387,6 +387,8 @@
 #escrowmq.transactions.four-eyes-window: 30m
 # File that names producer groups which the server does not ask over their connections, but over HTTP or by the journal table in their database. Default: none.
 #escrowmq.transactions.checks-file:
+# Topics, separated by commas, or *, on which each user of gRPC or Alibaba's SDKs is one service; without users, only one service sends. There, any producer of the sender's user can roll back a half message. On other topics, only the sender can.
+#escrowmq.transactions.one-service-per-user: ''
 
 # ---- streams ----
 

@@ -436,8 +436,7 @@ final class CheckBackSender {
         held.message(),
         attributes.attempts() + 1,
         attributes.sender(),
-        unanswered ? Optional.of(attributes.lastAsked()) : Optional.empty(),
-        attributes.heldAtMs());
+        unanswered ? Optional.of(attributes.lastAsked()) : Optional.empty());
   }
 
   private CompletionStage<WriteReceipt> write(WriteBatch batch) {

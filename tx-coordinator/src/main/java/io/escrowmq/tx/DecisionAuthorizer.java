@@ -85,14 +85,21 @@ final class DecisionAuthorizer {
    * Whether the request is a rollback by a producer that may belong to another service than the
    * sender (T18). Such a producer finds no local transaction, even if the sender has committed.
    */
-  boolean isUnverifiedRollback(DecisionRequest request, HoldAttributes held) {
+  boolean isUnverifiedRollback(DecisionRequest request, TransactionState.Open open) {
+    HoldAttributes held = open.attributes();
     DecisionMaker decider = request.decider();
     return switch (decider.kind()) {
       // A client need not mark its answer to a check-back as such.
-      case PRODUCER, CHECK_ANSWER ->
+      case PRODUCER, CHECK_ANSWER, PULL_CHECK ->
           request.decision().orElseThrow() == Decision.ROLLBACK
-              && !channel.isSameService(decider.identity(), held.sender(), held.heldAtMs());
-      case HTTP_CHECK, SQL_CHECK, PULL_CHECK, OPERATOR, POLICY -> false;
+              && !channel.isSameService(
+                  decider,
+                  new CheckChannel.Origin(
+                      open.queue().topic(),
+                      held.producerGroup(),
+                      held.sender(),
+                      held.firstCheckAtMs()));
+      case HTTP_CHECK, SQL_CHECK, OPERATOR, POLICY -> false;
     };
   }
 }

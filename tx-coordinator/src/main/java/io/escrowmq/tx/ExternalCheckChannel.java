@@ -160,8 +160,8 @@ public final class ExternalCheckChannel implements CheckChannel, AutoCloseable {
   }
 
   @Override
-  public boolean isSameService(String identity, String senderId, long heldAtMs) {
-    return members.isSameService(identity, senderId, heldAtMs);
+  public boolean isSameService(DecisionMaker decider, Origin origin) {
+    return members.isSameService(decider, origin);
   }
 
   @Override

@@ -1,5 +1,8 @@
 package io.escrowmq.tx;
 
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.protocol.security.ExternalNames;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Proposal;
@@ -282,7 +285,10 @@ public final class OperatorDecisions {
       // WrongGroup is reported as NotFound, to reveal nothing about another group's transaction.
       case Ended.NotFound _, Ended.WrongGroup _ -> new Verdict.NotFound();
       case Ended.StillOpen _ ->
-          throw new IllegalStateException("unexpected result of a decision: " + ended);
+          throw new BrokerException(
+              ErrorCode.ILLEGAL_OPERATION,
+              "the transaction stays open: its sender has no producer group, and may be another service",
+              GrouplessProducer.ROLLBACK_REMEDY);
     };
   }
 

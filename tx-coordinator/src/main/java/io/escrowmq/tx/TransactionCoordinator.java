@@ -424,7 +424,8 @@ public final class TransactionCoordinator implements AutoCloseable {
                       new Ended.Conflict(
                           TransactionStateMachine.toProducerDecision(it.recorded())));
               case EndStep.WriteDecision it
-                  when decisionAuthorizer.isUnverifiedRollback(request, it.before()) -> {
+                  when now instanceof TransactionState.Open open
+                      && decisionAuthorizer.isUnverifiedRollback(request, open) -> {
                 events.rollbackRefused(request, it.before().sender());
                 yield new Step.Complete<>(new Ended.StillOpen());
               }

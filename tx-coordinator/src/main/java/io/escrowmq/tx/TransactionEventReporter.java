@@ -1,5 +1,6 @@
 package io.escrowmq.tx;
 
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.TimeSource;
@@ -130,12 +131,12 @@ final class TransactionEventReporter {
     if (mayLog(nextErrorLineNanos)) {
       log.warn(
           "Transaction {} of producer group {} stays open: the rollback came from {}, which may"
-              + " belong to another service than the sender {}. Give each service its own user,"
-              + " or decide the transaction with ./mq tx.",
+              + " belong to another service than the sender {}. {}",
           request.handle(),
           request.producerGroup(),
           request.decider().identity(),
-          sender);
+          sender,
+          GrouplessProducer.ROLLBACK_REMEDY);
     }
   }
 

@@ -178,6 +178,7 @@ public record BrokerCore(
         runtime.time(),
         idGenerator,
         settings.transactions().checkBacksPerConnection(),
+        settings.transactions().oneServicePerUser(),
         authority,
         held -> SagaChecks.topicsOf(held.topic(), held.body(), held.systemFlag(), topicManager),
         held -> SagaReplies.commandTopicOf(held, topicManager, storage.tables(), runtime.peers()));

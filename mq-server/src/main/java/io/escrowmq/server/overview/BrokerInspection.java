@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -176,6 +177,7 @@ public final class BrokerInspection {
         UndecidedTransactionSummary.of(desk, TransactionEntry.State.HELD, nowMs);
     worst(held.stream().filter(it -> it.overdue() > 0), UndecidedTransactionSummary::overdue)
         .forEach(this::withoutProducer);
+    orphaned(Stream.concat(held.stream(), parked.stream()));
     long found = parked.stream().mapToLong(UndecidedTransactionSummary::count).sum();
     long total = statistics.getOrDefault(BrokerStatistics.TRANSACTIONS_PARKED, found);
     return total + proposals.size();
@@ -276,6 +278,23 @@ public final class BrokerInspection {
         new DetailsLink(
             TRANSACTIONS + "?group=" + DetailsLink.urlEncode(it.name()),
             "tx list --state held --group " + DetailsLink.shellQuote(it.name())));
+  }
+
+  private void orphaned(Stream<UndecidedTransactionSummary> summaries) {
+    Map<String, UndecidedTransactionSummary> byGroup = new TreeMap<>();
+    summaries
+        .filter(it -> it.orphaned() > 0)
+        .forEach(it -> byGroup.merge(it.name(), it, UndecidedTransactionSummary::merge));
+    worst(byGroup.values().stream(), UndecidedTransactionSummary::orphaned)
+        .forEach(it ->
+            addCounted(
+                Code.TRANSACTIONS_ORPHANED,
+                it.orphaned(),
+                it.name(),
+                it.oldestMs(),
+                new DetailsLink(
+                    TRANSACTIONS + "?group=" + DetailsLink.urlEncode(it.name()),
+                    "tx list --group " + DetailsLink.shellQuote(it.name()))));
   }
 
   private void parked(UndecidedTransactionSummary it) {

@@ -2,6 +2,7 @@ package io.escrowmq.server.overview;
 
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
 
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,12 @@ public final class CountedFindingTexts {
           case TRANSACTIONS_WITHOUT_PRODUCER ->
               "No producer of %s is connected to answer check-backs for %s"
                   .formatted(subject, countOf(count, "open transaction"));
+          case TRANSACTIONS_ORPHANED ->
+              "%s has %s from senders without a producer group, which other producers may not roll back. %s"
+                  .formatted(
+                      subject,
+                      countOf(count, "undecided transaction"),
+                      GrouplessProducer.ROLLBACK_REMEDY);
           case SAGAS_PARKED ->
               countOf(count, "saga") + " parked: an operator must retry or answer the step";
           case SAGAS_FAILING -> countOf(count, "saga") + " with a step that keeps failing";

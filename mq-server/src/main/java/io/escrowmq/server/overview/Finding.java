@@ -89,6 +89,11 @@ public record Finding(
     DECISIONS_PROPOSED(Severity.ACT),
     /** Transactions are open, and no producer of their group is connected to answer check-backs. */
     TRANSACTIONS_WITHOUT_PRODUCER(Severity.LOOK),
+    /**
+     * Senders without a producer group have left transactions that other producers may not roll
+     * back.
+     */
+    TRANSACTIONS_ORPHANED(Severity.LOOK),
     /** Sagas are parked: the broker no longer retries their steps, and waits for an operator. */
     SAGAS_PARKED(Severity.ACT),
     /** Steps of sagas have failed ten times or more. */

@@ -1,5 +1,6 @@
 package io.escrowmq.server.overview;
 
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry.State;
@@ -13,11 +14,13 @@ import java.util.TreeMap;
  * @param state {@code HELD} or {@code PARKED}
  * @param overdue the number of transactions whose check-back is overdue because no producer is
  *     connected
+ * @param orphaned the number of transactions without a producer group that their first check-back
+ *     has not decided
  * @param oldestMs when the oldest half message arrived, in milliseconds since the epoch
  * @param atMs when the transactions were read
  */
 public record UndecidedTransactionSummary(
-    String name, State state, long count, long overdue, long oldestMs, long atMs) {
+    String name, State state, long count, long overdue, long orphaned, long oldestMs, long atMs) {
 
   /**
    * The delay after which a due check-back counts as overdue. A connected producer would have
@@ -42,22 +45,35 @@ public record UndecidedTransactionSummary(
     return List.copyOf(groups.values());
   }
 
-  private static UndecidedTransactionSummary of(TransactionEntry entry, long nowMs) {
+  static UndecidedTransactionSummary of(TransactionEntry entry, long nowMs) {
     boolean overdue =
         entry
             .open()
             .filter(it -> it.nextCheckAtMs() > 0 && nowMs - it.nextCheckAtMs() > OVERDUE_MS)
             .isPresent();
+    boolean orphaned =
+        (overdue || entry.attempts() > 1 || entry.state() == State.PARKED)
+            && entry
+                .open()
+                .flatMap(it -> GrouplessProducer.ofTransaction(entry.producerGroup(), it.sender()))
+                .isPresent();
     return new UndecidedTransactionSummary(
-        entry.producerGroup(), entry.state(), 1, overdue ? 1 : 0, entry.heldAtMs(), nowMs);
+        entry.producerGroup(),
+        entry.state(),
+        1,
+        overdue ? 1 : 0,
+        orphaned ? 1 : 0,
+        entry.heldAtMs(),
+        nowMs);
   }
 
-  private UndecidedTransactionSummary merge(UndecidedTransactionSummary other) {
+  UndecidedTransactionSummary merge(UndecidedTransactionSummary other) {
     return new UndecidedTransactionSummary(
         name,
         state,
         count + other.count,
         overdue + other.overdue,
+        orphaned + other.orphaned,
         Math.min(oldestMs, other.oldestMs),
         atMs);
   }

@@ -153,7 +153,6 @@ final class HttpCheckTest {
             .build(),
         1,
         "sender",
-        Optional.empty(),
-        0);
+        Optional.empty());
   }
 }

@@ -14,6 +14,11 @@ import java.util.UUID;
  */
 public record GrouplessProducer(String user, String clientId) {
 
+  /** The remedy for a transaction that stays open because only its sender may roll it back. */
+  public static final String ROLLBACK_REMEDY =
+      "Decide with ./mq tx. If each service on the topic has its own user, or only one sends, add the topic to "
+          + "escrowmq.transactions.one-service-per-user.";
+
   /** The prefix is stored with half messages, and must never change. */
   private static final String SENDER_PREFIX = "(no group) ";
 
@@ -42,6 +47,20 @@ public record GrouplessProducer(String user, String clientId) {
     return senderId.startsWith(SENDER_PREFIX)
         ? Optional.of(ofIdentity(senderId.substring(SENDER_PREFIX.length())))
         : Optional.empty();
+  }
+
+  /** Returns the sender of a stored transaction, or empty if the sender has named its group. */
+  public static Optional<GrouplessProducer> ofTransaction(String producerGroup, String senderId) {
+    // Alibaba's HTTP protocol stores the audit identity, under a group that it derives from the
+    // topic.
+    return producerGroup.startsWith("HTTP_") && !ofIdentity(senderId).hasUniqueClientId()
+        ? Optional.of(ofIdentity(senderId))
+        : ofSenderId(senderId);
+  }
+
+  /** False for an HTTP client, whose id is an address that services can share. */
+  public boolean hasUniqueClientId() {
+    return !clientId.startsWith("http@");
   }
 
   /** Returns the {@link SendRequest#clientId()} for this producer's half messages. */

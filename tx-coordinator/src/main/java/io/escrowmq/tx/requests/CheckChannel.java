@@ -35,13 +35,19 @@ public interface CheckChannel {
    * the half message. Only that service can know that the local transaction has not committed.
    * Never blocks.
    *
-   * @param identity the member's {@link DecisionMaker#identity()}
-   * @param senderId the client id of the half message
-   * @param heldAtMs when the half message arrived, in milliseconds since the epoch
+   * @param decider a producer, or a program that polls for open transactions
    */
-  default boolean isSameService(String identity, String senderId, long heldAtMs) {
+  default boolean isSameService(DecisionMaker decider, Origin origin) {
     return true;
   }
+
+  /**
+   * The origin of a half message.
+   *
+   * @param senderId the client id of the half message
+   * @param firstCheckAtMs the earliest time of a check-back, in milliseconds since the epoch
+   */
+  record Origin(String topic, String producerGroup, String senderId, long firstCheckAtMs) {}
 
   /**
    * A check-back request for one transaction.
@@ -50,7 +56,6 @@ public interface CheckChannel {
    * @param attempt the number of the attempt; 1 for the first check-back that reaches a producer
    * @param preferredClientId the instance that sent the half message
    * @param avoidClientId an instance that received a check-back and did not respond
-   * @param heldAtMs when the half message arrived, in milliseconds since the epoch
    */
   record CheckRequest(
       TxHandle handle,
@@ -58,8 +63,7 @@ public interface CheckChannel {
       Message message,
       int attempt,
       String preferredClientId,
-      Optional<String> avoidClientId,
-      long heldAtMs) {}
+      Optional<String> avoidClientId) {}
 
   /** The result of sending a check-back. */
   sealed interface CheckSendResult {

@@ -13,6 +13,7 @@ import io.escrowmq.spi.storage.MessageFormat;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.requests.CheckChannel;
+import io.escrowmq.tx.requests.DecisionMaker;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -58,6 +59,7 @@ public final class ProducerGroups implements CheckChannel {
       TimeSource time,
       IdGenerator idGenerator,
       int checkBacksPerConnection,
+      Set<String> trustedTopics,
       Authority authority,
       Function<Message, List<String>> sagaTopics,
       Function<Message, Optional<String>> commandTopic) {
@@ -65,7 +67,7 @@ public final class ProducerGroups implements CheckChannel {
     this.sagaTopics = sagaTopics;
     this.authority = authority;
     this.rateLimiter = new CheckBackRateLimiter(checkBacksPerConnection);
-    this.senders = new SenderMatcher(time);
+    this.senders = new SenderMatcher(trustedTopics, time.nowMs());
     this.time = time;
     this.idGenerator = idGenerator;
   }
@@ -158,8 +160,8 @@ public final class ProducerGroups implements CheckChannel {
   }
 
   @Override
-  public boolean isSameService(String identity, String senderId, long heldAtMs) {
-    return senders.isSameService(identity, senderId, heldAtMs);
+  public boolean isSameService(DecisionMaker decider, Origin origin) {
+    return senders.isSameService(decider, origin);
   }
 
   private boolean mayReceiveCheckBack(ClientEndpoint member, CheckRequest checkBack) {

@@ -1,15 +1,18 @@
 package io.escrowmq.broker.members;
 
 import io.escrowmq.spi.protocol.GrouplessProducer;
-import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
-import java.util.LinkedHashMap;
+import io.escrowmq.tx.requests.CheckChannel.Origin;
+import io.escrowmq.tx.requests.DecisionMaker;
+import java.util.LinkedHashSet;
 import java.util.Optional;
-import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.Set;
 
 /**
  * Determines whether a producer belongs to the service that sent a half message. A producer group
- * names one service; a {@link GrouplessProducer} has only its user and client id. Thread-safe.
+ * names one service; a {@link GrouplessProducer} has only its user and client id, and a user names
+ * one service only where the operator has declared so. Thread-safe.
  */
 final class SenderMatcher {
 
@@ -18,27 +21,30 @@ final class SenderMatcher {
   /** A producer's relation to the sender, from the closest to the most distant. */
   enum Match {
     SENDER,
-    /** A member of the sender's group, or a later process of the sender's user. */
+    /** A member of the sender's group, or a producer of the sender's user on a trusted topic. */
     SAME_SERVICE,
     /** Gets check-backs and can commit. Any other service would also answer with a rollback. */
     UNCERTAIN,
     OTHER_SERVICE
   }
 
-  private final TimeSource time;
-  private final SequencedMap<GrouplessProducer, Long> firstSeenMs = new LinkedHashMap<>();
+  private final Set<String> trustedTopics;
   private final long startedAtMs;
+  private final SequencedSet<GrouplessProducer> known = new LinkedHashSet<>();
 
-  SenderMatcher(TimeSource time) {
-    this.time = time;
-    this.startedAtMs = time.nowMs();
+  /**
+   * @param trustedTopics the topics on which each user is one service; {@code *} for all
+   */
+  SenderMatcher(Set<String> trustedTopics, long startedAtMs) {
+    this.trustedTopics = trustedTopics;
+    this.startedAtMs = startedAtMs;
   }
 
-  /** Records a heartbeat. The record outlasts the connection, because a reconnect is no restart. */
+  /** Records a producer. The record outlasts the connection, because an answer can arrive later. */
   synchronized void onHeartbeat(GrouplessProducer producer) {
-    firstSeenMs.putLast(producer, firstSeenMs.getOrDefault(producer, time.nowMs()));
-    if (firstSeenMs.size() > MAX_PRODUCERS) {
-      firstSeenMs.pollFirstEntry();
+    known.addLast(producer);
+    if (known.size() > MAX_PRODUCERS) {
+      known.removeFirst();
     }
   }
 
@@ -49,7 +55,7 @@ final class SenderMatcher {
     Optional<GrouplessProducer> producer = member.connection().grouplessProducer();
     if (sender.isPresent()) {
       return producer
-          .map(it -> match(it, sender.get(), checkBack.heldAtMs()))
+          .map(it -> match(it, sender.get(), checkBack.message().topic()))
           .orElse(Match.OTHER_SERVICE);
     }
     if (member.clientId().equals(senderId)) {
@@ -64,31 +70,46 @@ final class SenderMatcher {
         : Match.OTHER_SERVICE;
   }
 
-  private synchronized Match match(
-      GrouplessProducer producer, GrouplessProducer sender, long heldAtMs) {
+  private Match match(GrouplessProducer producer, GrouplessProducer sender, String topic) {
     if (producer.hasOtherUserThan(sender)) {
       return Match.OTHER_SERVICE;
     }
-    if (producer.clientId().equals(sender.clientId())) {
+    if (sender.hasUniqueClientId() && producer.clientId().equals(sender.clientId())) {
       return Match.SENDER;
     }
-    // A process that ran beside the sender may be another service that shares the user. After a
-    // restart of the broker, every process looks new.
-    boolean startedLater =
-        heldAtMs >= startedAtMs && firstSeenMs.getOrDefault(producer, heldAtMs) > heldAtMs;
-    return startedLater && !sender.user().isEmpty() ? Match.SAME_SERVICE : Match.UNCERTAIN;
+    // A message that was stored without a user can belong to any user.
+    boolean comparable = producer.user().equals(sender.user());
+    return comparable && (trustedTopics.contains(topic) || trustedTopics.contains("*"))
+        ? Match.SAME_SERVICE
+        : Match.UNCERTAIN;
   }
 
-  /** Whether the producer with this audit identity belongs to the sender's service. */
-  synchronized boolean isSameService(String identity, String senderId, long heldAtMs) {
-    GrouplessProducer producer = GrouplessProducer.ofIdentity(identity);
-    Optional<GrouplessProducer> sender = GrouplessProducer.ofSenderId(senderId);
-    if (sender.isEmpty() && !firstSeenMs.containsKey(producer)) {
+  /** Whether the decider is known to belong to the sender's service. */
+  synchronized boolean isSameService(DecisionMaker decider, Origin origin) {
+    GrouplessProducer producer = GrouplessProducer.ofIdentity(decider.identity());
+    Optional<GrouplessProducer> stored =
+        GrouplessProducer.ofTransaction(origin.producerGroup(), origin.senderId());
+    if (stored.isEmpty() && !known.contains(producer)) {
       // Both have named their producer group.
       return true;
     }
-    Match match =
-        match(producer, sender.orElseGet(() -> new GrouplessProducer("", senderId)), heldAtMs);
-    return match == Match.SENDER || match == Match.SAME_SERVICE;
+    GrouplessProducer sender = stored.orElseGet(() -> new GrouplessProducer("", origin.senderId()));
+    if (decider.kind() == DecisionMaker.Kind.PULL_CHECK && !sender.user().isEmpty()) {
+      // The identity of a polling program is only its user.
+      producer = new GrouplessProducer(decider.identity(), "");
+    }
+    return switch (match(producer, sender, origin.topic())) {
+      case SENDER, SAME_SERVICE -> true;
+      case UNCERTAIN -> !sender.hasUniqueClientId() && wasNeverPolled(decider, origin);
+      case OTHER_SERVICE -> false;
+    };
+  }
+
+  /**
+   * Only the sender has the handle of a half message that no poll has returned. The HTTP port marks
+   * all later decisions as answers, but knows only the polls since this broker's start.
+   */
+  private boolean wasNeverPolled(DecisionMaker decider, Origin origin) {
+    return decider.kind() == DecisionMaker.Kind.PRODUCER && origin.firstCheckAtMs() >= startedAtMs;
   }
 }

@@ -4,6 +4,7 @@ import io.escrowmq.tx.OperatorDecisions.FourEyes;
 import io.escrowmq.tx.requests.ExternalCheck;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -15,15 +16,18 @@ import java.util.function.Supplier;
  * @param fourEyes whether a manual decision requires two operators
  * @param external creates the external checks, by producer group, that replace check-backs over the
  *     producers' connections; each broker creates and closes its own instances
+ * @param oneServicePerUser the topics, or {@code *}, on which all producers without a group that
+ *     have the same user belong to one service
  */
 public record TransactionRules(
     CheckPolicy checks,
     int checkBacksPerConnection,
     FourEyes fourEyes,
-    Supplier<Map<String, ExternalCheck>> external) {
+    Supplier<Map<String, ExternalCheck>> external,
+    Set<String> oneServicePerUser) {
 
   public static final TransactionRules DEFAULT =
-      new TransactionRules(CheckPolicy.DEFAULT, 200, FourEyes.OFF, Map::of);
+      new TransactionRules(CheckPolicy.DEFAULT, 200, FourEyes.OFF, Map::of, Set.of());
 
   /**
    * Returns the effective check-back policy. If decisions require two operators, rules may only
@@ -34,6 +38,7 @@ public record TransactionRules(
   }
 
   public TransactionRules withChecks(CheckPolicy changed) {
-    return new TransactionRules(changed, checkBacksPerConnection, fourEyes, external);
+    return new TransactionRules(
+        changed, checkBacksPerConnection, fourEyes, external, oneServicePerUser);
   }
 }

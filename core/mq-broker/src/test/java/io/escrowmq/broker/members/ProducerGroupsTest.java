@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,7 @@ final class ProducerGroupsTest {
           time,
           new IdGenerator(RandomBytesSource.system()),
           SHARE,
+          Set.of(),
           new StoredAuthority(
               storage,
               SecuritySettings.OPEN,
@@ -154,8 +156,7 @@ final class ProducerGroupsTest {
                 SampleMessages.message(new QueueId("t", 0), "half"),
                 1,
                 sender,
-                avoid,
-                time.nowMs()))
+                avoid))
         .toCompletableFuture()
         .join();
   }

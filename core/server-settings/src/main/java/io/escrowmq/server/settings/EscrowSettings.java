@@ -247,7 +247,8 @@ public record EscrowSettings(
       @DefaultValue("0") int checkJitterPercent,
       @DefaultValue("false") boolean fourEyes,
       @DefaultValue("30m") Duration fourEyesWindow,
-      @Nullable Path checksFile) {
+      @Nullable Path checksFile,
+      @DefaultValue("") String oneServicePerUser) {
 
     public Transactions {
       RangeValidator.of(PREFIX + ".transactions.")
@@ -261,6 +262,11 @@ public record EscrowSettings(
           .positive("check-max-interval", checkMaxInterval)
           .between("check-jitter-percent", checkJitterPercent, 0, 50)
           .positive("four-eyes-window", fourEyesWindow)
+          .require(
+              "one-service-per-user",
+              ListSetting.split(oneServicePerUser, ",").stream()
+                  .allMatch(it -> it.matches("\\*|[\\w%|-]+")),
+              " must be topic names separated by commas, or *")
           .check();
     }
   }

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
@@ -252,7 +253,8 @@ public final class NodeSettingsFactory {
             defaults.ramp()),
         wanted.checkRatePerConnection(),
         new FourEyes(wanted.fourEyes(), wanted.fourEyesWindow()),
-        external(wanted.checksFile()));
+        external(wanted.checksFile()),
+        Set.copyOf(ListSetting.split(wanted.oneServicePerUser(), ",")));
   }
 
   private static Supplier<Map<String, ExternalCheck>> external(@Nullable Path file) {

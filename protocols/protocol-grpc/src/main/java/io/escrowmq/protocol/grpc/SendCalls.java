@@ -18,6 +18,7 @@ import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
@@ -196,8 +197,8 @@ final class SendCalls {
           GrpcStatuses.status(
               Code.PRECONDITION_FAILED,
               transaction
-                  + " stays open: another client began it, possibly of another service. Give each"
-                  + " service its own user, or decide the transaction with ./mq tx");
+                  + " stays open: another client began it, possibly of another service. "
+                  + GrouplessProducer.ROLLBACK_REMEDY);
       case Ended.Conflict conflict ->
           GrpcStatuses.status(
               Code.PRECONDITION_FAILED,

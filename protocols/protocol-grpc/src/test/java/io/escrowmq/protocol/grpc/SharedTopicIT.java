@@ -36,7 +36,10 @@ final class SharedTopicIT {
       assertThat(end(loans, orphan, ROLLBACK)).isEqualTo(Code.PRECONDITION_FAILED);
       assertThat(end(loans, marker, ROLLBACK)).isEqualTo(Code.OK);
       assertThat(nextCheckBack(restarted.telemetry(producing("t")))).isEqualTo(orphan);
-      assertThat(end(restarted, orphan, ROLLBACK)).isEqualTo(Code.OK);
+      assertThat(end(restarted, orphan, ROLLBACK))
+          .as("another service may share the user")
+          .isEqualTo(Code.PRECONDITION_FAILED);
+      assertThat(end(restarted, orphan, COMMIT)).isEqualTo(Code.OK);
     }
   }
 

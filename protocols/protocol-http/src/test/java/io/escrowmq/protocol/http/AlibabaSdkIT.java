@@ -155,7 +155,6 @@ final class AlibabaSdkIT {
   void anotherServiceCannotDiscardAHalfMessage() {
     MQTransProducer cards = client.getTransProducer("t", "cards");
     MQTransProducer loans = client.getTransProducer("t", "loans");
-    assertThat(cards.consumeHalfMessage(16, 0)).isNull();
     String orphan = half(cards, "orphan");
 
     var _ = fixture.user("bob", Action.PUB);
@@ -174,9 +173,15 @@ final class AlibabaSdkIT {
     assertThat(loans.consumeHalfMessage(16, AWAIT_TIMEOUT_SECONDS))
         .extracting(Message::getReceiptHandle)
         .containsExactly(orphan);
-    assertRefused(orphan, "TransactionStillOpen", () -> loans.rollback(orphan));
-    cards.rollback(orphan);
-    assertRefused(orphan, "TransactionConflict", () -> cards.commit(orphan));
+    loans.rollback(orphan);
+    cards.commit(orphan);
+    assertThat(client.getConsumer("t", "credit").consumeMessage(16, AWAIT_TIMEOUT_SECONDS))
+        .extracting(Message::getMessageBodyString)
+        .containsExactly("orphan");
+
+    String neverPolled = half(cards, "declined");
+    cards.rollback(neverPolled);
+    assertRefused(neverPolled, "TransactionConflict", () -> cards.commit(neverPolled));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.http.alibaba;
 
+import io.escrowmq.spi.protocol.GrouplessProducer;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices;
@@ -8,7 +9,6 @@ import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.storage.HoldId;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -47,21 +47,23 @@ public record HalfMessageDecider(
     if (transaction.isEmpty()) {
       return CompletableFuture.completedFuture(Optional.of(ReceiptFault.unknown(handle)));
     }
-    Set<String> unanswered =
-        decision == Decision.ROLLBACK ? poller.recordRollback(handle, producer) : Set.of();
-    Decision effective = unanswered.isEmpty() ? decision : Decision.UNKNOWN;
     String group = AlibabaSendRequest.producerGroup(producer.topic());
     return transactions
-        .end(new EndRequest(transaction.get(), group, clientId, "", effective, false, true))
+        .end(
+            new EndRequest(
+                transaction.get(), group, clientId, "", decision, poller.wasPolled(handle), true))
         .thenApply(ended -> {
           if (ended instanceof Ended.Decided) {
             poller.forget(handle);
           }
-          return fault(handle, ended, unanswered);
+          // The SDKs throw on a fault, which would end the polling loop of a correct program.
+          boolean recorded =
+              ended instanceof Ended.StillOpen && poller.recordRollback(handle, producer);
+          return recorded ? Optional.empty() : fault(handle, ended);
         });
   }
 
-  private static Optional<ReceiptFault> fault(String handle, Ended ended, Set<String> unanswered) {
+  private static Optional<ReceiptFault> fault(String handle, Ended ended) {
     return switch (ended) {
       case Ended.Decided _ -> Optional.empty();
       case Ended.Conflict it ->
@@ -85,9 +87,8 @@ public record HalfMessageDecider(
               new ReceiptFault(
                   handle,
                   "TransactionStillOpen",
-                  "The half message may belong to another service, and stays open until the groups "
-                      + unanswered
-                      + " have answered. Give each service its own user."));
+                  "The half message may belong to another service, and stays open. "
+                      + GrouplessProducer.ROLLBACK_REMEDY));
     };
   }
 }

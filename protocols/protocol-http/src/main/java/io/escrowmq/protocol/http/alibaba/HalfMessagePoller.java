@@ -27,10 +27,13 @@ public final class HalfMessagePoller {
 
   private static final int PAGE = 100;
   private static final int MAX_TRACKED = 10_000;
+  private static final int MAX_GROUPS_PER_MESSAGE = 16;
   private static final float LOAD_FACTOR = 0.75f;
 
   private final TimeSource time;
-  private final PollingGroups groups = new PollingGroups();
+
+  /** Whether a lease was evicted, so that any message may have been polled. */
+  private boolean evicted;
 
   /**
    * The leases by transaction handle. Beyond {@link #MAX_TRACKED} entries, the least recently used
@@ -42,6 +45,7 @@ public final class HalfMessagePoller {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, CheckLease> eldest) {
+          evicted |= size() > MAX_TRACKED;
           return size() > MAX_TRACKED;
         }
       };
@@ -71,9 +75,6 @@ public final class HalfMessagePoller {
 
   /** Reserves and returns the half messages that are due. Blocks. */
   public List<DueHalfMessage> take(PollRequest pollRequest) {
-    synchronized (this) {
-      groups.onPoll(pollRequest.producer(), time.nanos());
-    }
     String group = AlibabaSendRequest.producerGroup(pollRequest.producer().topic());
     List<DueHalfMessage> taken = new ArrayList<>();
     Optional<String> cursor = Optional.empty();
@@ -110,15 +111,13 @@ public final class HalfMessagePoller {
 
   /**
    * Reserves the half message for one producer for {@code LEASE_DURATION}. Returns empty if an
-   * earlier reservation has not expired, or if the group has answered and other groups have not.
+   * earlier reservation has not expired, or if the group has answered with a rollback.
    */
   private synchronized Optional<CheckLease> next(String handle, AlibabaProducer producer) {
     CheckLease last = leases.get(handle);
     long now = time.nanos();
     if (last != null
-        && (last.endNanos() - now > 0
-            || (last.rolledBackBy().contains(producer.group())
-                && !unanswered(last, producer).isEmpty()))) {
+        && (last.endNanos() - now > 0 || last.rolledBackBy().contains(producer.group()))) {
       return Optional.empty();
     }
     CheckLease next =
@@ -131,28 +130,22 @@ public final class HalfMessagePoller {
     return Optional.of(next);
   }
 
-  /**
-   * Records a group's rollback. A polled half message may belong to any group that polls, so it is
-   * discarded only when all these groups have answered with a rollback.
-   *
-   * @return the groups whose answers are missing; empty if the rollback can be applied
-   */
-  synchronized Set<String> recordRollback(String handle, AlibabaProducer producer) {
-    CheckLease lease = leases.get(handle);
-    if (lease == null) {
-      return Set.of();
-    }
-    Set<String> polling = groups.sharing(producer);
-    if (polling.contains(producer.group())) {
-      lease.rolledBackBy().add(producer.group());
-    }
-    return polling.size() > 1 ? unanswered(lease, producer) : Set.of();
+  /** Whether this poller may have returned the half message to any producer. */
+  synchronized boolean wasPolled(String handle) {
+    return evicted || leases.containsKey(handle);
   }
 
-  private Set<String> unanswered(CheckLease lease, AlibabaProducer producer) {
-    Set<String> missing = groups.sharing(producer);
-    missing.removeAll(lease.rolledBackBy());
-    return missing;
+  /**
+   * Records that a group has no local transaction for a polled half message, which from now on goes
+   * only to other groups. Returns false if nothing was recorded.
+   */
+  synchronized boolean recordRollback(String handle, AlibabaProducer producer) {
+    CheckLease lease = leases.get(handle);
+    if (lease == null || lease.rolledBackBy().size() >= MAX_GROUPS_PER_MESSAGE) {
+      return false;
+    }
+    lease.rolledBackBy().add(producer.group());
+    return true;
   }
 
   /** Drops the state of a decided transaction. */
