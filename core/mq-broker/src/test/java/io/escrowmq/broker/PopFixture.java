@@ -27,6 +27,7 @@ final class PopFixture {
   private String expressionType = Subscription.TAG;
   private String expression = Subscription.ALL;
   private boolean fromEnd;
+  private PopRequest.Batching batching = PopRequest.Batching.PREFETCHED;
   private int queue = PopRequest.ANY_QUEUE;
   private QueueStride stride = QueueStride.ALL;
 
@@ -48,6 +49,11 @@ final class PopFixture {
   PopFixture wanting(String type, String text) {
     expressionType = type;
     expression = text;
+    return this;
+  }
+
+  PopFixture withoutPrefetch() {
+    batching = PopRequest.Batching.WHOLE;
     return this;
   }
 
@@ -83,7 +89,8 @@ final class PopFixture {
         fromEnd,
         Optional.of(new Subscription(topic, expressionType, expression, 0)),
         ordered,
-        attemptId);
+        attemptId,
+        batching);
   }
 
   List<Got> pop(int max, long invisibleMs) {

@@ -65,14 +65,14 @@ final class PopGroupTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false,1", "false,2", "false,16", "true,1", "true,16"})
+  @CsvSource({"false,0", "true,0", "false,1", "false,2", "false,16", "true,1", "true,16"})
   void onlyTheMessageThatCrashesItsConsumerBecomesADeadLetter(boolean ordered, int retries) {
     fixture.topic("t", 4);
     fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("g", retries));
     for (int i = 0; i < 32; i++) {
       fixture.send(Requests.to("t").queue(i % 4).body(i == 13 ? "poison" : "m" + i));
     }
-    PopFixture consumer = ordered ? member.ordered("") : member;
+    PopFixture consumer = (ordered ? member.ordered("") : member).withoutPrefetch();
     List<String> processed = new ArrayList<>();
     int crashes = 0;
     for (int polls = 0; polls < 100; polls++) {
@@ -90,6 +90,15 @@ final class PopGroupTest {
     assertThat(fixture.bodies("%DLQ%g", 0)).containsExactly("poison");
     assertThat(crashes).isEqualTo(retries + 1);
     assertThat(processed).hasSize(31).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aLastRetryComesAloneAfterItsBatchWasGivenBack() {
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 1));
+    send("a", "b");
+    member.pop(2, 1_000).forEach(it -> member.change(it, 0));
+    assertThat(bodies(member.pop(2, 1_000))).containsExactly("a");
+    assertThat(bodies(member.pop(2, 1_000))).containsExactly("b");
   }
 
   @Test

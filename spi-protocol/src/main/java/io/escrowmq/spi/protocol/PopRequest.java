@@ -32,7 +32,51 @@ public record PopRequest(
     boolean fromEnd,
     Optional<Subscription> subscription,
     boolean ordered,
-    String attemptId) {
+    String attemptId,
+    Batching batching) {
+
+  /** How the consumer processes a response, which decides the messages that one crash affects. */
+  public enum Batching {
+    /** The consumer holds several responses at once, so a smaller response protects no message. */
+    PREFETCHED,
+    /** The consumer finishes the response before its next request. */
+    WHOLE,
+    /**
+     * Like {@link #WHOLE}, but the messages are appended to those of another shard. A message that
+     * needs a response of its own waits for a later request.
+     */
+    APPENDED
+  }
+
+  /** Creates the request of a consumer that prefetches. */
+  public PopRequest(
+      ClientConnection connection,
+      String consumerGroup,
+      String topic,
+      int queue,
+      QueueStride stride,
+      int maxMessages,
+      long invisibleMs,
+      long waitMs,
+      boolean fromEnd,
+      Optional<Subscription> subscription,
+      boolean ordered,
+      String attemptId) {
+    this(
+        connection,
+        consumerGroup,
+        topic,
+        queue,
+        stride,
+        maxMessages,
+        invisibleMs,
+        waitMs,
+        fromEnd,
+        subscription,
+        ordered,
+        attemptId,
+        Batching.PREFETCHED);
+  }
 
   /** Any queue of the topic. */
   public static final int ANY_QUEUE = -1;

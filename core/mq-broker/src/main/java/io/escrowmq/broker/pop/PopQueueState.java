@@ -42,26 +42,27 @@ final class PopQueueState {
   }
 
   /**
-   * @param abandoned whether the last lease has expired without a result, as after a crash
+   * @param expired the state in which the last lease has expired; null if no new attempt begins
    */
-  record RedeliveryCandidate(long offset, int attempt, boolean abandoned) {
+  record RedeliveryCandidate(long offset, int attempt, MessageLease.@Nullable State expired) {
 
     RedeliveryCandidate(long offset, int attempt) {
-      this(offset, attempt, false);
+      this(offset, attempt, null);
     }
 
     static RedeliveryCandidate afterExpiry(long offset, MessageLease lease) {
-      return new RedeliveryCandidate(
-          offset, lease.attemptsAfterExpiry(offset), lease.state() == MessageLease.State.DELIVERED);
+      return new RedeliveryCandidate(offset, lease.attemptsAfterExpiry(offset), lease.state());
     }
 
     /**
      * Whether the message needs a response of its own, so that a message that crashes its consumer
      * does not use up the attempts of others. Most crashes have other causes, so a first retry
-     * stays in its batch unless it is the last one.
+     * stays in its batch unless it is the last one. A last retry also comes alone after a reported
+     * failure, because a consumer may report its whole batch.
      */
     boolean needsIsolation(int maxRetries) {
-      return abandoned && attempt >= Math.min(2, maxRetries);
+      boolean lastRetry = expired != null && attempt > 0 && attempt >= maxRetries;
+      return lastRetry || (expired == MessageLease.State.DELIVERED && attempt >= 2);
     }
   }
 

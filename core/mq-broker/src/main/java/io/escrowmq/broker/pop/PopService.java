@@ -14,9 +14,7 @@ import io.escrowmq.broker.runtime.DeliverySpans;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.ReadChecks;
-import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.Delivery;
-import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopAnswer.Status;
 import io.escrowmq.spi.protocol.PopLease;
@@ -58,12 +56,6 @@ public final class PopService implements PopServices, PopLeases {
    * special marker.
    */
   private static final int RESERVED_GENERATION = 999;
-
-  /**
-   * The maximum number of messages in one response, which is more than any official client
-   * requests.
-   */
-  private static final int MAX_MESSAGES = 256;
 
   /** The maximum lease duration. Bounds how long a failed consumer can block an ordered group. */
   static final long MAX_INVISIBLE_MS = Duration.ofHours(12).toMillis();
@@ -294,10 +286,7 @@ public final class PopService implements PopServices, PopLeases {
       Optional<ConsumerFailure> failure) {
     Delivery delivery = asStored(consumerGroup, seen);
     return translated(() -> {
-      if (invisibleMs < 0) {
-        throw invalid(
-            "the invisible time must not be negative: " + invisibleMs + " ms", "Use 0 or more.");
-      }
+      PopLimits.checkInvisibleTime(invisibleMs);
       if (!isKnownQueue(consumerGroup, delivery)) {
         return CompletableFuture.completedFuture(
             new Changed(
@@ -357,7 +346,7 @@ public final class PopService implements PopServices, PopLeases {
 
   private CompletionStage<PopAnswer> start(PopRequest request, Kind kind) {
     int readQueues = checks.readQueues(request.consumerGroup(), request.topic());
-    check(request, readQueues);
+    PopLimits.check(request, readQueues);
     if (kind == Kind.POP) {
       modesInUse.record(request.consumerGroup(), request.topic(), ConsumeModeTracker.Mode.POP);
     }
@@ -372,27 +361,6 @@ public final class PopService implements PopServices, PopLeases {
     PendingPop pop = new PendingPop(request, filter, kind, deadline);
     scanQueues(pop);
     return pop.answer();
-  }
-
-  private void check(PopRequest request, int readQueues) {
-    if (request.queue() != PopRequest.ANY_QUEUE
-        && (request.queue() < 0 || request.queue() >= readQueues)) {
-      throw invalid(
-          "topic %s has no read queue %s, only 0 to %s"
-              .formatted(request.topic(), Math.max(0, request.queue()), readQueues - 1),
-          "Fetch the route of the topic again.");
-    }
-    if (request.maxMessages() < 1 || request.invisibleMs() < 1) {
-      throw invalid(
-          "invalid POP request for %s messages with an invisible time of %s ms"
-              .formatted(request.maxMessages(), request.invisibleMs()),
-          "Request at least one message and an invisible time of at least one millisecond.");
-    }
-    if (request.attemptId().length() > PopRequest.MAX_ATTEMPT_ID_LENGTH) {
-      throw invalid(
-          "the attempt id is too long: " + request.attemptId().length() + " characters",
-          "Use at most " + PopRequest.MAX_ATTEMPT_ID_LENGTH + ".");
-    }
   }
 
   /** Continues a request that was woken or has timed out. */
@@ -433,13 +401,13 @@ public final class PopService implements PopServices, PopLeases {
 
   private void scan(PendingPop pop, long seenEvents, Stream<QueueId> toRead) {
     PopRequest request = pop.request;
-    int limit = Math.min(MAX_MESSAGES, settings.limits().maxPullMessages());
     new QueueScan(
             pop,
             newLease(Math.min(request.invisibleMs(), MAX_INVISIBLE_MS)),
             queues,
             toRead.iterator(),
-            Math.min(request.maxMessages(), limit),
+            PopLimits.maxMessages(
+                request, settings.limits(), checks.maxRetries(request.consumerGroup())),
             pop.kind == Kind.POP && order.hasPriorities(request),
             scan -> finish(pop, scan, seenEvents))
         .next();
@@ -481,10 +449,6 @@ public final class PopService implements PopServices, PopLeases {
 
   private static <T> CompletionStage<T> translated(Supplier<CompletionStage<T>> call) {
     return BrokerExceptions.translateStage(() -> BrokerExceptions.unwrapped(call.get()));
-  }
-
-  private static BrokerException invalid(String message, String remedy) {
-    return new BrokerException(ErrorCode.INVALID_PARAMETER, message, remedy);
   }
 
   /**

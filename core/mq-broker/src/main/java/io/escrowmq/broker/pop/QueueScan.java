@@ -3,6 +3,7 @@ package io.escrowmq.broker.pop;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.spi.protocol.PopLease;
+import io.escrowmq.spi.protocol.PopRequest.Batching;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -116,7 +117,8 @@ final class QueueScan {
     QueuePopRequest request =
         new QueuePopRequest(
             maxMessages - progress.messages.size(),
-            progress.bytes,
+            // The messages of another shard make the response non-empty.
+            progress.bytes + (pop.request.batching() == Batching.APPENDED ? 1 : 0),
             new LeaseId(progress.lease.popTimeMs(), progress.lease.generation()),
             progress.lease.popTimeMs() + progress.lease.invisibleMs(),
             queue.hasResentMessages() ? MessageFilter.all() : pop.filter,

@@ -52,7 +52,8 @@ record ThrottledPopping(PopServices popping, QuotaScope scope, RequestThrottler 
         request.fromEnd(),
         request.subscription(),
         request.ordered(),
-        request.attemptId());
+        request.attemptId(),
+        request.batching());
   }
 
   private static PopAnswer charged(RateQuota quota, PopAnswer answer) {

@@ -115,7 +115,8 @@ record NamedPopServices(PopServices delegate, QueueNumberMapping queueNumberMapp
         request.fromEnd(),
         request.subscription(),
         request.ordered(),
-        request.attemptId());
+        request.attemptId(),
+        request.batching());
   }
 
   private Delivery toInternal(Delivery delivery) {

@@ -129,7 +129,8 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
             false,
             Optional.empty(),
             ReceiveOrder.isOrdered(brokers.current(), group, input.ordered()),
-            "");
+            "",
+            PopRequest.Batching.WHOLE);
     BrokerServices broker = brokers.current();
     BodyAccess bodies = broker.authority().bodies();
     requireStoredBodies(bodies, request.topic());

@@ -32,7 +32,8 @@ final class ConsumeMerges {
 
   /**
    * Asks one broker at a time, beginning with a random one, so that no message is leased without
-   * being returned. A response without messages requires all brokers.
+   * being returned. The first broker with messages ends the round, because a broker delivers some
+   * messages alone. A response without messages requires all brokers.
    */
   @Component
   static final class Receive implements MergeFunction {
@@ -73,28 +74,22 @@ final class ConsumeMerges {
     private static BrokerResponses round(
         ScatterGather request, ReceiveRequest input, List<String> brokers, long waitMs) {
       Map<String, BrokerResponse> responses = new LinkedHashMap<>();
-      long received = 0;
+      ScatterGather waiting =
+          request.withBody(
+              new ReceiveRequest(
+                  input.topic(),
+                  input.max(),
+                  waitMs,
+                  input.leaseMs(),
+                  input.ordered(),
+                  input.join()));
       for (String broker : brokers) {
-        BrokerResponse response =
-            request
-                .withBody(
-                    new ReceiveRequest(
-                        input.topic(),
-                        input.checkedMax() - received,
-                        received == 0 ? waitMs : 0,
-                        input.leaseMs(),
-                        input.ordered(),
-                        input.join()))
-                .send(broker);
+        BrokerResponse response = waiting.send(broker);
         boolean refused =
             response.status() == HttpStatus.BAD_REQUEST.value()
                 || response.status() == HttpStatus.CONFLICT.value();
-        if (refused && received > 0) {
-          break;
-        }
         responses.put(broker, refused ? response.orThrow() : response);
-        received += response.ok() ? response.read(JsonNode.class).path("receipts").size() : 0;
-        if (received >= input.checkedMax()) {
+        if (response.ok() && !response.read(JsonNode.class).path("receipts").isEmpty()) {
           break;
         }
       }

@@ -9,6 +9,7 @@ import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.PopRequest.Batching;
 import io.escrowmq.spi.protocol.QueueStride;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +71,8 @@ final class ReceiveCalls {
         true,
         Optional.of(TelemetryCalls.subscription(topic, call.getFilterExpression(), 0)),
         ordered,
-        call.getAttemptId());
+        call.getAttemptId(),
+        call.getAutoRenew() ? Batching.PREFETCHED : Batching.WHOLE);
   }
 
   private static long invisibleMs(ReceiveMessageRequest call) {

@@ -135,7 +135,8 @@ final class GrpcFixture implements AutoCloseable {
         it.fromEnd(),
         it.subscription(),
         it.ordered(),
-        it.attemptId());
+        it.attemptId(),
+        it.batching());
   }
 
   GrpcFixture topic(String name, int queues) {

@@ -13,6 +13,7 @@ import io.escrowmq.protocol.http.shard.HttpCaller;
 import io.escrowmq.protocol.http.shard.ReceiveCall;
 import io.escrowmq.protocol.http.shard.SendCall;
 import io.escrowmq.protocol.net.StageFailures;
+import io.escrowmq.spi.protocol.PopRequest.Batching;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.netty.handler.codec.http.HttpRequest;
@@ -120,7 +121,7 @@ final class AlibabaRoutes {
         ReceiveRoutes.filter(topic, request.queryParameters().one("tag"), Optional.empty()),
         ordered ? true : null,
         "",
-        false);
+        Batching.WHOLE);
   }
 
   private static String group(RoutedRequest request) {

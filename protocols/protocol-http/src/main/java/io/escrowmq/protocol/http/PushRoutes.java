@@ -8,6 +8,7 @@ import io.escrowmq.protocol.http.shard.ReceiveCall;
 import io.escrowmq.protocol.http.shard.ShardOperations;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.PopRequest.Batching;
 import io.escrowmq.spi.protocol.messages.PushSubscription;
 import io.escrowmq.spi.protocol.messages.PushedMessage;
 import java.nio.ByteBuffer;
@@ -97,7 +98,7 @@ final class PushRoutes {
         spec.filter(),
         request.queryParameters().one("ordered").map(_ -> spec.ordered()).orElse(null),
         "",
-        true);
+        Batching.PREFETCHED);
   }
 
   /** Ends all streams. */

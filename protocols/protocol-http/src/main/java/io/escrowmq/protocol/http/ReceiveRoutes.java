@@ -7,6 +7,7 @@ import io.escrowmq.protocol.http.shard.LeasedBatch;
 import io.escrowmq.protocol.http.shard.ReceiveCall;
 import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.protocol.net.TrafficMetric;
+import io.escrowmq.spi.protocol.PopRequest.Batching;
 import io.escrowmq.spi.protocol.Subscription;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -150,7 +151,7 @@ final class ReceiveRoutes {
             filter(topic, params.optionalText("filter"), params.optionalText("filterType")),
             params.has("ordered") ? ordered : null,
             params.optionalText("attemptId").orElse(""),
-            false);
+            Batching.WHOLE);
     params.rejectUnknownMembers();
     return call;
   }

@@ -15,6 +15,7 @@ import io.escrowmq.protocol.http.shard.LeasedBatch;
 import io.escrowmq.protocol.http.shard.ReceiveCall;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.PopRequest.Batching;
 import io.escrowmq.spi.protocol.RetryPolicy;
 import io.escrowmq.spi.protocol.cluster.ShardDirectory;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
@@ -105,6 +106,43 @@ final class ClusterPortTest {
         .consuming()
         .popping()
         .waiting("g", topic, PopRequest.ANY_QUEUE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aLastAttemptSharesItsResponseWithNoOtherShard(int retries) throws Exception {
+    String name = "last" + retries;
+    TopicLayout layout = cluster.topic(name, 1, 1, 1);
+    for (int shard = 0; shard < 3; shard++) {
+      cluster
+          .shards
+          .get(shard)
+          .broker
+          .operations()
+          .groups()
+          .createOrUpdate(GroupConfig.of(name, retries));
+      first.done(
+          "messages",
+          List.of(Map.of("topic", name, "orderingKey", keyOn(layout, shard), "body", "m")));
+    }
+    List<JsonNode> lastAttempts = new ArrayList<>();
+    await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(() -> {
+          JsonNode messages =
+              first
+                  .done("groups/" + name + "/receive", Map.of("topic", name, "max", 2))
+                  .path("messages");
+          if (all(messages, "attempt").contains(Integer.toString(retries + 1))) {
+            assertThat(messages).hasSize(1);
+            lastAttempts.add(messages.get(0));
+          } else if (!messages.isEmpty()) {
+            first.done(
+                "groups/" + name + "/retry",
+                Map.of("receipts", all(messages, "receipt"), "delayMs", 0));
+          }
+          return lastAttempts.size() == 3;
+        });
   }
 
   @Test
@@ -240,7 +278,7 @@ final class ClusterPortTest {
     HttpCaller caller =
         new HttpCaller(shard.address(), "", Optional.empty(), shard.broker, () -> true);
     ReceiveCall call =
-        new ReceiveCall("g", "lost", 1, 600_000, 0, Optional.empty(), false, "", false);
+        new ReceiveCall("g", "lost", 1, 600_000, 0, Optional.empty(), false, "", Batching.WHOLE);
     LeasedBatch batch = router.receive(caller, call, 1).toCompletableFuture().join().getFirst();
     batch.answer().close();
 

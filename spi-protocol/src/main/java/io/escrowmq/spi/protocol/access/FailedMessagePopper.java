@@ -52,6 +52,7 @@ record FailedMessagePopper(PopServices popping, PermissionChecker permissionChec
         request.fromEnd(),
         request.subscription(),
         request.ordered(),
-        request.attemptId());
+        request.attemptId(),
+        request.batching());
   }
 }

@@ -117,15 +117,12 @@ final class ClusterReceiver {
       if (messages >= request.maxMessages()
           || bytes >= FULL_RESPONSE_BYTES
           || batches.size() >= maxBatches
+          || isSingleRedelivery()
           || !caller.isOpen()) {
         return;
       }
       CompletableFuture<LeasedBatch> call =
-          router.call(
-              shard,
-              ShardOperations.POP,
-              caller,
-              request.withoutWait(request.maxMessages() - messages));
+          router.call(shard, ShardOperations.POP, caller, request.withoutWait(messages));
       try {
         add(
             batches.isEmpty()
@@ -145,6 +142,12 @@ final class ClusterReceiver {
               router.release(caller, request.asWatch(0), late.broker(), late.deliveries());
             });
       }
+    }
+
+    /** A shard redelivers a message alone if the message may crash its consumer. */
+    private boolean isSingleRedelivery() {
+      return messages == 1
+          && batches.getFirst().answer().messages().getFirst().reconsumeTimes() > 0;
     }
 
     private void add(LeasedBatch batch) {

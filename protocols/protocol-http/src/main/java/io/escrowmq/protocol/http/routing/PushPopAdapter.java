@@ -9,6 +9,7 @@ import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopLeases;
 import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.PopRequest.Batching;
 import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.RequestModes;
 import java.util.Collections;
@@ -50,7 +51,7 @@ public final class PushPopAdapter implements PopServices, PopLeases {
             request.filter(),
             request.ordered(),
             "",
-            true);
+            Batching.PREFETCHED);
     return router
         .receive(caller, call, 1)
         .thenApply(batches -> {

@@ -2,6 +2,7 @@ package io.escrowmq.protocol.http.shard;
 
 import io.escrowmq.http.api.ReceiveOrder;
 import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.PopRequest.Batching;
 import io.escrowmq.spi.protocol.QueueStride;
 import io.escrowmq.spi.protocol.Subscription;
 import java.time.Duration;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A consumer's request for messages from any queue; see {@link PopRequest}.
  *
  * @param ordered whether the consumer asks for order; null for the group's setting
- * @param pushed whether each message costs a credit of a push consumer
+ * @param batching each prefetched message costs a credit of a push consumer
  */
 public record ReceiveCall(
     String group,
@@ -24,16 +25,25 @@ public record ReceiveCall(
     Optional<Subscription> filter,
     @Nullable Boolean ordered,
     String attemptId,
-    boolean pushed) {
+    Batching batching) {
 
-  /** Returns a request for the available messages, up to the given number. */
-  public ReceiveCall withoutWait(int messages) {
-    return new ReceiveCall(group, topic, messages, leaseMs, 0, filter, ordered, attemptId, pushed);
+  /** Returns a request for available messages, given the number that other shards have returned. */
+  public ReceiveCall withoutWait(int received) {
+    return new ReceiveCall(
+        group,
+        topic,
+        maxMessages - received,
+        leaseMs,
+        0,
+        filter,
+        ordered,
+        attemptId,
+        received > 0 && batching == Batching.WHOLE ? Batching.APPENDED : batching);
   }
 
   /** Returns a request that is equal for all consumers that wait for the same messages. */
   public ReceiveCall asWatch(long watchMs) {
-    return new ReceiveCall(group, topic, 1, 1, watchMs, filter, ordered, "", false);
+    return new ReceiveCall(group, topic, 1, 1, watchMs, filter, ordered, "", Batching.WHOLE);
   }
 
   CompletionStage<LeasedBatch> pop(ShardEndpoint shard, HttpCaller caller) {
@@ -44,7 +54,7 @@ public record ReceiveCall(
         .pop(toPop(caller))
         .thenApply(answer -> {
           LeasedBatch batch = LeasedBatch.of(caller.services().identity().name(), answer);
-          if (pushed) {
+          if (batching == Batching.PREFETCHED) {
             batch
                 .deliveries()
                 .forEach(it -> shard.credits().spend(group, it, Duration.ofMillis(leaseMs)));
@@ -67,6 +77,7 @@ public record ReceiveCall(
         false,
         filter,
         inOrder,
-        attemptId);
+        attemptId,
+        batching);
   }
 }
