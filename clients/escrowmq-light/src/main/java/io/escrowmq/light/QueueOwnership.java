@@ -43,6 +43,9 @@ final class QueueOwnership {
 
   private static final long RENEWAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  /** Distinguishes the reader from a tool on a new connection that has had no heartbeat yet. */
+  private static final String MEMBER = "member";
+
   private final ClientContext clientContext;
   private final ConsumerGroupSpec consumerGroupSpec;
   private final QueueName queue;
@@ -200,7 +203,8 @@ final class QueueOwnership {
   }
 
   private CompletableFuture<?> commitAfter(CompletableFuture<?> precondition, long offset) {
-    OutboundRequest request = withIncarnation(consumerGroupSpec.commit(queue, offset));
+    OutboundRequest request =
+        withIncarnation(consumerGroupSpec.commit(queue, offset)).with(MEMBER, true);
     return precondition.thenCompose(met -> clientContext.sendIfConnected(broker, request));
   }
 
@@ -288,6 +292,7 @@ final class QueueOwnership {
                     ? ConsumerGroupSpec.NO_OFFSET
                     : queueOffsetTracker.committableOffset(),
                 longPoll)
+            .with(MEMBER, !isBroadcast())
             .with("recordBatches", recordBatches);
     long presented = sentBackUntil.get();
     return clientContext

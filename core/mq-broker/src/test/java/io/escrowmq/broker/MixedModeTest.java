@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.PopFixture.Got;
 import io.escrowmq.spi.protocol.Delivery;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.PullAnswer;
+import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
@@ -17,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -175,6 +179,56 @@ final class MixedModeTest {
   }
 
   @Test
+  void aToolCanGoBackOnlyWhileNoMemberPulls() {
+    send(2);
+    popper.ackAll(popper.pop(2, MINUTE));
+    assertThat(pull()).isEmpty();
+    assertThat(BrokerFixture.codeOf(() -> fixture.broker.offsets().commit("readers", QUEUE, 1)))
+        .isEqualTo(ErrorCode.INVALID_PARAMETER);
+    fixture.broker.groups().connectionClosed(puller);
+    fixture.broker.offsets().commit("readers", QUEUE, 1);
+    assertThat(bodies(popper.pop(9, MINUTE))).containsExactly("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberThatReconnectsTakesTurnsBeforeItsHeartbeat(boolean restart) {
+    fixture.pass(Duration.ofSeconds(61));
+    join();
+    assertThat(pull()).isEmpty();
+    fixture.broker.groups().connectionClosed(puller);
+    send(3);
+    popper.ackAll(popper.pop(2, MINUTE));
+    if (restart) {
+      fixture.restart();
+    }
+
+    commit(0);
+    fixture.broker.offsets().commit("readers", QUEUE, 0, "");
+    assertThat(popper.committed()).isEqualTo(2);
+    assertThat(pullBeforeHeartbeat(0)).isEmpty();
+    assertThat(pullBeforeHeartbeat(2)).containsExactly("2");
+    assertThat(popper.pop(9, MINUTE)).isEmpty();
+  }
+
+  private List<String> pullBeforeHeartbeat(long offset) {
+    PullRequest request =
+        new PullRequest(
+            new FakeConnection("reconnected"),
+            "",
+            "readers",
+            QUEUE,
+            offset,
+            9,
+            Integer.MAX_VALUE,
+            OptionalLong.of(-1),
+            0,
+            Optional.of(new Subscription("t", Subscription.TAG, Subscription.ALL, 1)),
+            1);
+    return BrokerFixture.bodies(BrokerFixture.get(fixture.pull(request)));
+  }
+
+  @Test
   void aPullConsumerCanSeekBack() {
     join(puller, Heartbeat.ConsumeType.ACTIVELY, false);
     send(2);
@@ -307,6 +361,6 @@ final class MixedModeTest {
   }
 
   private void commit(long offset) {
-    fixture.broker.offsets().commit("readers", QUEUE, offset);
+    fixture.broker.offsets().commitProgress("readers", QUEUE, offset);
   }
 }

@@ -47,6 +47,14 @@ public interface OffsetServices {
     commit(consumerGroup, queue, offset);
   }
 
+  /**
+   * Stores the progress of a member that awaits the result. The commit has no effect if the group's
+   * POP consumers have passed the offset.
+   */
+  default void commitProgress(String consumerGroup, QueueId queue, long offset) {
+    commit(consumerGroup, queue, offset);
+  }
+
   /** Returns the first offset and the next offset of a queue. */
   QueueBounds bounds(QueueId queue);
 

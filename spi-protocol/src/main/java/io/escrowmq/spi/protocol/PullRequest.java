@@ -10,7 +10,8 @@ import java.util.OptionalLong;
  * @param clientId empty if the protocol does not know the id
  * @param maxMessages the client's limit; the broker's own limits also apply
  * @param maxBytes the client's limit; {@link Integer#MAX_VALUE} for none
- * @param commitOffset an offset to commit for the group as part of the pull
+ * @param commitOffset an offset to commit for the group as part of the pull; negative for a member
+ *     that commits separately
  * @param suspendMs how long the broker may wait for a message; 0 for no wait
  * @param subscription the inline subscription; empty to use the one from the group's heartbeat
  * @param subscriptionVersion the version of the client's subscription, by which the broker detects

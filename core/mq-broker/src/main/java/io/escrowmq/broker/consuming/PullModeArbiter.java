@@ -4,6 +4,8 @@ import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.offsets.CommitSource;
 import io.escrowmq.broker.pop.QueueModeLock;
 import io.escrowmq.broker.pop.QueueModeLocks;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.storage.QueueId;
@@ -45,7 +47,7 @@ final class PullModeArbiter {
     boolean consumes =
         member
             .map(it -> sharesProgress(it, request.queue().topic()))
-            .orElseGet(() -> request.commitOffset().isPresent() && isReconnecting());
+            .orElseGet(() -> precedesHeartbeat(request));
     if (!consumes) {
       return null;
     }
@@ -54,9 +56,26 @@ final class PullModeArbiter {
         new QueueModeLock.Puller(
             request.clientId(),
             member.filter(it -> it.type() == Heartbeat.ConsumeType.ACTIVELY).isPresent(),
-            () -> membershipOf(request).isPresent(),
+            () ->
+                membershipOf(request).isPresent() || (member.isEmpty() && awaitsHeartbeat(request)),
             () -> wakePulls.accept(request.queue()));
     return lock.onPull(puller, request) ? lock : null;
+  }
+
+  /**
+   * Whether a pull without a membership comes from a consumer that has reconnected. An official
+   * push consumer commits no offset of 0, but differs from a tool by sending no subscription.
+   */
+  private boolean precedesHeartbeat(PullRequest request) {
+    return request.commitOffset().isPresent()
+        || (request.subscription().isEmpty()
+            && consumers.all(request.consumerGroup()).stream()
+                .allMatch(it -> it.membership().model() == Heartbeat.MessageModel.CLUSTERING));
+  }
+
+  /** The late pull of a member that has left names its client. */
+  private static boolean awaitsHeartbeat(PullRequest request) {
+    return request.clientId().isEmpty() && request.connection().isOpen();
   }
 
   /** A pull consumer that assigns its queues itself declares no subscription. */
@@ -94,7 +113,7 @@ final class PullModeArbiter {
 
   /** Loads the POP state that a reconnecting consumer's commit must not undo. May block. */
   void beforeCommit(String group, QueueId queue, CommitSource source) {
-    if (isFromReconnectingClient(source)) {
+    if (source.kind() == CommitSource.Kind.PROGRESS || isFromReconnectingClient(source)) {
       QueueModeLock _ = locks.restoreLock(group, queue);
     }
   }
@@ -104,6 +123,7 @@ final class PullModeArbiter {
    * own progress, so its commit never takes back that of POP consumers. Does not block.
    *
    * @param otherRules is told whether the commit is a member's
+   * @throws BrokerException if an explicit commit would have no effect
    */
   boolean acceptsCommit(
       String group,
@@ -117,8 +137,8 @@ final class PullModeArbiter {
     }
     boolean member =
         lock.isMemberCommit(source.clientId())
-            || (lock.progress().committed() >= 0 && isAutomatic(group, source));
-    if ((member && offset < lock.progress().committed()) || !otherRules.test(member)) {
+            || (lock.progress().committed() >= 0 && isProgress(group, lock, source));
+    if ((member && isOvertaken(group, queue, offset, lock, source)) || !otherRules.test(member)) {
       return false;
     }
     if (member) {
@@ -129,7 +149,31 @@ final class PullModeArbiter {
     return true;
   }
 
+  private static boolean isOvertaken(
+      String group, QueueId queue, long offset, QueueModeLock lock, CommitSource source) {
+    long popped = lock.progress().committed();
+    if (offset < popped && source.kind() == CommitSource.Kind.EXPLICIT) {
+      throw new BrokerException(
+          ErrorCode.INVALID_PARAMETER,
+          "group %s cannot go back from offset %s to %s of %s, because it reads the queue both by POP and by pull"
+              .formatted(group, popped, offset, queue),
+          "Reset the group with './mq group reset' or 'mqadmin resetOffsetByTime', or stop its consumers first.");
+    }
+    return offset < popped;
+  }
+
   /** Whether the commit comes from a push consumer, which may not have pulled the queue yet. */
+  private boolean isProgress(String group, QueueModeLock lock, CommitSource source) {
+    return switch (source.kind()) {
+      case PULL, PROGRESS -> true;
+      case REQUEST ->
+          isAutomatic(group, source)
+              || (source.clientId().isEmpty()
+                  && lock.wasPulledWithin(OffsetResetFences.RECONNECT_TIMEOUT_MS));
+      case EXPLICIT, OTHER -> false;
+    };
+  }
+
   private boolean isAutomatic(String group, CommitSource source) {
     return consumers.all(group).stream()
         .filter(it -> it.clientId().equals(source.clientId()))
@@ -143,7 +187,7 @@ final class PullModeArbiter {
   }
 
   private boolean isFromReconnectingClient(CommitSource source) {
-    return source.kind() != CommitSource.Kind.OTHER && isReconnecting();
+    return !source.isAwaited() && isReconnecting();
   }
 
   private boolean isReconnecting() {

@@ -66,7 +66,7 @@ final class StaleCommitFilter {
   /** Returns whether the commit takes effect, and records the commit if so. */
   boolean accepts(String group, QueueId queue, long offset, CommitSource source) {
     GroupQueue key = new GroupQueue(group, queue);
-    if (source.kind() == CommitSource.Kind.OTHER) {
+    if (source.isAwaited()) {
       progress.remove(key);
       return true;
     }

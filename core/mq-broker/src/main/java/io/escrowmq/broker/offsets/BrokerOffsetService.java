@@ -88,8 +88,13 @@ public final class BrokerOffsetService implements OffsetServices {
   }
 
   @Override
+  public void commitProgress(String consumerGroup, QueueId queue, long offset) {
+    commit(consumerGroup, queue, offset, new CommitSource(CommitSource.Kind.PROGRESS, ""));
+  }
+
+  @Override
   public void commit(String consumerGroup, QueueId queue, long offset) {
-    commit(consumerGroup, queue, offset, CommitSource.OTHER);
+    commit(consumerGroup, queue, offset, new CommitSource(CommitSource.Kind.EXPLICIT, ""));
   }
 
   @Override

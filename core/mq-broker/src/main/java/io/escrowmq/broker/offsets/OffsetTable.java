@@ -229,7 +229,7 @@ public final class OffsetTable implements AutoCloseable {
   }
 
   void commit(String group, Map<QueueId, Long> offsets, CommitSource source) {
-    if (source.kind() == CommitSource.Kind.OTHER) {
+    if (source.isAwaited()) {
       for (QueueId queue : offsets.keySet()) {
         history.beforeExplicitCommit(
             new OffsetKey(group, queue), () -> find(group, queue).orElse(0));

@@ -138,7 +138,7 @@ public final class RewindGuard implements PositionServices {
       // The consumer has pulled before the heartbeat that names it.
       return trustIfEmpty(position, OptionalLong.empty());
     }
-    return checkBarePull(position, () -> sourceOf(position, pull.commitOffset().isPresent()));
+    return checkBarePull(position, () -> sourceOf(position, pull.commitOffset().orElse(-1) >= 0));
   }
 
   /** Whether the commit skips no message that has reused a lost offset. */
@@ -163,7 +163,7 @@ public final class RewindGuard implements PositionServices {
       case REQUEST ->
           isReconnecting()
               || offsets.find(group, new QueueId(TopicNames.retryOf(group), 0)).isPresent();
-      case OTHER -> false;
+      case PROGRESS, EXPLICIT, OTHER -> false;
     };
   }
 

@@ -157,6 +157,11 @@ public final class QueueModeLock {
     return !pull.seeking && (hasLiveOwner() || (!clientId.isEmpty() && isOwner(clientId)));
   }
 
+  /** Whether a member has pulled or committed within this time. */
+  public synchronized boolean wasPulledWithin(long durationMs) {
+    return pull.owner != null && runtime.time().steadyMs() - pull.lastRequestMs < durationMs;
+  }
+
   public synchronized void onMemberCommit(long offset) {
     pull.committed = offset;
     pull.lastRequestMs = runtime.time().steadyMs();
@@ -296,7 +301,7 @@ public final class QueueModeLock {
 
   private boolean hasLiveOwner() {
     return pull.owner != null
-        && runtime.time().steadyMs() - pull.lastRequestMs < pull.timeoutMs
+        && wasPulledWithin(pull.timeoutMs)
         && pull.owner.isMember().getAsBoolean();
   }
 }

@@ -35,6 +35,11 @@ record NamedOffsets(BrokerServices broker, QueueNumberMapping queueNumberMapping
   }
 
   @Override
+  public void commitProgress(String consumerGroup, QueueId queue, long offset) {
+    broker.offsets().commitProgress(consumerGroup, queueNumberMapping.toInternal(queue), offset);
+  }
+
+  @Override
   public void commit(String consumerGroup, QueueId queue, long offset) {
     broker.offsets().commit(consumerGroup, queueNumberMapping.toInternal(queue), offset);
   }

@@ -97,9 +97,11 @@ final class OffsetRequestHandler {
                 () -> {
                   requireValid(request, from, offset);
                   // The official consumers commit one-way. A client that awaits the response
-                  // sets the offset on purpose.
+                  // sets the offset on purpose, unless it declares itself a member.
                   if (request.oneWay()) {
                     services.offsets().commit(group, queue, offset, from.clientId());
+                  } else if (request.flag("member", false)) {
+                    services.offsets().commitProgress(group, queue, offset);
                   } else {
                     services.offsets().commit(group, queue, offset);
                   }

@@ -55,18 +55,23 @@ final class PullRequestHandler {
             header.longNumber("queueOffset"),
             header.number("maxMsgNums"),
             maxBytes <= 0 ? Integer.MAX_VALUE : maxBytes,
-            (flags & COMMITS_OFFSET) == 0
-                ? OptionalLong.empty()
-                : OptionalLong.of(header.longNumber("commitOffset")),
+            commitOffset(header, flags),
             Math.clamp(waitMs, 0, MAX_SUSPEND_MS),
             subscription(header, flags),
             header.longOr("subVersion", 0));
     Callable<CompletionStage<RemotingResponse>> pull = () -> serve(header, from, request);
     CompletionStage<CompletionStage<RemotingResponse>> started =
-        request.commitOffset().isPresent()
+        (flags & COMMITS_OFFSET) != 0
             ? from.commitOrder().run(request.consumerGroup(), request.queue(), pull)
             : from.runConcurrently(pull);
     return started.thenCompose(waiting -> waiting);
+  }
+
+  private static OptionalLong commitOffset(RequestFields header, int flags) {
+    if ((flags & COMMITS_OFFSET) != 0) {
+      return OptionalLong.of(header.longNumber("commitOffset"));
+    }
+    return header.flag("member", false) ? OptionalLong.of(-1) : OptionalLong.empty();
   }
 
   private CompletionStage<RemotingResponse> serve(

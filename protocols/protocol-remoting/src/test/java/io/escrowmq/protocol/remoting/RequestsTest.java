@@ -601,6 +601,10 @@ final class RequestsTest {
     assertThat(plain.commitOffset()).isEmpty();
     assertThat(plain.suspendMs()).isZero();
     assertThat(plain.subscription()).isEmpty();
+    Map<String, String> ofMember = pull("flags", 0, 0);
+    ofMember.put("member", "true");
+    client.call(11, ofMember);
+    assertThat(broker.pulled.getLast().commitOffset()).hasValue(-1);
   }
 
   @Test

@@ -43,7 +43,7 @@ record CheckedConsuming(
     return PermissionChecker.checkThenCall(
         () -> {
           require(request);
-          if (request.commitOffset().isPresent()) {
+          if (request.commitOffset().orElse(-1) >= 0) {
             retryOffsetGuard.require(
                 request.consumerGroup(), request.queue(), request.commitOffset().getAsLong());
           }

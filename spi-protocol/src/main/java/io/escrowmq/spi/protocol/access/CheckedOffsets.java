@@ -33,6 +33,12 @@ record CheckedOffsets(OffsetServices offsets, PermissionChecker permissionChecke
   }
 
   @Override
+  public void commitProgress(String consumerGroup, QueueId queue, long offset) {
+    requireCommit(consumerGroup, queue, offset);
+    offsets.commitProgress(consumerGroup, queue, offset);
+  }
+
+  @Override
   public void commit(String consumerGroup, QueueId queue, long offset) {
     requireCommit(consumerGroup, queue, offset);
     offsets.commit(consumerGroup, queue, offset);

@@ -215,7 +215,7 @@ final class PullConsumer extends GroupConsumer {
   }
 
   private void commit(QueueId queue, long offset) {
-    servicesOf(queue).offsets().commit(spec.name(), routed(queue), offset);
+    servicesOf(queue).offsets().commitProgress(spec.name(), routed(queue), offset);
   }
 
   private BrokerServices servicesOf(QueueId queue) {
