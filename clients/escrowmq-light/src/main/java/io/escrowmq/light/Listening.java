@@ -265,16 +265,19 @@ public final class Listening {
 
   /**
    * Fills in the group's settings. Only ordered consumption needs them, because it retries locally.
-   * A subscription that the group makes ordered keeps the group's attempt limit.
+   * A subscription that the group makes ordered keeps the group's attempt limit, and therefore the
+   * long default backoffs: the short ones would use up the attempts within minutes.
    */
   Listening withDefaults(GroupDefaults group) {
     if (isBroadcast() || !(ordered || group.ordered())) {
       return this;
     }
+    List<Duration> backoffs =
+        ordered || !group.backoffs().isEmpty() ? group.backoffs() : DelayLevels.defaultBackoffs();
     return ordered()
         .with(
             new FailurePolicy(
-                failurePolicy.backoffs().isEmpty() ? group.backoffs() : failurePolicy.backoffs(),
+                failurePolicy.backoffs().isEmpty() ? backoffs : failurePolicy.backoffs(),
                 ordered || failurePolicy.attempts().isPresent()
                     ? failurePolicy.attempts()
                     : group.attempts(),

@@ -24,6 +24,13 @@ final class GroupDefaultsTest {
   }
 
   @Test
+  void theOrderOfAGroupDoesNotShortenTheDefaultBackoffs() {
+    GroupDefaults group = new GroupDefaults(true, OptionalInt.of(17), List.of());
+    assertThat(PLAIN.withDefaults(group).backoffAfter(16)).contains(Duration.ofHours(2));
+    assertThat(PLAIN.ordered().withDefaults(group).backoffAfter(16)).isEmpty();
+  }
+
+  @Test
   void statedSettingsStay() {
     Listening effective = PLAIN.attempts(9).retryAfter(Duration.ofSeconds(2)).withDefaults(ORDERED);
     assertThat(effective.backoffAfter(1)).contains(Duration.ofSeconds(2));

@@ -72,6 +72,16 @@ final class GroupDefaultsTest {
   }
 
   @Test
+  void thePositionAppliesToAQueueThatIsAssignedAfterTheFirstCommit() {
+    fixture.topic("orders", 2);
+    startFrom(timeOfOffset3);
+    QueueId first = new QueueId("orders", 1);
+    assertThat(fixture.broker.offsets().committed("g", first, true)).hasValue(0);
+    fixture.broker.offsets().commit("g", first, 0);
+    assertThat(committed()).isEqualTo(3);
+  }
+
+  @Test
   void aStartPositionDoesNotMoveAGroupThatHasStarted() {
     fixture.broker.offsets().commit("g", QUEUE, 2);
     startFrom(timeOfOffset3);

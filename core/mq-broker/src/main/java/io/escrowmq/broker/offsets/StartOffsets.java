@@ -176,7 +176,9 @@ public final class StartOffsets {
       return OptionalLong.of(oldest(queue));
     }
     if (position.isPresent()) {
-      return OptionalLong.of(offsetAt(queue, position.get()));
+      // After the first commit, the other queues would start at their oldest message.
+      start(group, queue.topic(), false);
+      return offsets.find(group, queue);
     }
     if (checks.groups().contains(group)) {
       Set<QueueId> trimmed = trimmedQueues(queue.topic());
