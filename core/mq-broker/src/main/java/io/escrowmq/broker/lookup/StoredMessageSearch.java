@@ -41,7 +41,7 @@ final class StoredMessageSearch {
   private static final int PAGE_SIZE = 16;
 
   /** Each probe scans the commitlog's buffered keys. The deadline is checked between probes. */
-  private static final int TOPICS_PER_PROBE = 2_048;
+  private static final int TOPICS_PER_PROBE = 1_024;
 
   private static final String REMEDY =
       "Name a topic, or use './mq message get --topic TOPIC --key KEY'.";

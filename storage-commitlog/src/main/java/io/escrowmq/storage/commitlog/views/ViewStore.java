@@ -63,6 +63,9 @@ public final class ViewStore implements AutoCloseable {
   private static final int BLOOM_BITS_PER_KEY = 10;
   private static final int MAX_MEMTABLES = 6;
 
+  /** The packed keys of a prefix span several blocks, each of which would be a read of its own. */
+  private static final long PREFIX_READAHEAD_BYTES = 32L << 10;
+
   /**
    * The space that must stay free in addition to the files of a flush, for manifests and RocksDB's
    * own log.
@@ -232,7 +235,8 @@ public final class ViewStore implements AutoCloseable {
    */
   void scanPrefixes(ViewFamily family, SortedMap<byte[], RowVisitor> visitors) {
     try (Access _ = families.enter();
-        ReadOptions uncached = new ReadOptions().setFillCache(false);
+        ReadOptions uncached =
+            new ReadOptions().setFillCache(false).setReadaheadSize(PREFIX_READAHEAD_BYTES);
         RocksIterator rows = database.newIterator(families.handle(family), uncached)) {
       byte[] key = {};
       for (Map.Entry<byte[], RowVisitor> entry : visitors.entrySet()) {
