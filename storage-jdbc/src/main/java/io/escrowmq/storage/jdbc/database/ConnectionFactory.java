@@ -153,12 +153,14 @@ public final class ConnectionFactory {
    * @throws SQLException the last failure after the timeout, or a failure that retrying cannot fix
    */
   public Handle await(TimeSource time) throws SQLException {
-    long began = time.nanos();
+    long began = 0;
     for (boolean first = true; ; first = false) {
       try {
         return open("schema");
       } catch (SQLException e) {
         shard.ifPresent(part -> throwIfSchemaIsDenied(part.schema(), e));
+        // The first attempt also loads the driver and TLS, which can take the whole timeout.
+        began = first ? time.nanos() : began;
         long timeoutMs = SqlFailure.isStarting(e) ? MAX_RECOVERY_MS : options.ownTimeoutMs();
         boolean late = time.nanos() - began > TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         if (SqlFailure.of(e) != SqlFailure.LOST || late) {

@@ -109,7 +109,7 @@ public final class PrimaryConnector {
    * Chooses the failure to report. Hosts that are off or read-only are normal beside a primary, so
    * their failures must not hide the primary's response.
    */
-  private static SQLException mostSpecific(List<SQLException> failures) {
+  static SQLException mostSpecific(List<SQLException> failures) {
     SQLException reported =
         failures.stream()
             .filter(SqlFailure::isRejectedLogin)
@@ -119,9 +119,19 @@ public final class PrimaryConnector {
                 failures.stream()
                     .filter(it -> !String.valueOf(it.getSQLState()).startsWith("08"))
                     .findFirst())
-            .orElse(failures.getLast());
+            .orElseGet(() -> withAllReasons(failures));
     failures.stream().filter(it -> !it.equals(reported)).forEach(reported::addSuppressed);
     return reported;
+  }
+
+  /** Names each host's failure, because any host that has not responded may be the primary. */
+  private static SQLException withAllReasons(List<SQLException> failures) {
+    SQLException last = failures.getLast();
+    List<String> reasons = failures.stream().map(SqlFailure::firstLine).distinct().toList();
+    return reasons.size() == 1
+        ? last
+        : new SQLNonTransientConnectionException(
+            String.join("; next host: ", reasons), last.getSQLState(), last.getErrorCode());
   }
 
   private <T> T connect(String host, Properties properties, SessionSetup<T> setup)
