@@ -44,7 +44,7 @@ final class QueueOwnership {
   private static final long RENEWAL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** Distinguishes the reader from a tool on a new connection that has had no heartbeat yet. */
-  private static final String MEMBER = "member";
+  private static final String MEMBER = "fromMember";
 
   private final ClientContext clientContext;
   private final ConsumerGroupSpec consumerGroupSpec;

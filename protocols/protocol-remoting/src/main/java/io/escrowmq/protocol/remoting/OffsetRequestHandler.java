@@ -100,7 +100,7 @@ final class OffsetRequestHandler {
                   // sets the offset on purpose, unless it declares itself a member.
                   if (request.oneWay()) {
                     services.offsets().commit(group, queue, offset, from.clientId());
-                  } else if (request.flag("member", false)) {
+                  } else if (request.flag("fromMember", false)) {
                     services.offsets().commitProgress(group, queue, offset);
                   } else {
                     services.offsets().commit(group, queue, offset);

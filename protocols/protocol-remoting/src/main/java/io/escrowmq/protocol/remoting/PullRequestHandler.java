@@ -71,7 +71,7 @@ final class PullRequestHandler {
     if ((flags & COMMITS_OFFSET) != 0) {
       return OptionalLong.of(header.longNumber("commitOffset"));
     }
-    return header.flag("member", false) ? OptionalLong.of(-1) : OptionalLong.empty();
+    return header.flag("fromMember", false) ? OptionalLong.of(-1) : OptionalLong.empty();
   }
 
   private CompletionStage<RemotingResponse> serve(

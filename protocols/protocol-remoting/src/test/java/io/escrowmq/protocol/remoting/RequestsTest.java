@@ -602,7 +602,7 @@ final class RequestsTest {
     assertThat(plain.suspendMs()).isZero();
     assertThat(plain.subscription()).isEmpty();
     Map<String, String> ofMember = pull("flags", 0, 0);
-    ofMember.put("member", "true");
+    ofMember.put("fromMember", "true");
     client.call(11, ofMember);
     assertThat(broker.pulled.getLast().commitOffset()).hasValue(-1);
   }
