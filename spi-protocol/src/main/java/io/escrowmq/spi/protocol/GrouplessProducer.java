@@ -16,7 +16,7 @@ public record GrouplessProducer(String user, String clientId) {
 
   /** The remedy for a transaction that stays open because only its sender may roll it back. */
   public static final String ROLLBACK_REMEDY =
-      "Decide with ./mq tx. If each service on the topic has its own user, or only one sends, add the topic to "
+      "Decide with './mq tx commit' or './mq tx rollback'. If each service on the topic has its own user, or only one sends, add the topic to "
           + "escrowmq.transactions.one-service-per-user.";
 
   /** The prefix is stored with half messages, and must never change. */
