@@ -96,7 +96,8 @@ final class OpenApiValidationFilter extends OncePerRequestFilter implements Orde
       ContentCachingRequestWrapper read =
           new ContentCachingRequestWrapper(request, MAX_REQUEST_BYTES);
       chain.doFilter(read, cached);
-      if (cached.getStatus() < 300) {
+      // This filter precedes the decompression.
+      if (cached.getStatus() < 300 && request.getHeader("Content-Encoding") == null) {
         checkRequest(operation, read.getContentAsByteArray());
       }
       check(operation, cached, cached.getContentAsByteArray());

@@ -188,6 +188,7 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
   void deadLetters() {
     fill("bills");
     site.rest("POST groups {'name':'billing'}");
+    site.http("GET groups/billing/horizon?topic=bills").select(it -> it.path("ageMs").asLong() > 0);
     List<JsonNode> receipts =
         site.receive("HTTP", "billing", "bills", size).json().findValues("receipt");
     site.http("POST groups/billing/extend {'leaseMs':3600000,'receipts':" + receipts + "}");
