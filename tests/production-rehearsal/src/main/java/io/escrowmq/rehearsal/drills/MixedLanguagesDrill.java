@@ -3,7 +3,7 @@ package io.escrowmq.rehearsal.drills;
 import static io.escrowmq.rehearsal.site.Checks.await;
 
 import io.escrowmq.rehearsal.load.Load;
-import io.escrowmq.rehearsal.partners.Partner;
+import io.escrowmq.rehearsal.partners.PartnerBank;
 import io.escrowmq.rehearsal.partners.PartnerDatabase;
 import io.escrowmq.rehearsal.partners.PartnerNetwork;
 import io.escrowmq.rehearsal.site.Machine;
@@ -55,11 +55,11 @@ final class MixedLanguagesDrill implements Drill {
   }
 
   private void runRound(Site site, Machine server, PartnerNetwork banks) throws Exception {
-    List<Partner> samples = List.of(Partner.PYTHON, Partner.NODE);
-    for (Partner bank : samples) {
+    List<PartnerBank> samples = List.of(PartnerBank.PYTHON, PartnerBank.NODE);
+    for (PartnerBank bank : samples) {
       killBeforeAcknowledgement(site.loadBalancer(), banks, bank);
     }
-    for (Partner bank : Partner.values()) {
+    for (PartnerBank bank : PartnerBank.values()) {
       banks.awaitWork(bank);
       banks.database(bank).blockTransactions();
       kill(banks, bank, "before its commits");
@@ -67,13 +67,13 @@ final class MixedLanguagesDrill implements Drill {
     }
     server.kill();
     reportKill(server.name());
-    for (Partner bank : samples) {
+    for (PartnerBank bank : samples) {
       banks.awaitWork(bank);
       kill(banks, bank, "while a server is down");
     }
     site.servers().awaitServedBy(site.servers().without(server));
     server.follow("restart-server");
-    for (Partner bank : samples) {
+    for (PartnerBank bank : samples) {
       banks.awaitWork(bank);
       kill(banks, bank, "while a server starts");
     }
@@ -82,7 +82,7 @@ final class MixedLanguagesDrill implements Drill {
   }
 
   /** Forces duplicates: the bank commits while the load balancer is down. */
-  private void killBeforeAcknowledgement(Machine balancer, PartnerNetwork banks, Partner bank)
+  private void killBeforeAcknowledgement(Machine balancer, PartnerNetwork banks, PartnerBank bank)
       throws Exception {
     PartnerDatabase database = banks.database(bank);
     database.blockTransactions();
@@ -94,7 +94,7 @@ final class MixedLanguagesDrill implements Drill {
     balancer.follow("start-load-balancer");
   }
 
-  private void kill(PartnerNetwork banks, Partner bank, String moment) throws IOException {
+  private void kill(PartnerNetwork banks, PartnerBank bank, String moment) throws IOException {
     banks.killAndRestart(bank);
     reportKill(bank.id() + ", " + moment);
   }

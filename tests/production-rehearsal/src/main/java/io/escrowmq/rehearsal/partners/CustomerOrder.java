@@ -1,6 +1,6 @@
 package io.escrowmq.rehearsal.partners;
 
-import io.escrowmq.rehearsal.partners.Effect.Kind;
+import io.escrowmq.rehearsal.partners.LedgerEntry.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -11,24 +11,25 @@ import java.util.stream.Stream;
  * @param request the JSON object for the bank's standard input
  * @param effects the rows that the committed order must cause, beginning with the withdrawal
  */
-record CustomerOrder(String id, Map<String, Object> request, List<Effect> effects) {
+record CustomerOrder(String id, Map<String, Object> request, List<LedgerEntry> effects) {
   static CustomerOrder payment(
-      String id, Partner sender, String payer, Partner receiver, long cents) {
+      String id, PartnerBank sender, String payer, PartnerBank receiver, long cents) {
     String topic = receiver.transferTopic();
     return new CustomerOrder(
         id,
         Map.of("id", id, "from", payer, "to", "Clara", "cents", cents, "topic", topic),
         List.of(
-            new Effect(sender, id, Kind.DEBIT, payer, -cents),
-            new Effect(receiver, id, Kind.CREDIT, "Clara", cents)));
+            new LedgerEntry(sender, id, Kind.DEBIT, payer, -cents),
+            new LedgerEntry(receiver, id, Kind.CREDIT, "Clara", cents)));
   }
 
   /** Pays both other banks. The last bank refuses an invalid saga, so two steps are undone. */
-  static CustomerOrder saga(String id, Partner starter, boolean valid, long cents) {
-    Effect first = new Effect(starter, id, Kind.DO, "David", -2 * cents);
-    Effect second = new Effect(starter.next(), id, Kind.DO, "David", cents);
-    Effect last = new Effect(starter.next().next(), id, Kind.DO, valid ? "David" : "Nobody", cents);
-    Effect outcome = Effect.outcome(starter, id, valid);
+  static CustomerOrder saga(String id, PartnerBank starter, boolean valid, long cents) {
+    LedgerEntry first = new LedgerEntry(starter, id, Kind.DO, "David", -2 * cents);
+    LedgerEntry second = new LedgerEntry(starter.next(), id, Kind.DO, "David", cents);
+    LedgerEntry last =
+        new LedgerEntry(starter.next().next(), id, Kind.DO, valid ? "David" : "Nobody", cents);
+    LedgerEntry outcome = LedgerEntry.outcome(starter, id, valid);
     return new CustomerOrder(
         id,
         Map.of("id", id, "steps", Stream.of(first, second, last).map(CustomerOrder::step).toList()),
@@ -37,7 +38,7 @@ record CustomerOrder(String id, Map<String, Object> request, List<Effect> effect
             : List.of(first, second, second.undo(), first.undo(), outcome));
   }
 
-  private static Map<String, Object> step(Effect effect) {
+  private static Map<String, Object> step(LedgerEntry effect) {
     return Map.of(
         "name",
         effect.bank().step(),

@@ -16,14 +16,14 @@ final class OrderLedger {
   /** A bank's orders repeat: three payments to each other bank, a valid and an invalid saga. */
   static final int CYCLE_LENGTH = 8;
 
-  private final Map<Partner, Integer> counts = new EnumMap<>(Partner.class);
+  private final Map<PartnerBank, Integer> counts = new EnumMap<>(PartnerBank.class);
   private final Map<String, CustomerOrder> orders = new LinkedHashMap<>();
   private final Set<String> accepted = new HashSet<>();
 
-  private record OrderingKey(Partner sender, String payer, Partner receiver) {}
+  private record OrderingKey(PartnerBank sender, String payer, PartnerBank receiver) {}
 
   /** Returns a bank's next order. The ids of one bank sort in the order of creation. */
-  synchronized CustomerOrder next(Partner bank) {
+  synchronized CustomerOrder next(PartnerBank bank) {
     int number = counts.merge(bank, 1, Integer::sum);
     String id = String.format(Locale.ROOT, "%s-%06d", bank.id(), number);
     long cents = 1L + number % 97;
@@ -44,7 +44,7 @@ final class OrderLedger {
   }
 
   /** Returns the effects that the orders accepted so far must cause. */
-  synchronized Set<Effect> dueEffects() {
+  synchronized Set<LedgerEntry> dueEffects() {
     return orders.values().stream()
         .filter(order -> accepted.contains(order.id()))
         .flatMap(order -> order.effects().stream())
@@ -52,8 +52,8 @@ final class OrderLedger {
   }
 
   /** Returns the absent effects. An order without a response has all of its effects, or none. */
-  synchronized List<Effect> missing(List<Effect> rows) {
-    Set<Effect> present = Set.copyOf(rows);
+  synchronized List<LedgerEntry> missing(List<LedgerEntry> rows) {
+    Set<LedgerEntry> present = Set.copyOf(rows);
     return orders.values().stream()
         .filter(order ->
             accepted.contains(order.id()) || order.effects().stream().anyMatch(present::contains))
@@ -63,18 +63,18 @@ final class OrderLedger {
   }
 
   /** Describes wrong, repeated and overtaken rows, given each bank's rows in insertion order. */
-  synchronized List<String> violations(List<Effect> rows) {
+  synchronized List<String> violations(List<LedgerEntry> rows) {
     List<String> violations = new ArrayList<>();
-    Set<Effect> seen = new HashSet<>();
+    Set<LedgerEntry> seen = new HashSet<>();
     Map<OrderingKey, String> lastCredits = new HashMap<>();
-    for (Effect row : rows) {
+    for (LedgerEntry row : rows) {
       CustomerOrder order = orders.get(row.orderId());
       if (order == null || !order.effects().contains(row)) {
         violations.add("no order causes " + row);
       } else if (!seen.add(row)) {
         violations.add(row + " is repeated");
-      } else if (row.kind() == Effect.Kind.CREDIT) {
-        Effect debit = order.effects().getFirst();
+      } else if (row.kind() == LedgerEntry.Kind.CREDIT) {
+        LedgerEntry debit = order.effects().getFirst();
         String previous =
             lastCredits.put(new OrderingKey(debit.bank(), debit.owner(), row.bank()), order.id());
         if (previous != null && previous.compareTo(order.id()) > 0) {

@@ -16,12 +16,12 @@ public final class PartnerDatabase {
   /** In the samples, these are a debit, a credit and a saga step. */
   private static final int CONCURRENT_TRANSACTIONS = 3;
 
-  private final Partner bank;
+  private final PartnerBank bank;
   private final Vendor vendor;
   private final JdbcClient reader;
   private final JdbcClient lockHolder;
 
-  PartnerDatabase(Partner bank, Site site, Cleanup cleanup) {
+  PartnerDatabase(PartnerBank bank, Site site, Cleanup cleanup) {
     this.bank = bank;
     this.vendor = site.database().product().vendor();
     String url = site.applicationDatabases().administratorUrl(bank.database());
@@ -64,22 +64,22 @@ public final class PartnerDatabase {
   }
 
   /** Returns the entries in insertion order, and then the outcomes. */
-  Stream<Effect> effects() {
-    List<Effect> entries =
+  Stream<LedgerEntry> effects() {
+    List<LedgerEntry> entries =
         reader
             .sql("select id, kind, owner, cents from entry order by seq")
             .query((row, _) ->
-                new Effect(
+                new LedgerEntry(
                     bank,
                     row.getString(1),
-                    Effect.Kind.valueOf(row.getString(2).toUpperCase(Locale.ROOT)),
+                    LedgerEntry.Kind.valueOf(row.getString(2).toUpperCase(Locale.ROOT)),
                     row.getString(3),
                     row.getLong(4)))
             .list();
-    List<Effect> outcomes =
+    List<LedgerEntry> outcomes =
         reader
             .sql("select id, complete from outcome")
-            .query((row, _) -> Effect.outcome(bank, row.getString(1), row.getBoolean(2)))
+            .query((row, _) -> LedgerEntry.outcome(bank, row.getString(1), row.getBoolean(2)))
             .list();
     return Stream.concat(entries.stream(), outcomes.stream());
   }

@@ -17,7 +17,7 @@ import org.springframework.core.io.ClassPathResource;
 
 /** Adds the partner banks to a running site as the runbook describes, and starts their programs. */
 final class PartnerInstallation {
-  private static final List<Partner> HTTP_BANKS = List.of(Partner.PYTHON, Partner.NODE);
+  private static final List<PartnerBank> HTTP_BANKS = List.of(PartnerBank.PYTHON, PartnerBank.NODE);
 
   private final Path samples;
   private final Site site;
@@ -35,7 +35,7 @@ final class PartnerInstallation {
     createUsersAndTopics();
     for (Machine server : site.servers().machines()) {
       server.follow("http-settings");
-      for (Partner bank : HTTP_BANKS) {
+      for (PartnerBank bank : HTTP_BANKS) {
         server.setVariable("APPLICATION", bank.id());
         server.setVariable("APPLICATION_ROLE", bank.database());
         server.setVariable(
@@ -50,14 +50,14 @@ final class PartnerInstallation {
   private void createDatabases() throws Exception {
     ApplicationDatabases databases = site.applicationDatabases();
     String tables = Files.readString(samples.resolve("python-bank/schema.sql"));
-    for (Partner bank : Partner.values()) {
+    for (PartnerBank bank : PartnerBank.values()) {
       databases.create(bank.database(), tables);
       if (site.database().product().vendor() == Vendor.POSTGRESQL) {
         databases.execute(bank.database(), "grant usage on entry_seq_seq to " + bank.database());
       }
     }
     Machine machine = site.applications();
-    for (Partner bank : HTTP_BANKS) {
+    for (PartnerBank bank : HTTP_BANKS) {
       machine.setVariable("APPLICATION_ROLE", bank.database());
       machine.follow("print-routines");
       databases.execute(bank.database(), Files.readString(machine.path("routines.sql")));
@@ -66,7 +66,7 @@ final class PartnerInstallation {
 
   private void createUsersAndTopics() throws Exception {
     Machine operator = site.servers().first();
-    for (Partner bank : Partner.values()) {
+    for (PartnerBank bank : PartnerBank.values()) {
       site.secrets().generate(bank.secretVariable());
       operator.run(
           "mq user create %s --secret-file <(echo \"$%s\")"
@@ -74,13 +74,13 @@ final class PartnerInstallation {
     }
     operator.write(
         "partners.yaml",
-        new ClassPathResource("topology.yaml", Partner.class)
+        new ClassPathResource("topology.yaml", PartnerBank.class)
             .getContentAsString(StandardCharsets.UTF_8));
     operator.run("mq apply partners.yaml --reason 'partner banks'");
   }
 
   /** Starts a bank, whose standard output includes its errors. */
-  Process launch(Partner bank) throws IOException {
+  Process launch(PartnerBank bank) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command(bank)).redirectErrorStream(true);
     // A variable such as HTTPS_PROXY would direct the bank to another system.
     builder.environment().keySet().retainAll(List.of("PATH", "HOME"));
@@ -88,7 +88,7 @@ final class PartnerInstallation {
     return builder.start();
   }
 
-  private List<String> command(Partner bank) throws IOException {
+  private List<String> command(PartnerBank bank) throws IOException {
     String python = System.getenv().getOrDefault("MQ_PYTHON", "python3");
     return switch (bank) {
       case PYTHON -> List.of(python, samples.resolve("python-bank/bank.py").toString());
@@ -109,10 +109,10 @@ final class PartnerInstallation {
     return command;
   }
 
-  private Map<String, String> environment(Partner bank) {
+  private Map<String, String> environment(PartnerBank bank) {
     String secret = site.secrets().value(bank.secretVariable());
     ApplicationDatabases databases = site.applicationDatabases();
-    if (bank == Partner.SPRING) {
+    if (bank == PartnerBank.SPRING) {
       return Map.of("MQ_SECRET", secret, "SPRING_DATASOURCE_URL", databases.url(bank.database()));
     }
     String authority = site.applications().path("/etc/bank/ca.crt").toString();

@@ -25,8 +25,8 @@ public final class PartnerNetwork {
   private final Cleanup cleanup;
   private final PartnerInstallation installation;
   private final OrderLedger ledger = new OrderLedger();
-  private final Map<Partner, PartnerDatabase> databases = new EnumMap<>(Partner.class);
-  private final Map<Partner, PartnerProcess> processes = new EnumMap<>(Partner.class);
+  private final Map<PartnerBank, PartnerDatabase> databases = new EnumMap<>(PartnerBank.class);
+  private final Map<PartnerBank, PartnerProcess> processes = new EnumMap<>(PartnerBank.class);
   private final long initialCents;
 
   /** Installs and starts the banks of a source tree. */
@@ -35,24 +35,24 @@ public final class PartnerNetwork {
     this.cleanup = cleanup;
     installation = new PartnerInstallation(tree, site);
     installation.install();
-    for (Partner bank : Partner.values()) {
+    for (PartnerBank bank : PartnerBank.values()) {
       databases.put(bank, new PartnerDatabase(bank, site, cleanup));
     }
     initialCents = cents();
-    for (Partner bank : Partner.values()) {
+    for (PartnerBank bank : PartnerBank.values()) {
       start(bank);
     }
   }
 
-  public PartnerDatabase database(Partner bank) {
+  public PartnerDatabase database(PartnerBank bank) {
     return Objects.requireNonNull(databases.get(bank));
   }
 
-  private PartnerProcess process(Partner bank) {
+  private PartnerProcess process(PartnerBank bank) {
     return Objects.requireNonNull(processes.get(bank));
   }
 
-  private void start(Partner bank) throws IOException {
+  private void start(PartnerBank bank) throws IOException {
     Path log = site.applications().path(bank.id() + ".log");
     PartnerProcess process = new PartnerProcess(bank, installation.launch(bank), ledger, log);
     cleanup.<AutoCloseable>add(process::kill);
@@ -61,14 +61,14 @@ public final class PartnerNetwork {
   }
 
   /** Kills a bank with SIGKILL, and starts the bank again without waiting. */
-  public void killAndRestart(Partner bank) throws IOException {
+  public void killAndRestart(PartnerBank bank) throws IOException {
     process(bank).requireWorking();
     process(bank).kill();
     start(bank);
   }
 
   /** Waits until a bank has accepted an order, and has credited a further transfer. */
-  public void awaitWork(Partner bank) throws Exception {
+  public void awaitWork(PartnerBank bank) throws Exception {
     long credits = database(bank).credits();
     await(
         bank.id() + " pays and credits",
@@ -77,7 +77,7 @@ public final class PartnerNetwork {
 
   /** Waits for new orders of every kind in each bank, and for all effects up to these orders. */
   public void awaitProgress() throws Exception {
-    Map<Partner, Integer> targets = new EnumMap<>(Partner.class);
+    Map<PartnerBank, Integer> targets = new EnumMap<>(PartnerBank.class);
     processes.forEach(
         (bank, it) -> targets.put(bank, it.acceptedOrders() + OrderLedger.CYCLE_LENGTH));
     await(
@@ -86,7 +86,7 @@ public final class PartnerNetwork {
             targets.entrySet().stream()
                 .allMatch(
                     target -> process(target.getKey()).acceptedOrders() >= target.getValue()));
-    Set<Effect> due = ledger.dueEffects();
+    Set<LedgerEntry> due = ledger.dueEffects();
     await(
         "these payments and sagas have ended",
         () -> Set.copyOf(checkedRows()).containsAll(due),
@@ -107,16 +107,16 @@ public final class PartnerNetwork {
 
   /** Fails unless the recount is exact. No message may be in flight. */
   public void recount() {
-    List<Effect> rows = checkedRows();
+    List<LedgerEntry> rows = checkedRows();
     Progress.print("  " + totals(rows));
     require("each order took effect once, and in its key's order", ledger.missing(rows).isEmpty());
     require("the partner banks still have " + initialCents + " cents", cents() == initialCents);
   }
 
   /** Reads all effects, and fails at once after a fault that no later message can correct. */
-  private List<Effect> checkedRows() {
+  private List<LedgerEntry> checkedRows() {
     processes.values().forEach(PartnerProcess::requireWorking);
-    List<Effect> rows = databases.values().stream().flatMap(PartnerDatabase::effects).toList();
+    List<LedgerEntry> rows = databases.values().stream().flatMap(PartnerDatabase::effects).toList();
     List<String> violations = ledger.violations(rows);
     if (!violations.isEmpty()) {
       throw new RehearsalFailure(
@@ -128,13 +128,13 @@ public final class PartnerNetwork {
   }
 
   private String describeBacklog() {
-    List<Effect> missing = ledger.missing(checkedRows());
+    List<LedgerEntry> missing = ledger.missing(checkedRows());
     return "; %s outbox rows, missing %s, first %s"
         .formatted(outboxRows(), totals(missing), missing.stream().limit(1).toList());
   }
 
-  private static Map<Partner, Map<Effect.Kind, Long>> totals(List<Effect> rows) {
-    Map<Partner, Map<Effect.Kind, Long>> totals = new TreeMap<>();
+  private static Map<PartnerBank, Map<LedgerEntry.Kind, Long>> totals(List<LedgerEntry> rows) {
+    Map<PartnerBank, Map<LedgerEntry.Kind, Long>> totals = new TreeMap<>();
     rows.forEach(row ->
         totals.computeIfAbsent(row.bank(), _ -> new TreeMap<>()).merge(row.kind(), 1L, Long::sum));
     return totals;

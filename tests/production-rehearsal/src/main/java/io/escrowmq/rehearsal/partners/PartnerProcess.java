@@ -22,7 +22,7 @@ final class PartnerProcess {
   private static final Duration ORDER_INTERVAL = Duration.ofMillis(500);
   private static final String ACCEPTED = "accepted ";
 
-  private final Partner bank;
+  private final PartnerBank bank;
   private final Process process;
   private final OrderLedger ledger;
   private final Path log;
@@ -31,7 +31,7 @@ final class PartnerProcess {
   private volatile boolean idle;
   private volatile @Nullable String failure;
 
-  PartnerProcess(Partner bank, Process process, OrderLedger ledger, Path log) {
+  PartnerProcess(PartnerBank bank, Process process, OrderLedger ledger, Path log) {
     this.bank = bank;
     this.process = process;
     this.ledger = ledger;

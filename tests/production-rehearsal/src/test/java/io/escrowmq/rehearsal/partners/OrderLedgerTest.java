@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 
 final class OrderLedgerTest {
   private final OrderLedger ledger = new OrderLedger();
-  private final List<Effect> rows = new ArrayList<>();
+  private final List<LedgerEntry> rows = new ArrayList<>();
 
   @BeforeEach
   void completeOneCycleInEachBank() {
-    for (Partner bank : Partner.values()) {
+    for (PartnerBank bank : PartnerBank.values()) {
       for (int i = 0; i < OrderLedger.CYCLE_LENGTH; i++) {
         CustomerOrder order = ledger.next(bank);
         ledger.accept(order.id());
@@ -27,14 +27,14 @@ final class OrderLedgerTest {
   void aCycleHasEveryKindOfEffectAndConservesMoney() {
     assertThat(ledger.violations(rows)).isEmpty();
     assertThat(ledger.missing(rows)).isEmpty();
-    assertThat(rows).extracting(Effect::kind).contains(Effect.Kind.values());
-    assertThat(rows.stream().mapToLong(Effect::cents).sum()).isZero();
+    assertThat(rows).extracting(LedgerEntry::kind).contains(LedgerEntry.Kind.values());
+    assertThat(rows.stream().mapToLong(LedgerEntry::cents).sum()).isZero();
   }
 
   @Test
   void everyLostOrRepeatedRowIsFound() {
-    for (Effect row : rows) {
-      List<Effect> changed = new ArrayList<>(rows);
+    for (LedgerEntry row : rows) {
+      List<LedgerEntry> changed = new ArrayList<>(rows);
       changed.add(row);
       assertThat(ledger.violations(changed)).containsExactly(row + " is repeated");
       changed.removeIf(row::equals);
@@ -44,7 +44,7 @@ final class OrderLedgerTest {
 
   @Test
   void anOrderWithoutAResponseHasAllEffectsOrNone() {
-    List<Effect> payment = ledger.next(Partner.NODE).effects();
+    List<LedgerEntry> payment = ledger.next(PartnerBank.NODE).effects();
     assertThat(ledger.missing(rows)).isEmpty();
     rows.add(payment.getLast());
     assertThat(ledger.missing(rows)).containsExactly(payment.getFirst());
@@ -57,7 +57,7 @@ final class OrderLedgerTest {
 
   @Test
   void anUndoInACompleteSagaIsFound() {
-    Effect undo = rows.get(indexOf("python-bank-000004", Effect.Kind.DO)).undo();
+    LedgerEntry undo = rows.get(indexOf("python-bank-000004", LedgerEntry.Kind.DO)).undo();
     rows.add(undo);
     assertThat(ledger.violations(rows)).containsExactly("no order causes " + undo);
   }
@@ -74,10 +74,11 @@ final class OrderLedgerTest {
   }
 
   private void swapCredits(String first, String second) {
-    Collections.swap(rows, indexOf(first, Effect.Kind.CREDIT), indexOf(second, Effect.Kind.CREDIT));
+    Collections.swap(
+        rows, indexOf(first, LedgerEntry.Kind.CREDIT), indexOf(second, LedgerEntry.Kind.CREDIT));
   }
 
-  private int indexOf(String id, Effect.Kind kind) {
+  private int indexOf(String id, LedgerEntry.Kind kind) {
     return rows.stream().map(row -> row.orderId() + row.kind()).toList().indexOf(id + kind);
   }
 }

@@ -3,7 +3,7 @@ package io.escrowmq.rehearsal.partners;
 import java.util.Locale;
 
 /** The banks, with the names that the Python and Node.js samples use. */
-public enum Partner {
+public enum PartnerBank {
   PYTHON,
   NODE,
   SPRING;
@@ -30,7 +30,7 @@ public enum Partner {
   }
 
   /** Returns the bank that serves a saga's next step. */
-  Partner next() {
+  PartnerBank next() {
     return switch (this) {
       case PYTHON -> NODE;
       case NODE -> SPRING;
