@@ -162,7 +162,6 @@ final class PullModeArbiter {
     return offset < popped;
   }
 
-  /** Whether the commit comes from a push consumer, which may not have pulled the queue yet. */
   private boolean isProgress(String group, QueueModeLock lock, CommitSource source) {
     return switch (source.kind()) {
       case PULL, PROGRESS -> true;
@@ -174,6 +173,7 @@ final class PullModeArbiter {
     };
   }
 
+  /** Whether the commit comes from a push consumer, which may not have pulled the queue yet. */
   private boolean isAutomatic(String group, CommitSource source) {
     return consumers.all(group).stream()
         .filter(it -> it.clientId().equals(source.clientId()))

@@ -264,11 +264,7 @@ public final class FailedMessageResetter {
       try {
         return OriginalReference.findInAllTiers(storage, copy);
       } catch (StorageException e) {
-        LOG.warn(
-            "a reset keeps the copies of archived messages in {}: {}",
-            copy.queueId(),
-            e.getMessage());
-        archiveFailingUntilMs = time.steadyMs() + ARCHIVE_BACKOFF_MS;
+        onArchiveFailure(copy, e);
       }
     }
     return OriginalReference.find(storage, copy);
@@ -293,11 +289,15 @@ public final class FailedMessageResetter {
       if (!archived) {
         throw e;
       }
-      LOG.warn(
-          "a reset keeps the copies of the archived messages of {}: {}", queue, e.getMessage());
-      archiveFailingUntilMs = time.steadyMs() + ARCHIVE_BACKOFF_MS;
+      onArchiveFailure(copy, e);
       return false;
     }
+  }
+
+  private void onArchiveFailure(Message copy, StorageException e) {
+    LOG.warn(
+        "a reset keeps the copies of archived messages in {}: {}", copy.queueId(), e.getMessage());
+    archiveFailingUntilMs = time.steadyMs() + ARCHIVE_BACKOFF_MS;
   }
 
   private static boolean isSkipped(OriginalReference original, Map<QueueId, Long> targets) {
