@@ -3,6 +3,8 @@ package io.escrowmq.benchmarks.transfer;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
@@ -50,6 +52,18 @@ final class StarterTransferService implements TransferService {
     }
   }
 
+  /** Has the threads, the largest batch and the order of {@code kafka-batch}. */
+  record BatchCreditListener(BankLedger ledger) {
+    @EscrowListener(
+        topic = "${spring.application.name}",
+        group = "${spring.application.name}-credit",
+        batch = 500,
+        concurrency = 2)
+    void credit(List<BankTransfer> transfers) {
+      transfers.stream().sorted(Comparator.comparingInt(BankTransfer::to)).forEach(ledger::credit);
+    }
+  }
+
   /**
    * Starts the application.
    *
@@ -62,11 +76,10 @@ final class StarterTransferService implements TransferService {
       BankLedger ledger,
       String nameServer,
       String mode,
-      boolean shareTransaction,
+      Class<?> listener,
       boolean repairs) {
     this.ledger = ledger;
     this.topic = name;
-    Class<?> listener = shareTransaction ? SharingCreditListener.class : CreditListener.class;
     this.application =
         new SpringApplicationBuilder(BankApplication.class, listener)
             .bannerMode(Banner.Mode.OFF)

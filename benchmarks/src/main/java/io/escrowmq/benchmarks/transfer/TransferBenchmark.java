@@ -22,10 +22,10 @@ public final class TransferBenchmark {
         --database NAME      postgresql (default), or mysql: the mysqld that MQ_MYSQLD names or the PATH has
         --what PARTS         spread (10,000 accounts), hot (one debited account), latency, drain; on request also bytes
                              (the growth of the tables on PostgreSQL)
-        --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-shared, half, half-jdbc and outbox-jdbc (the
-                             broker's store is in the database); on request also enqueue on PostgreSQL, and outbox-repairs
-                             (kept batches and checkpoints), which is compared with outbox
-        --seconds N          measured time of each side in each part, in rounds of 2 s (default 8)
+        --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-batch, outbox-shared, half, half-jdbc and
+                             outbox-jdbc (the broker's store is in the database); on request also enqueue on PostgreSQL,
+                             and outbox-repairs (kept batches and checkpoints), which is compared with outbox
+        --seconds N          measured time of each side in each part, in five turns (default 8); a ratio is their median
         --warm-seconds N     warm-up of each side (default 16)
         --rows N             drain: waiting outbox rows (default 1000000)
         --poll-ms N          poll interval of the relay for Kafka (default 10); with 0, each commit wakes the relay
@@ -33,7 +33,7 @@ public final class TransferBenchmark {
       """;
 
   private static final int THREADS = 16;
-  private static final int ROUND_SECONDS = 2;
+  private static final int TURNS = 5;
 
   /** A prime, so that transfers do not start in step with a poll interval. */
   private static final int LIGHT_LOAD_PER_SECOND = 47;
@@ -65,7 +65,8 @@ public final class TransferBenchmark {
     }
     String sides =
         setup.option(
-            "side", "local,kafka,kafka-batch,outbox,outbox-shared,half,half-jdbc,outbox-jdbc");
+            "side",
+            "local,kafka,kafka-batch,outbox,outbox-batch,outbox-shared,half,half-jdbc,outbox-jdbc");
     this.sideNames = BenchmarkSetup.chosen(Map.of("side", sides), "side", TransferSides.NAMES);
     if (!postgres && sideNames.contains("enqueue")) {
       throw new IllegalArgumentException("--side enqueue needs --database postgresql");
@@ -78,13 +79,14 @@ public final class TransferBenchmark {
     System.setProperty(LoggingSystem.SYSTEM_PROPERTY, LoggingSystem.NONE);
     try (BenchmarkDatabase database =
             postgres ? BenchmarkDatabase.postgres() : BenchmarkDatabase.mySql();
+        TransferCostMeter meter = new TransferCostMeter(database);
         TransferSides sides = new TransferSides(setup, database)) {
       if (!parts.equals(List.of("drain"))) {
         List<RunningSide> running = new ArrayList<>();
         for (String name : sideNames) {
           running.add(sides.start(name));
         }
-        compare(running, database.process());
+        compare(running, meter);
       }
       if (parts.contains("drain")) {
         try (HikariDataSource pool = database.newPool("backlog")) {
@@ -96,25 +98,27 @@ public final class TransferBenchmark {
     }
   }
 
-  private void compare(List<RunningSide> sides, ProcessHandle database) throws Exception {
-    ClientLoad full = new ClientLoad(Duration.ofSeconds(ROUND_SECONDS));
-    new TransferRounds(sides, database, full, THREADS, BankLedger.ACCOUNTS)
-        .run(rounds(setup.number("warm-seconds", 16)));
+  private void compare(List<RunningSide> sides, TransferCostMeter meter) throws Exception {
+    Duration warmUp = Duration.ofSeconds(setup.number("warm-seconds", 16));
+    new TransferRounds(
+            sides, meter, new ClientLoad(warmUp.dividedBy(TURNS)), THREADS, BankLedger.ACCOUNTS)
+        .run(TURNS);
+    ClientLoad full = new ClientLoad(setup.length().dividedBy(TURNS));
     printRecount(sides);
     sides.forEach(TransferBenchmark::requireRepairs);
     measure(
         "spread",
         "10,000 accounts, 16 threads",
-        new TransferRounds(sides, database, full, THREADS, BankLedger.ACCOUNTS));
+        new TransferRounds(sides, meter, full, THREADS, BankLedger.ACCOUNTS));
     measure(
         "hot",
         "one debited account, 16 threads",
-        new TransferRounds(sides, database, full, THREADS, 1));
+        new TransferRounds(sides, meter, full, THREADS, 1));
     measure(
         "latency",
         "light load; the ratios are of p50",
         new TransferRounds(
-            sides, database, full.paced(LIGHT_LOAD_PER_SECOND), 1, BankLedger.ACCOUNTS));
+            sides, meter, full.paced(LIGHT_LOAD_PER_SECOND), 1, BankLedger.ACCOUNTS));
     if (parts.contains("bytes")) {
       for (RunningSide side : sides) {
         TransferFootprint.print(setup, side);
@@ -136,13 +140,9 @@ public final class TransferBenchmark {
 
   private void measure(String part, String title, TransferRounds rounds) throws Exception {
     if (parts.contains(part)) {
-      rounds.run(rounds(Math.toIntExact(setup.length().toSeconds())));
+      rounds.run(TURNS);
       rounds.print(setup, title);
     }
-  }
-
-  private static int rounds(int seconds) {
-    return Math.max(1, Math.ceilDiv(seconds, ROUND_SECONDS));
   }
 
   private void printRecount(List<RunningSide> sides) {

@@ -1,12 +1,13 @@
 package io.escrowmq.benchmarks.transfer;
 
-import io.escrowmq.benchmarks.harness.BenchmarkProcesses;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.RoundResults;
+import io.escrowmq.benchmarks.transfer.TransferCostMeter.Cost;
 import io.escrowmq.benchmarks.transfer.TransferSides.RunningSide;
 import java.io.IOException;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,40 +18,25 @@ import org.HdrHistogram.Histogram;
 final class TransferRounds {
 
   private static final List<String> BASELINES = List.of("kafka", "kafka-batch", "local");
-  private static final long IDLE_CHECK_NANOS = 100_000_000;
+  private static final long IDLE_CHECK_MICROS = 100_000;
   private static final int MAX_IDLE_CHECKS = 50;
 
   private final List<RunningSide> sides;
-  private final ProcessHandle database;
+  private final TransferCostMeter meter;
   private final ClientLoad load;
   private final int threads;
   private final int debitedAccounts;
   private final Map<String, RoundResults> results = new HashMap<>();
-  private final Map<String, CpuNanos> cpu = new HashMap<>();
-
-  private record CpuNanos(long application, long database, long broker, long compiler) {
-    CpuNanos plus(CpuNanos other) {
-      return new CpuNanos(
-          application + other.application,
-          database + other.database,
-          broker + other.broker,
-          compiler + other.compiler);
-    }
-
-    CpuNanos minus(CpuNanos other) {
-      return plus(
-          new CpuNanos(-other.application, -other.database, -other.broker, -other.compiler));
-    }
-  }
+  private final Map<String, Map<Cost, Long>> costs = new HashMap<>();
 
   TransferRounds(
       List<RunningSide> sides,
-      ProcessHandle database,
+      TransferCostMeter meter,
       ClientLoad load,
       int threads,
       int debitedAccounts) {
     this.sides = sides;
-    this.database = database;
+    this.meter = meter;
     this.load = load;
     this.threads = threads;
     this.debitedAccounts = debitedAccounts;
@@ -60,7 +46,8 @@ final class TransferRounds {
   void run(int rounds) throws Exception {
     for (int round = 0; round < rounds; round++) {
       for (RunningSide side : sides) {
-        CpuNanos before = cpuNanos(side);
+        Map<Cost, Long> used = costs.computeIfAbsent(side.name(), _ -> new EnumMap<>(Cost.class));
+        meter.read(side).forEach((cost, total) -> used.merge(cost, -total, Long::sum));
         long start = System.nanoTime();
         LoadResult debits =
             load.measure(
@@ -73,7 +60,7 @@ final class TransferRounds {
         results
             .computeIfAbsent(side.name(), _ -> new RoundResults())
             .add(new LoadResult(debits.operations(), 0, System.nanoTime() - start, latency));
-        cpu.merge(side.name(), cpuNanos(side).minus(before), CpuNanos::plus);
+        meter.read(side).forEach((cost, total) -> used.merge(cost, total, Long::sum));
         awaitIdle(side);
       }
     }
@@ -82,71 +69,70 @@ final class TransferRounds {
   /** Lets the JIT compilers finish, which get little processor time beside the load. */
   private void awaitIdle(RunningSide side) throws IOException {
     for (int check = 0; check < MAX_IDLE_CHECKS; check++) {
-      CpuNanos before = cpuNanos(side);
-      ClientLoad.awaitDue(System.nanoTime() + IDLE_CHECK_NANOS);
-      CpuNanos used = cpuNanos(side).minus(before);
-      if (used.application() + used.broker() < IDLE_CHECK_NANOS * 0.8) {
+      long before = jvmMicros(side);
+      ClientLoad.awaitDue(System.nanoTime() + IDLE_CHECK_MICROS * 1_000);
+      if (jvmMicros(side) - before < IDLE_CHECK_MICROS * 0.8) {
         return;
       }
     }
   }
 
-  private CpuNanos cpuNanos(RunningSide side) throws IOException {
-    return new CpuNanos(
-        BenchmarkProcesses.ownCpuTime().toNanos(),
-        BenchmarkProcesses.cpuNanosWithChildren(database),
-        side.broker() == null ? 0 : BenchmarkProcesses.cpuNanos(side.broker()),
-        side.broker() == null ? 0 : BenchmarkProcesses.compilerNanos(side.broker()));
+  private long jvmMicros(RunningSide side) throws IOException {
+    return meter.read(side, Cost.APPLICATION_MICROS) + meter.read(side, Cost.BROKER_MICROS);
   }
 
   /** Prints the results, with the ratios of the rates or, for a paced load, of the medians. */
   void print(BenchmarkSetup setup, String title) {
     List<String> baselines = BASELINES.stream().filter(results::containsKey).toList();
-    setup.print(
-        "%n%s%n%26s %8s %8s  %-35s",
-        title, "transfers/s", "p50 ms", "p99 ms", "CPU us: app, db, broker, its JIT");
+    setup.print("%n%s%n%26s %8s %8s", title, "transfers/s", "p50 ms", "p99 ms");
     baselines.forEach(name -> setup.print(" %14s", "to " + name));
     for (RunningSide side : sides) {
-      LoadResult sum = sum(side.name());
-      CpuNanos used = Objects.requireNonNull(cpu.get(side.name()));
-      double divisor = sum.operations() * 1e3;
+      LoadResult sum = resultsOf(side.name()).sum();
       setup.print(
-          "%n  %-14s %,9.0f %8.2f %8.2f  %11.0f %5.0f %5.0f %8.0f   ",
-          side.name(),
-          sum.perSecond(),
-          sum.millis(50),
-          sum.millis(99),
-          used.application() / divisor,
-          used.database() / divisor,
-          used.broker() / divisor,
-          used.compiler() / divisor);
-      baselines.forEach(name -> setup.print(" %14.2f", figure(sum) / figure(sum(name))));
+          "%n  %-14s %,9.0f %8.2f %8.2f",
+          side.name(), sum.perSecond(), sum.millis(50), sum.millis(99));
+      baselines.forEach(name -> setup.print(" %14.2f", medianRatio(side.name(), name)));
     }
     setup.print("%n");
+    printVariants(setup, TransferSides.JDBC_SUFFIX, "the store in the database to the commitlog");
+    printVariants(setup, TransferSides.REPAIRS_SUFFIX, "both repairs to none");
+    printCosts(setup);
+  }
+
+  private void printVariants(BenchmarkSetup setup, String suffix, String comparison) {
     for (RunningSide side : sides) {
-      String onDatabase = side.name() + TransferSides.JDBC_SUFFIX;
-      if (results.containsKey(onDatabase)) {
+      if (results.containsKey(side.name() + suffix)) {
         setup.print(
-            "  ratio %.2f: %s with the store in the database to the commitlog%n",
-            figure(sum(onDatabase)) / figure(sum(side.name())), side.name());
-      }
-      RoundResults repairs = results.get(side.name() + TransferSides.REPAIRS_SUFFIX);
-      if (repairs != null) {
-        RoundResults plain = Objects.requireNonNull(results.get(side.name()));
-        setup.print(
-            "  ratio %.3f, median round %.3f: %s with both repairs to none%n",
-            figure(repairs.sum()) / figure(plain.sum()),
-            load.isPaced() ? repairs.medianRatio(plain, 50) : repairs.medianRatio(plain),
-            side.name());
+            "  ratio %.2f: %s with %s%n",
+            medianRatio(side.name() + suffix, side.name()), side.name(), comparison);
       }
     }
   }
 
-  private LoadResult sum(String side) {
-    return Objects.requireNonNull(results.get(side)).sum();
+  private void printCosts(BenchmarkSetup setup) {
+    setup.print("%-16s", "each transfer");
+    for (Cost cost : Cost.values()) {
+      setup.print("  %s", cost.heading);
+    }
+    for (RunningSide side : sides) {
+      double transfers = (double) resultsOf(side.name()).sum().operations();
+      setup.print("%n  %-14s", side.name());
+      Objects.requireNonNull(costs.get(side.name()))
+          .forEach((cost, used) ->
+              setup.print(
+                  "  %" + cost.heading.length() + "s",
+                  BenchmarkSetup.format(cost.format, used / transfers)));
+    }
+    setup.print("%n");
   }
 
-  private double figure(LoadResult result) {
-    return load.isPaced() ? result.millis(50) : result.perSecond();
+  private double medianRatio(String side, String baseline) {
+    return load.isPaced()
+        ? resultsOf(side).medianRatio(resultsOf(baseline), 50)
+        : resultsOf(side).medianRatio(resultsOf(baseline));
+  }
+
+  private RoundResults resultsOf(String side) {
+    return Objects.requireNonNull(results.get(side));
   }
 }

@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ final class TransferSides implements AutoCloseable {
           "kafka",
           "kafka-batch",
           "outbox",
+          "outbox-batch",
           "outbox-shared",
           "outbox-repairs",
           "half",
@@ -50,7 +52,12 @@ final class TransferSides implements AutoCloseable {
 
   /** A running application, and the process of its broker if it has one. */
   record RunningSide(
-      String name, BankLedger ledger, TransferService service, @Nullable ProcessHandle broker) {}
+      String name,
+      BankLedger ledger,
+      JdbcTrafficCounter traffic,
+      TransferService service,
+      @Nullable ProcessHandle broker,
+      LongSupplier brokerRequests) {}
 
   TransferSides(BenchmarkSetup setup, BenchmarkDatabase database) {
     this.setup = setup;
@@ -62,6 +69,7 @@ final class TransferSides implements AutoCloseable {
     if (name.endsWith("-shared")) {
       pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED"); // MySQL's default shares nothing
     }
+    JdbcTrafficCounter traffic = new JdbcTrafficCounter(pool, database.isPostgres());
     BankLedger ledger = new BankLedger(pool);
     if (name.equals("local")) {
       TransferService direct =
@@ -69,12 +77,15 @@ final class TransferSides implements AutoCloseable {
             ledger.debit(transfer, () -> {});
             ledger.inTransaction(() -> ledger.credit(transfer));
           };
-      return new RunningSide(name, ledger, direct, null);
+      return new RunningSide(name, ledger, traffic, direct, null, () -> 0);
     }
-    return name.startsWith("kafka") ? withKafka(name, ledger) : withStarter(name, ledger);
+    return name.startsWith("kafka")
+        ? withKafka(name, ledger, traffic)
+        : withStarter(name, ledger, traffic);
   }
 
-  private RunningSide withKafka(String name, BankLedger ledger) throws Exception {
+  private RunningSide withKafka(String name, BankLedger ledger, JdbcTrafficCounter traffic)
+      throws Exception {
     if (kafka == null) {
       List<String> settings =
           Stream.of(setup.option("kafka-set", "").split(" "))
@@ -96,10 +107,11 @@ final class TransferSides implements AutoCloseable {
             setup.number("kafka-partitions", batch ? 2 : 8),
             Duration.ofMillis(setup.number("poll-ms", 10)),
             batch);
-    return new RunningSide(name, ledger, own(service), kafka.process());
+    return new RunningSide(
+        name, ledger, traffic, own(service), kafka.process(), BrokerRequestCounts::ofKafka);
   }
 
-  private RunningSide withStarter(String name, BankLedger ledger) {
+  private RunningSide withStarter(String name, BankLedger ledger, JdbcTrafficCounter traffic) {
     List<String> settings = List.of();
     if (name.endsWith(JDBC_SUFFIX)) {
       settings =
@@ -117,10 +129,19 @@ final class TransferSides implements AutoCloseable {
             ledger,
             server.nameServer(),
             name.split("-", -1)[0],
-            name.endsWith("-shared"),
+            switch (name) {
+              case "outbox-batch" -> StarterTransferService.BatchCreditListener.class;
+              case "outbox-shared" -> StarterTransferService.SharingCreditListener.class;
+              default -> StarterTransferService.CreditListener.class;
+            },
             name.endsWith(REPAIRS_SUFFIX));
     return new RunningSide(
-        name, ledger, own(service), ProcessHandle.of(server.pid()).orElseThrow());
+        name,
+        ledger,
+        traffic,
+        own(service),
+        ProcessHandle.of(server.pid()).orElseThrow(),
+        () -> BrokerRequestCounts.of(server));
   }
 
   /** Returns the EscrowMQ server with these settings, and starts it on first use. */
