@@ -17,11 +17,10 @@ import io.escrowmq.storage.commitlog.views.HoldRow;
 import io.escrowmq.storage.commitlog.views.HoldsView;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Function;
 
 /** Reads held messages. Thread-safe. */
 record CommitLogEscrow(HoldsView holdsView, RecordReader records, WriteAdmissionControl admission)
@@ -80,26 +79,20 @@ record CommitLogEscrow(HoldsView holdsView, RecordReader records, WriteAdmission
   @Override
   public Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int scanLimit) {
     Map<String, Long> hashes = new HashMap<>();
-    Set<HoldId> candidates = new HashSet<>();
-    List<HoldEntry> page =
-        holdsView.scan(
+    Function<String, Long> hashInTopic = topic -> IndexKeys.hash(topic, Field.KEY, key);
+    Matches candidates =
+        holdsView.matching(
             kind,
             after,
             scanLimit,
-            row -> {
-              long hash =
-                  hashes.computeIfAbsent(
-                      row.entry().queue().topic(), topic -> IndexKeys.hash(topic, Field.KEY, key));
-              if (row.keys().has(hash)) {
-                candidates.add(row.entry().id());
-              }
-            });
-    return Matches.among(
-        page,
-        scanLimit,
-        entry ->
-            candidates.contains(entry.id())
-                && get(entry.id()).filter(held -> held.message().keys().contains(key)).isPresent());
+            row ->
+                row.keys().has(hashes.computeIfAbsent(row.entry().queue().topic(), hashInTopic)));
+    return new Matches(
+        candidates.holds().stream()
+            .filter(entry ->
+                get(entry.id()).filter(held -> held.message().keys().contains(key)).isPresent())
+            .toList(),
+        candidates.next());
   }
 
   @Override

@@ -4,18 +4,21 @@ import io.escrowmq.rocksdb.files.HoldDecision;
 import io.escrowmq.rocksdb.files.RowKeys;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.DecidedHold;
+import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.Escrow.HoldGroup;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Mutation;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +26,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The index of held messages (half messages, delayed messages and retries), and of the decisions
@@ -145,36 +148,73 @@ public final class HoldsView {
 
   /** See {@link io.escrowmq.spi.storage.Escrow#scan}. */
   public List<HoldEntry> scan(HoldKind kind, Optional<HoldId> after, int limit) {
-    return scan(kind, after, limit, _ -> {});
+    byte[] from = startOf(kind, after);
+    HoldPage page =
+        new HoldPage(entry -> RowKeys.ofKind(kind, entry.id()), from, endOf(kind), limit);
+    buffered.forEach(kind, (_, row) -> page.buffered(row.entry()));
+    scanStored(
+        kind,
+        from,
+        row -> {
+          page.stored(row.entry());
+          return !page.isFull();
+        });
+    return page.holds();
   }
 
-  /** Also passes the page's rows, and possibly further ones, to the observer. */
-  public List<HoldEntry> scan(
-      HoldKind kind, Optional<HoldId> after, int limit, Consumer<HoldRow> observer) {
-    byte[] from =
-        after
-            .map(id -> RowKeys.after(RowKeys.ofKind(kind, id)))
-            .orElseGet(() -> new byte[] {(byte) kind.code()});
-    byte[] end = new byte[] {(byte) (kind.code() + 1)};
-    HoldPage page = new HoldPage(entry -> RowKeys.ofKind(kind, entry.id()), from, end, limit);
+  /**
+   * Returns up to {@code limit} wanted holds in id order, and reads at most that many rows from the
+   * database. Sorts only the wanted holds.
+   */
+  public Escrow.Matches matching(
+      HoldKind kind, Optional<HoldId> after, int limit, Predicate<HoldRow> wanted) {
+    NavigableMap<HoldId, HoldEntry> found = new TreeMap<>();
+    // The buffer comes first, so that a hold that moves to the database meanwhile is not missed.
     buffered.forEach(
         kind,
         (id, row) -> {
-          observer.accept(row);
-          page.buffered(row.entry());
+          if (wanted.test(row)) {
+            found.put(id, row.entry());
+          }
         });
+    List<HoldId> scanned = new ArrayList<>();
+    scanStored(
+        kind,
+        startOf(kind, after),
+        row -> {
+          if (wanted.test(row)) {
+            found.putIfAbsent(row.entry().id(), row.entry());
+          }
+          scanned.add(row.entry().id());
+          return scanned.size() < limit;
+        });
+    Optional<HoldId> last =
+        scanned.size() < limit ? Optional.empty() : Optional.of(scanned.getLast());
+    after.ifPresent(id -> found.headMap(id, true).clear());
+    last.ifPresent(id -> found.tailMap(id, false).clear());
+    List<HoldEntry> page = found.values().stream().limit(limit).toList();
+    return new Escrow.Matches(page, found.size() > limit ? Optional.of(page.getLast().id()) : last);
+  }
+
+  /** Visits the kind's holds in the database in id order, until the visitor returns false. */
+  private void scanStored(HoldKind kind, byte[] from, Predicate<HoldRow> visitor) {
+    byte[] end = endOf(kind);
     store.scan(
         ViewFamily.HOLDS,
         // The range of a kind without rows may still have tombstones.
         stored(kind).rows.get() == 0 ? end : from,
         end,
-        (key, value) -> {
-          HoldRow row = HoldRow.decode(kind, RowKeys.lastId(key), value);
-          observer.accept(row);
-          page.stored(row.entry());
-          return !page.isFull();
-        });
-    return page.holds();
+        (key, value) -> visitor.test(HoldRow.decode(kind, RowKeys.lastId(key), value)));
+  }
+
+  private static byte[] startOf(HoldKind kind, Optional<HoldId> after) {
+    return after
+        .map(id -> RowKeys.after(RowKeys.ofKind(kind, id)))
+        .orElseGet(() -> new byte[] {(byte) kind.code()});
+  }
+
+  private static byte[] endOf(HoldKind kind) {
+    return new byte[] {(byte) (kind.code() + 1)};
   }
 
   void forEach(BiConsumer<HoldId, HoldRow> visitor) {
