@@ -44,7 +44,8 @@ record CommitLogIndex(KeyIndex keys, MessageLog log, RecordReader records) imple
   public Set<String> candidateTopics(Set<String> topics, Field field, String value) {
     Set<Long> present =
         keys.present(
-            topics.stream().flatMap(it -> hashesOf(it, field, value)).collect(Collectors.toSet()));
+            topics.stream().flatMap(it -> hashesOf(it, field, value)).collect(Collectors.toSet()),
+            IndexKeys.partition(field, value));
     return topics.stream()
         .filter(it -> hashesOf(it, field, value).anyMatch(present::contains))
         .collect(Collectors.toSet());

@@ -44,8 +44,12 @@ public final class MessageSeriesDetector {
     return id.length() < MIN_ID_LENGTH
         ? OptionalLong.empty()
         : OptionalLong.of(
-            IndexKeys.hash(
-                topic, Field.UNIQUE_ID, id.substring(0, id.length() - COUNTING_CHARACTERS)));
+            IndexKeys.hash(topic, Field.UNIQUE_ID, id.substring(0, prefixLength(id))));
+  }
+
+  /** Returns the number of leading characters that the id shares with all ids of its series. */
+  static int prefixLength(String id) {
+    return id.length() < MIN_ID_LENGTH ? id.length() : id.length() - COUNTING_CHARACTERS;
   }
 
   /** Returns whether messages with these ids can be in the same series. */
@@ -68,9 +72,9 @@ public final class MessageSeriesDetector {
         recordAt + FrameLayout.recordAligned(RecordType.APPEND.fixedBytes() + message.size());
     if (!follows) {
       followers = 0;
-      return IndexKeys.of(topic, properties, IndexKeys.ofId(topic, given));
+      return IndexKeys.of(topic, properties, id, IndexKeys.ofId(topic, given));
     }
     boolean hasRow = followers++ % MAX_MESSAGES == 0;
-    return IndexKeys.of(topic, properties, hasRow ? hash(topic, id) : OptionalLong.empty());
+    return IndexKeys.of(topic, properties, id, hasRow ? hash(topic, id) : OptionalLong.empty());
   }
 }

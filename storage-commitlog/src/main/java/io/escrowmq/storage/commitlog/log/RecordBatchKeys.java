@@ -18,6 +18,7 @@ final class RecordBatchKeys {
 
   private final String topic;
   private long[] hashes = new long[1];
+  private byte[] partitions = new byte[1];
   private int count;
   private String previousId = "";
 
@@ -46,9 +47,9 @@ final class RecordBatchKeys {
   private void addProperties(String properties) {
     Optional<String> id = MessageProperties.find(properties, MessageProperties.UNIQUE_KEY);
     id.ifPresent(this::addId);
-    IndexKeys keys = IndexKeys.of(topic, properties, OptionalLong.empty());
+    IndexKeys keys = IndexKeys.of(topic, properties, "", OptionalLong.empty());
     for (int i = 0; i < keys.size(); i++) {
-      add(keys.hash(i));
+      add(keys.hash(i), keys.partition(i));
     }
   }
 
@@ -56,26 +57,37 @@ final class RecordBatchKeys {
     if (!MessageSeriesDetector.haveSamePrefix(id, previousId)) {
       add(
           MessageSeriesDetector.hash(topic, id)
-              .orElseGet(() -> IndexKeys.hash(topic, Field.UNIQUE_ID, id)));
+              .orElseGet(() -> IndexKeys.hash(topic, Field.UNIQUE_ID, id)),
+          IndexKeys.partition(Field.UNIQUE_ID, id));
     }
     previousId = id;
   }
 
-  private void add(long hash) {
+  private void add(long hash, byte partition) {
     if (count == hashes.length) {
       hashes = Arrays.copyOf(hashes, 4 * count);
+      partitions = Arrays.copyOf(partitions, 4 * count);
     }
+    partitions[count] = partition;
     hashes[count++] = hash;
   }
 
   private IndexKeys distinct() {
-    Arrays.sort(hashes, 0, count);
+    // A hash table with linear probing, of the indexes of the kept hashes plus one.
+    int[] table = new int[4 * Integer.highestOneBit(count)];
+    int mask = table.length - 1;
     int kept = 0;
     for (int i = 0; i < count; i++) {
-      if (i == 0 || hashes[i] != hashes[i - 1]) {
-        hashes[kept++] = hashes[i];
+      int slot = (int) hashes[i] & mask;
+      while (table[slot] != 0 && hashes[table[slot] - 1] != hashes[i]) {
+        slot = (slot + 1) & mask;
+      }
+      if (table[slot] == 0) {
+        hashes[kept] = hashes[i];
+        partitions[kept] = partitions[i];
+        table[slot] = ++kept;
       }
     }
-    return IndexKeys.wrap(Arrays.copyOf(hashes, kept));
+    return IndexKeys.wrap(hashes, partitions, kept);
   }
 }

@@ -24,6 +24,7 @@ public record HoldRow(HoldEntry entry, BodyRef body, IndexKeys keys) {
             3 * Short.BYTES
                 + 3 * Integer.BYTES
                 + (3 + keys.size()) * Long.BYTES
+                + keys.size()
                 + topic.length
                 + extra.length);
     row.putLong(entry.heldAtMs()).putLong(entry.wakeAtMs());
@@ -34,6 +35,9 @@ public record HoldRow(HoldEntry entry, BodyRef body, IndexKeys keys) {
     row.put(topic).put(extra);
     for (int i = 0; i < keys.size(); i++) {
       row.putLong(keys.hash(i));
+    }
+    for (int i = 0; i < keys.size(); i++) {
+      row.put(keys.partition(i));
     }
     return row.array();
   }
@@ -49,8 +53,14 @@ public record HoldRow(HoldEntry entry, BodyRef body, IndexKeys keys) {
     long[] keys = new long[row.getShort()];
     row.get(topic).get(extra);
     row.asLongBuffer().get(keys);
+    row.position(row.position() + keys.length * Long.BYTES);
+    // The rows of earlier releases end here, so their partitions stay unknown.
+    byte[] partitions = new byte[keys.length];
+    if (row.hasRemaining()) {
+      row.get(partitions);
+    }
     QueueId queue = new QueueId(new String(topic, UTF_8), number);
     HoldEntry entry = new HoldEntry(id, queue, kind, heldAtMs, wakeAtMs, Bytes.wrap(extra));
-    return new HoldRow(entry, body, IndexKeys.wrap(keys));
+    return new HoldRow(entry, body, IndexKeys.wrap(keys, partitions, keys.length));
   }
 }

@@ -4,6 +4,7 @@ import io.escrowmq.rocksdb.files.RowKeys;
 import io.escrowmq.rocksdb.files.RowVisitor;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.storage.commitlog.log.IndexKeys;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -51,6 +52,7 @@ public final class KeyIndex {
           .thenComparing(Arrays::compareUnsigned);
 
   private final ViewStore store;
+  private final KeySummary summary;
   private final RowGenerations buffered =
       new RowGenerations(() -> RowBuffer.plain(WORDS, MAX_BUFFERED_ROWS));
 
@@ -58,6 +60,7 @@ public final class KeyIndex {
 
   KeyIndex(ViewStore store) {
     this.store = store;
+    this.summary = new KeySummary(store);
   }
 
   /** The position of a message in the search order, which is newest first. */
@@ -121,13 +124,28 @@ public final class KeyIndex {
   /**
    * Returns those of the hashes that may have an entry. Scans the buffers once, instead of once for
    * each hash.
+   *
+   * @param partition the partition that all the hashes have
    */
-  public Set<Long> present(Set<Long> hashes) {
-    Set<Long> found = bufferedAmong(hashes);
+  public Set<Long> present(Set<Long> hashes, byte partition) {
+    Set<Long> found = new HashSet<>();
+    for (RowBuffer rows : buffered.both()) {
+      rows.forEachTagged(
+          partition,
+          IndexKeys.UNKNOWN_PARTITION,
+          hash -> {
+            if (hashes.contains(hash)) {
+              found.add(hash);
+            }
+          });
+    }
     for (KeyRowFormat format : KeyRowFormat.values()) {
       int lastDay = format.lastDay(store);
       for (int day = format.firstDay(store); day <= lastDay; day++) {
-        found.addAll(storedAmong(hashes, format, day));
+        found.addAll(
+            format == KeyRowFormat.PACKED && summary.covers(day)
+                ? summary.present(hashes, partition, day)
+                : storedAmong(hashes, format, day));
       }
     }
     return found;
@@ -151,24 +169,6 @@ public final class KeyIndex {
     return found;
   }
 
-  private Set<Long> bufferedAmong(Set<Long> hashes) {
-    // The low bits exclude nearly all rows without boxing their hashes.
-    int mask = (1 << 20) - 1;
-    BitSet lowBits = new BitSet();
-    hashes.forEach(hash -> lowBits.set(hash.intValue() & mask));
-    Set<Long> found = new HashSet<>();
-    for (RowBuffer rows : buffered.both()) {
-      rows.forEach(row -> {
-        long hash = rows.get(row, HASH);
-        if (lowBits.get((int) hash & mask) && hashes.contains(hash)) {
-          found.add(hash);
-        }
-        return true;
-      });
-    }
-    return found;
-  }
-
   /**
    * Buffers the key hashes of a message, which searches see after {@link RowBuffer#publish()}. If
    * the buffer is full, the hashes go to {@code rows} instead.
@@ -184,6 +184,7 @@ public final class KeyIndex {
         rows.putKey(ViewFamily.KEYS, key(hash, visible.storeTimeMs(), visible.position()));
       } else {
         buffered.current().add(hash, hash, visible.storeTimeMs(), visible.position());
+        buffered.current().tagLast(visible.keys().partition(i));
       }
     }
   }
@@ -208,7 +209,7 @@ public final class KeyIndex {
       order.visit(keys, HASH, plain);
       return;
     }
-    BitSet unpacked = KeyRowPacker.pack(store, keys, sink);
+    BitSet unpacked = KeyRowPacker.pack(store, keys, summary.writer(sink), sink);
     if (unpacked.cardinality() < MIN_SORTED_ROWS) {
       unpacked.stream().forEach(plain);
       return;

@@ -77,9 +77,13 @@ enum KeyRowFormat {
     return (int) (hash >>> (Long.SIZE - SLOT_BITS));
   }
 
-  /** Returns the highest log position in a row of either format. */
+  /** Returns the highest log position in a row of either format, or of the summary. */
   static long lastPosition(byte[] key, byte[] value) {
     long last = ~ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
+    if (PACKED.isFormatOf(key) && ByteBuffer.wrap(key).getShort(Integer.BYTES) >= SLOTS) {
+      // A row of KeySummary, whose value has no positions.
+      return last;
+    }
     ByteBuffer entries = ByteBuffer.wrap(value);
     for (int at = ENTRY_POSITION_AT; at < value.length; at += ENTRY_BYTES) {
       last = Math.max(last, entries.getLong(at));

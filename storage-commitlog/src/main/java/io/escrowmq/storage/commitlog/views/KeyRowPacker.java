@@ -25,6 +25,7 @@ final class KeyRowPacker {
   private static final long MAX_TIME_MS = (Integer.MAX_VALUE - 1) * KeyIndex.DAY_MS;
 
   private final RowBuffer keys;
+  private final KeySummary.Writer summary;
   private final RowSink sink;
   private final @Nullable ByteBuffer[] openRows = new ByteBuffer[KeyRowFormat.SLOTS];
   private final int initialRowBytes;
@@ -32,8 +33,9 @@ final class KeyRowPacker {
   private long newestPosition;
   private int day;
 
-  private KeyRowPacker(ViewStore store, RowBuffer keys, RowSink sink) {
+  private KeyRowPacker(ViewStore store, RowBuffer keys, KeySummary.Writer summary, RowSink sink) {
     this.keys = keys;
+    this.summary = summary;
     this.sink = sink;
     int averageEntries = keys.size() / KeyRowFormat.SLOTS;
     this.initialRowBytes = (averageEntries + averageEntries / 4 + 4) * KeyRowFormat.ENTRY_BYTES;
@@ -45,8 +47,8 @@ final class KeyRowPacker {
    * Packs the keys, and returns the indexes in {@code keys} of those that could not be packed. The
    * packed rows of earlier calls must already be in the database.
    */
-  static BitSet pack(ViewStore store, RowBuffer keys, RowSink sink) {
-    return new KeyRowPacker(store, keys, sink).packAll();
+  static BitSet pack(ViewStore store, RowBuffer keys, KeySummary.Writer summary, RowSink sink) {
+    return new KeyRowPacker(store, keys, summary, sink).packAll();
   }
 
   private BitSet packAll() {
@@ -56,7 +58,9 @@ final class KeyRowPacker {
       long position = keys.get(row, KeyIndex.POSITION);
       boolean inOrder = timeMs > newestMs || (timeMs == newestMs && position >= newestPosition);
       if (inOrder && timeMs < MAX_TIME_MS) {
-        add(keys.get(row, KeyIndex.HASH), timeMs, position);
+        long hash = keys.get(row, KeyIndex.HASH);
+        add(hash, timeMs, position);
+        summary.add(hash, keys.tag(row), position);
       } else {
         unpacked.set(row);
       }
@@ -64,6 +68,7 @@ final class KeyRowPacker {
     closeAll();
     MetadataRows.put(sink, MetadataRows.PACKED_KEYS_TIME, newestMs);
     MetadataRows.put(sink, MetadataRows.PACKED_KEYS_POSITION, newestPosition);
+    summary.finish(newestPosition);
     return unpacked;
   }
 
@@ -101,6 +106,7 @@ final class KeyRowPacker {
   }
 
   private void closeAll() {
+    summary.closeRows(day, newestMs);
     for (int slot = 0; slot < openRows.length; slot++) {
       ByteBuffer row = openRows[slot];
       if (row != null) {

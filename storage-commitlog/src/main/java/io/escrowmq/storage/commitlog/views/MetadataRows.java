@@ -24,6 +24,10 @@ final class MetadataRows {
   static final String PACKED_KEYS_TIME = "packed-keys-time";
   static final String PACKED_KEYS_POSITION = "packed-keys-position";
 
+  // The packed rows that have a summary; see KeySummary.
+  static final String KEY_SUMMARY_DAY = "key-summary-day";
+  static final String KEY_SUMMARY_POSITION = "key-summary-position";
+
   private MetadataRows() {}
 
   static byte[] key(String name) {

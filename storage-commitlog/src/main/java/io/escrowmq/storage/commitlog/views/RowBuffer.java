@@ -2,6 +2,7 @@ package io.escrowmq.storage.commitlog.views;
 
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.function.LongConsumer;
 
 /**
  * Buffers rows of a few longs each, in insertion order, and finds them by a hash. The rows are kept
@@ -26,6 +27,9 @@ final class RowBuffer {
   private final int words;
   private final long[][] chunks;
 
+  /** An optional column of one byte per row. */
+  private final byte[][] tags;
+
   /**
    * The hash table: for each slot, the number of its newest row plus one. The table is split into
    * parts, because allocating one large array can trigger a collection of the whole heap.
@@ -46,6 +50,7 @@ final class RowBuffer {
   private RowBuffer(int words, int maxRows, int slots) {
     this.words = words;
     this.chunks = new long[(maxRows + CHUNK - 1) / CHUNK][];
+    this.tags = new byte[chunks.length][];
     this.newest = new AtomicIntegerArray[(slots + PART - 1) / PART];
     Arrays.setAll(newest, part -> new AtomicIntegerArray(PART));
     this.hashShift = Long.SIZE - Integer.numberOfTrailingZeros(slots);
@@ -98,6 +103,19 @@ final class RowBuffer {
     }
   }
 
+  /** Sets the tag of the row that was added last. Sequencer only. */
+  void tagLast(byte tag) {
+    int row = size - 1;
+    if (tags[row >> CHUNK_BITS] == null) {
+      tags[row >> CHUNK_BITS] = new byte[CHUNK];
+    }
+    tags[row >> CHUNK_BITS][row & CHUNK - 1] = tag;
+  }
+
+  byte tag(int row) {
+    return tags[row >> CHUNK_BITS][row & CHUNK - 1];
+  }
+
   /** Records that the next row sorts before earlier rows. */
   void markUnsorted() {
     sorted = false;
@@ -141,6 +159,23 @@ final class RowBuffer {
   /** Visits all rows that may have the hash, newest first. Sequencer only. */
   void findAll(long hash, RowVisitor visitor) {
     search(hash, size, visitor);
+  }
+
+  /**
+   * Visits the first column of the published rows that have one of two tags. All rows must have a
+   * tag.
+   */
+  void forEachTagged(byte tag, byte otherTag, LongConsumer visitor) {
+    int end = publishedCount;
+    for (int first = 0; first < end; first += CHUNK) {
+      byte[] column = tags[first >> CHUNK_BITS];
+      int count = Math.min(CHUNK, end - first);
+      for (int at = 0; at < count; at++) {
+        if (column[at] == tag || column[at] == otherTag) {
+          visitor.accept(get(first + at, 0));
+        }
+      }
+    }
   }
 
   /** Visits the published rows in insertion order. */

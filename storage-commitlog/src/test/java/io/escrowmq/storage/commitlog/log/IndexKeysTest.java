@@ -30,6 +30,18 @@ class IndexKeysTest {
     assertThat(IndexKeys.hash(topic, field, value)).isEqualTo(hash);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "KEY, k-1, 239",
+    "KEY, 012345678901234567890123456789AB, 14",
+    "UNIQUE_ID, 7F000001, 190",
+    "UNIQUE_ID, 012345678901234567890123456789AB, 26",
+    "UNIQUE_ID, 012345678901234567890123456789CD, 26"
+  })
+  void partitionsNeverChange(Field field, String value, int partition) {
+    assertThat(IndexKeys.partition(field, value)).isEqualTo((byte) partition);
+  }
+
   @Test
   void everyWordAndTheUniqueIdHaveAHash() {
     assertThat(hashes("KEYS" + NAME_END + " a  bc d " + VALUE_END + "UNIQ_KEY" + NAME_END + "u"))

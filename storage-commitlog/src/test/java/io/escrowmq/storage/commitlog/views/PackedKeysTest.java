@@ -17,12 +17,15 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares searches in packed, plain and buffered keys with a plain list. */
 class PackedKeysTest {
@@ -85,7 +88,7 @@ class PackedKeysTest {
   void manyKeysTakeFewRows() {
     LongStream.range(0, 2 * MANY).forEach(i -> add(nowMs, random.nextLong()));
     checkpoint();
-    assertThat(rows()).hasSizeLessThanOrEqualTo(KeyRowFormat.SLOTS);
+    assertThat(rows()).hasSizeLessThanOrEqualTo(KeyRowFormat.SLOTS + IndexKeys.PARTITIONS);
   }
 
   @Test
@@ -154,6 +157,66 @@ class PackedKeysTest {
                 + ("00000002" + "00000002" + "0000000000001001"));
   }
 
+  @Test
+  void aSummaryRowHasTheDocumentedBytesAndExpiresWithItsLastMessage() {
+    LongStream.of(0x17, 0x17, 0x27, 0x37).forEach(hash -> add(MIDNIGHT_MS + 1, hash));
+    add(MIDNIGHT_MS + 2, new long[MANY]);
+    checkpoint();
+    String key = "80004e20" + "10ff" + "fffffe6dab2c7ffd" + "ffffffffffffeffb";
+    String value = "00000017" + "00000027" + "00000037" + "00000017";
+    assertThat(rows()).contains(key + "=" + value);
+    HexFormat hex = HexFormat.of();
+    assertThat(KeyRowFormat.lastPosition(hex.parseHex(key), hex.parseHex(value))).isEqualTo(0x1004);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void keysThatAnEarlierReleasePackedStayPresent(boolean afterRollback) {
+    if (afterRollback) {
+      addPacked(MIDNIGHT_MS - KeyIndex.DAY_MS - 1, 0);
+    }
+    long summarized = MetadataRows.number(views.store(), MetadataRows.KEY_SUMMARY_POSITION);
+    addPacked(MIDNIGHT_MS - 2, 1);
+    // An earlier release writes neither the summary nor its position.
+    deleteRows("80004e1f1000", "80004e20");
+    ViewWriteBatch batch = views.store().newWriteBatch();
+    MetadataRows.put(batch, MetadataRows.KEY_SUMMARY_POSITION, summarized);
+    batch.write();
+    checkpoint();
+    reopen();
+    assertThat(present(Set.of(1L, 2L))).containsExactly(1L);
+
+    addPacked(MIDNIGHT_MS - 1, 2);
+    addPacked(MIDNIGHT_MS, 3);
+    reopen();
+    // On the next day, the summary alone answers.
+    deleteRows("80004e20", "80004e201000");
+    assertThat(present(Set.of(1L, 2L, 3L, 4L))).containsExactlyInAnyOrder(1L, 2L, 3L);
+  }
+
+  private void addPacked(long timeMs, long hash) {
+    add(timeMs, LongStream.generate(() -> hash).limit(MANY).toArray());
+    checkpoint();
+  }
+
+  private void deleteRows(String from, String end) {
+    ViewWriteBatch batch = views.store().newWriteBatch();
+    batch.deleteRange(ViewFamily.KEYS, HexFormat.of().parseHex(from), HexFormat.of().parseHex(end));
+    batch.write();
+  }
+
+  private static byte partitionOf(long hash) {
+    return (byte) (hash | 0xF8);
+  }
+
+  private Set<Long> present(Set<Long> hashes) {
+    Set<Long> found = new HashSet<>();
+    hashes.stream()
+        .collect(Collectors.groupingBy(PackedKeysTest::partitionOf, Collectors.toSet()))
+        .forEach((partition, some) -> found.addAll(views.keys().present(some, partition)));
+    return found;
+  }
+
   private void addMessages(int count) {
     for (int i = 0; i < count; i++) {
       nowMs += random.nextInt(4) / 3;
@@ -169,6 +232,10 @@ class PackedKeysTest {
   private void add(long timeMs, long... hashes) {
     QueueState queue = views.queuesView().findOrCreate(QUEUE, 1);
     long at = position++;
+    byte[] partitions = new byte[hashes.length];
+    for (int i = 0; i < hashes.length; i++) {
+      partitions[i] = at % 50 == 0 ? IndexKeys.UNKNOWN_PARTITION : partitionOf(hashes[i]);
+    }
     views.stage(
         new ViewEffect.Visible(
             queue,
@@ -176,7 +243,7 @@ class PackedKeysTest {
             at,
             new BodyRef(at, 0, 1),
             timeMs,
-            IndexKeys.wrap(hashes)));
+            IndexKeys.wrap(hashes, partitions, hashes.length)));
     views.publish();
     remember(new SearchPosition(timeMs, at), hashes);
   }
@@ -191,7 +258,7 @@ class PackedKeysTest {
     random.ints(200, 0, indexed.size()).forEach(i -> stored.addAll(indexed.get(i).hashes()));
     Set<Long> asked = new HashSet<>(stored);
     stored.forEach(hash -> asked.addAll(List.of(hash ^ (1 << 30), random.nextLong())));
-    assertThat(views.keys().present(asked)).as("seed %d", SEED).isEqualTo(stored);
+    assertThat(present(asked)).as("seed %d", SEED).isEqualTo(stored);
     compare(COMMON, 0, Long.MAX_VALUE, 333);
     compare(RARE, 0, Long.MAX_VALUE, 50);
     for (int i = 0; i < 4; i++) {

@@ -161,7 +161,7 @@ class YoungViewsTest {
               key.position(),
               new BodyRef(key.position(), 0, 1),
               key.timeMs(),
-              IndexKeys.wrap(new long[] {key.hash()})));
+              IndexKeys.wrap(new long[] {key.hash()}, new byte[1], 1)));
       HoldId id = new HoldId(random.nextLong(), random.nextInt(10));
       HoldDecision decision = decision(random);
       decisions.put(id, decision);
