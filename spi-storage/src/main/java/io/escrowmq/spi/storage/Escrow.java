@@ -56,7 +56,8 @@ public interface Escrow {
    *
    * @param key one of the space-separated words of the KEYS property
    * @param after the hold after which to start; empty to start at the beginning
-   * @param scanLimit the maximum number of holds to scan, at least 1
+   * @param scanLimit the maximum number of holds to scan, at least 1. An engine may also scan a
+   *     bounded buffer in memory, but returns at most this many matches
    */
   default Matches withKey(HoldKind kind, String key, Optional<HoldId> after, int scanLimit) {
     return Matches.among(
