@@ -8,12 +8,15 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
  * Registers listeners with the application's transaction managers, which report when a transaction
@@ -36,10 +39,24 @@ public final class WatchedTransactions implements BeanPostProcessor {
       // Copy the list of listeners, because it may be unmodifiable.
       List<TransactionExecutionListener> listeners =
           new ArrayList<>(manager.getTransactionExecutionListeners());
-      listeners.add(new ManagerListener(isGlobal(bean.getClass()) ? platform : null));
+      listeners.add(
+          new ManagerListener(
+              isGlobal(bean.getClass()) ? platform : null, hasPlainCommit(manager)));
       manager.setTransactionExecutionListeners(listeners);
     }
     return bean;
+  }
+
+  /** Whether neither the manager nor one of its listeners can run a statement before a commit. */
+  private static boolean hasPlainCommit(ConfigurableTransactionManager manager) {
+    return (manager.getClass() == JdbcTransactionManager.class
+            || manager.getClass() == DataSourceTransactionManager.class)
+        && manager.getTransactionExecutionListeners().stream()
+            .map(it ->
+                ClassUtils.getMethodIfAvailable(
+                    it.getClass(), "beforeCommit", TransactionExecution.class))
+            .allMatch(
+                it -> it != null && it.getDeclaringClass() == TransactionExecutionListener.class);
   }
 
   /**
@@ -56,7 +73,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
   }
 
   /** The listener of one manager, shared by all threads. */
-  private record ManagerListener(@Nullable PlatformTransactionManager jta)
+  private record ManagerListener(@Nullable PlatformTransactionManager jta, boolean plainCommit)
       implements TransactionExecutionListener {
 
     /**
@@ -87,7 +104,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
       if (failure == null && TransactionSynchronizationManager.isSynchronizationActive()) {
         TransactionSynchronizationManager.registerSynchronization(
             new CurrentTransaction(
-                transaction, jta, outer == null ? new IdentityHashMap<>(0) : outer));
+                transaction, jta, plainCommit, outer == null ? new IdentityHashMap<>(0) : outer));
         if (jta == null) {
           SilentRollbackDetector.onBegin(transaction.isReadOnly());
         }

@@ -2,6 +2,7 @@ package io.escrowmq.spring.internal.checkpoints;
 
 import io.escrowmq.inbox.checkpoint.CheckpointSession;
 import io.escrowmq.inbox.checkpoint.DerivedIds;
+import io.escrowmq.spring.internal.transactions.PassiveCallback;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.springframework.core.Ordered;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -18,7 +18,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * the messages that the transaction sends. Confined to one thread, except that a JTA manager may
  * report the commit from another.
  */
-public final class CheckpointedTransaction implements TransactionSynchronization, AutoCloseable {
+public final class CheckpointedTransaction implements PassiveCallback, AutoCloseable {
 
   private static final ThreadLocal<CheckpointedTransaction> CURRENT = new ThreadLocal<>();
 

@@ -2,6 +2,7 @@ package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
+import io.escrowmq.spring.internal.transactions.PassiveCallback;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,7 +12,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -19,7 +19,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * failed with. Confined to the listener's thread, except that a JTA manager may report the commit
  * from another thread.
  */
-final class ListenerAttempt implements TransactionSynchronization {
+final class ListenerAttempt implements PassiveCallback {
 
   private final @Nullable SharedCalls sharedCalls;
   private final @Nullable GroupSession session;

@@ -1,18 +1,18 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.internal.transactions.PassiveCallback;
 import io.escrowmq.tables.DatabaseVendor;
 import io.micrometer.observation.Observation;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.springframework.core.Ordered;
 import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
@@ -21,7 +21,7 @@ import org.springframework.util.ClassUtils;
  * sharing if sharing could change a result. Each call has its own observation, which ends with the
  * transaction. Confined to the listener's thread.
  */
-final class SharedCalls implements TransactionSynchronization, AutoCloseable {
+final class SharedCalls implements PassiveCallback, AutoCloseable {
 
   private static final boolean HAS_JPA =
       isPresent("jakarta.persistence.EntityManager")
@@ -82,8 +82,8 @@ final class SharedCalls implements TransactionSynchronization, AutoCloseable {
     String snapshot =
         "later calls would read the first call's snapshot; use READ COMMITTED isolation";
     if (DatabaseVendor.of(connection) == DatabaseVendor.POSTGRESQL) {
-      try (Statement query = connection.createStatement();
-          ResultSet state = query.executeQuery(POSTGRES_STATE)) {
+      try (PreparedStatement query = connection.prepareStatement(POSTGRES_STATE);
+          ResultSet state = query.executeQuery()) {
         stopIf(!state.next() || !state.getBoolean(1), snapshot);
         stopIf(state.getBoolean(2), "temporary tables or deferrable constraints would span calls");
       }

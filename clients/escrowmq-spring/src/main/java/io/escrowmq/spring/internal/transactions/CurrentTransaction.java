@@ -30,7 +30,7 @@ import org.springframework.transaction.support.TransactionSynchronizationUtils;
  * WatchedTransactions}. It is suspended and resumed with the transaction. Confined to the
  * transaction's thread.
  */
-public final class CurrentTransaction implements TransactionSynchronization, PriorityOrdered {
+public final class CurrentTransaction implements PassiveCallback, PriorityOrdered {
 
   private static final Logger log = LoggerFactory.getLogger(CurrentTransaction.class);
 
@@ -39,8 +39,9 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
 
   private final TransactionExecution execution;
   private final @Nullable PlatformTransactionManager jta;
+  private final boolean plainCommit;
   private final IdentityHashMap<Object, Boolean> boundBefore;
-  private final Set<Object> resources = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Object> resources = Collections.newSetFromMap(new IdentityHashMap<>(2));
   private final Map<Object, Object> boundByKey =
       new HashMap<>(TransactionSynchronizationManager.getResourceMap());
   private final Optional<JpaTransaction> jpa;
@@ -71,14 +72,17 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
    * Creates the state of a transaction that has just begun.
    *
    * @param jta the manager, if databases enlist in its transactions automatically
+   * @param plainCommit whether only synchronizations can run statements during the commit
    * @param boundBefore the thread's earlier resources, and whether an outer transaction has each
    */
   public CurrentTransaction(
       TransactionExecution execution,
       @Nullable PlatformTransactionManager jta,
+      boolean plainCommit,
       IdentityHashMap<Object, Boolean> boundBefore) {
     this.execution = execution;
     this.jta = jta;
+    this.plainCommit = plainCommit;
     this.boundBefore = boundBefore;
     resources.addAll(boundByKey.values());
     boundByKey.values().removeIf(boundBefore::containsKey);
@@ -178,6 +182,10 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
   /** Returns whether the transaction commits the given thread-bound resource. */
   boolean commits(@Nullable Object resource) {
     return isGlobal() || (resource != null && resources.contains(resource));
+  }
+
+  boolean hasPlainCommit() {
+    return plainCommit;
   }
 
   /** Returns whether this is a JTA transaction. */

@@ -45,7 +45,7 @@ public record MethodTransaction(
     try {
       requireIsolation(status);
       result = database.inTransaction(connection -> runWatched(work, connection));
-      SilentRollbackDetector.verifiedSoFar();
+      SilentRollbackDetector.verifiedSoFar(status.isNewTransaction());
     } catch (Failure e) {
       rollBack(status, e.cause);
       throw e.cause;
@@ -62,7 +62,7 @@ public record MethodTransaction(
     try {
       return manager.getTransaction(definition);
     } finally {
-      BEGINNING.remove();
+      BEGINNING.set(false);
     }
   }
 

@@ -43,7 +43,7 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
   private static final String SAVEPOINT = "savepoint escrowmq_unbroken";
 
   private final Optional<CurrentTransaction> transaction = CurrentTransaction.find();
-  private final Set<Connection> withSavepoint = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Connection> withSavepoint = Collections.newSetFromMap(new IdentityHashMap<>(2));
   private final Set<LazyTarget> lazyTargets = new HashSet<>();
   private boolean required;
 
@@ -120,11 +120,17 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
 
   /**
    * Called after a statement has shown that the transaction is still intact. Schedules another
-   * check just before the commit if before-commit callbacks could still break the transaction.
+   * check just before the commit if other code could still break the transaction.
+   *
+   * @param commitFollows false if the caller has joined the transaction
    */
-  static void verifiedSoFar() throws SQLException {
-    if (TransactionSynchronizationManager.isSynchronizationActive()
-        && (hasApplicationCallbacks() || find().filter(it -> it.required).isPresent())) {
+  static void verifiedSoFar(boolean commitFollows) throws SQLException {
+    boolean settled =
+        commitFollows
+            && CurrentTransaction.find().filter(CurrentTransaction::hasPlainCommit).isPresent()
+            && CurrentTransaction.callback(Object.class, it -> !(it instanceof PassiveCallback))
+                .isEmpty();
+    if (!settled && TransactionSynchronizationManager.isSynchronizationActive()) {
       SilentRollbackDetector verifier = current();
       for (ConnectionHolder holder : connections(verifier.transaction).values()) {
         if (restartsSilently(holder.getConnection())) {
@@ -194,13 +200,6 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
             e);
       }
     }
-  }
-
-  private static boolean hasApplicationCallbacks() {
-    return TransactionSynchronizationManager.getSynchronizations().stream()
-        .anyMatch(callback ->
-            !(callback instanceof CurrentTransaction
-                || callback instanceof SilentRollbackDetector));
   }
 
   /** Returns the JDBC connections that the current transaction commits, by their data source. */
