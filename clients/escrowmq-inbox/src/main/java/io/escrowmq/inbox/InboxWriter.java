@@ -7,13 +7,12 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Inserts the inbox rows of one message or batch. Used once, by one thread. */
@@ -48,8 +47,8 @@ final class InboxWriter {
    * @throws ReusedKeyException if a row belongs to a message with different content
    */
   InboxBatch write(List<InboxEntry> entries) throws SQLException {
-    List<InboxEntry> sorted =
-        entries.stream().sorted(Comparator.comparing(InboxEntry::messageKey)).toList();
+    List<InboxEntry> sorted = new ArrayList<>(entries);
+    sorted.sort(Comparator.comparing(InboxEntry::messageKey));
     int maxRows =
         switch (dialect) {
           case POSTGRESQL, MYSQL, H2 -> Inbox.MAX_BATCH_SIZE;
@@ -84,7 +83,7 @@ final class InboxWriter {
   }
 
   private void insert(List<InboxEntry> entries) throws SQLException {
-    if (dialect == Dialect.POSTGRESQL) {
+    if (dialect == Dialect.POSTGRESQL && entries.size() > 1) {
       insertReturning(entries);
     } else if (insertAllOrNone(entries)) {
       entries.forEach(entry -> newKeys.add(entry.messageKey()));
@@ -95,17 +94,23 @@ final class InboxWriter {
     }
   }
 
-  /** Skips duplicates with {@code on conflict}, because a failed insert aborts the transaction. */
+  /** Passes arrays, so that PostgreSQL plans one statement for batches of all sizes. */
   private void insertReturning(List<InboxEntry> entries) throws SQLException {
-    String sql = "insert" + into(entries) + " on conflict do nothing returning message_key";
-    mark = PostgresTransactionMark.create(connection).orElse(null);
-    Sql.Mapper<PreparedStatement, Set<String>> execution =
-        statement -> {
-          statement.execute();
-          return new HashSet<>(Sql.rows(statement.getResultSet(), row -> row.getString(1)));
-        };
+    String sql =
+        "insert into "
+            + table
+            + " (consumer_group, processed_at_ms, message_key, content_hash)"
+            + " select ?, ?, * from unnest(?, ?) on conflict do nothing returning message_key";
     Set<String> returned =
-        Sql.on(connection).run(mark == null ? sql : mark.appendTo(sql), execution, values(entries));
+        executeMarked(
+            sql,
+            statement -> new HashSet<>(Sql.rows(statement.getResultSet(), row -> row.getString(1))),
+            entries.get(0).group(),
+            nowMs,
+            connection.createArrayOf(
+                "text", entries.stream().map(InboxEntry::messageKey).toArray(String[]::new)),
+            connection.createArrayOf(
+                "text", entries.stream().map(InboxEntry::contentHash).toArray(String[]::new)));
     // A key can return changed, for example with "?" for an unpaired surrogate. Such a message
     // must not be taken for a duplicate.
     boolean allNew = returned.size() == entries.size();
@@ -123,7 +128,22 @@ final class InboxWriter {
     }
   }
 
+  private <T> T executeMarked(String sql, Sql.Mapper<PreparedStatement, T> reader, Object... values)
+      throws SQLException {
+    mark = PostgresTransactionMark.create(connection).orElse(null);
+    Sql.Mapper<PreparedStatement, T> execution =
+        statement -> {
+          statement.execute();
+          return reader.apply(statement);
+        };
+    return Sql.on(connection).run(mark == null ? sql : mark.appendTo(sql), execution, values);
+  }
+
   private boolean insertAllOrNone(List<InboxEntry> entries) throws SQLException {
+    if (dialect == Dialect.POSTGRESQL) { // a failed insert would abort the transaction
+      String sql = "insert" + into(entries) + " on conflict do nothing";
+      return executeMarked(sql, PreparedStatement::getUpdateCount, values(entries)) == 1;
+    }
     // MariaDB's driver logs every error, so a single duplicate is skipped without one.
     return dialect == Dialect.MYSQL && entries.size() == 1
         ? Sql.on(connection).update("insert ignore" + into(entries), values(entries)) == 1
@@ -147,10 +167,14 @@ final class InboxWriter {
   }
 
   private Object[] values(List<InboxEntry> entries) {
-    return entries.stream()
-        .flatMap(it -> Stream.of(it.group(), it.messageKey(), nowMs, it.contentHash()))
-        .filter(Objects::nonNull)
-        .toArray();
+    List<Object> values = new ArrayList<>();
+    for (InboxEntry entry : entries) {
+      Collections.addAll(values, entry.group(), entry.messageKey(), nowMs);
+      if (entry.contentHash() != null) {
+        values.add(entry.contentHash());
+      }
+    }
+    return values.toArray();
   }
 
   /**

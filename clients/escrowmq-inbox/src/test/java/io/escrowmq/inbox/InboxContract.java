@@ -103,6 +103,21 @@ abstract class InboxContract {
   }
 
   @Test
+  void aBatchAndSingleMessagesAgreeOnKeysWithArraySyntax() throws Exception {
+    Map<String, byte[]> contents = new TreeMap<>();
+    for (String key : List.of("NULL", "{a,b}", "\"a\"", "a\\", " a", "a'")) {
+      contents.put(key, new byte[contents.size()]);
+    }
+    try (Connection open = fresh().getConnection()) {
+      open.setAutoCommit(false);
+      assertThat(inbox.insertEach(open, GROUP, contents).newKeys()).isEqualTo(contents.keySet());
+      for (Map.Entry<String, byte[]> message : contents.entrySet()) {
+        assertThat(inbox.insert(open, GROUP, message.getKey(), message.getValue())).isEmpty();
+      }
+    }
+  }
+
+  @Test
   void theLargestBatchFindsItsDuplicate() throws Exception {
     DataSource source = fresh();
     inbox.once(source, GROUP, "m700", new byte[1], c -> {});
