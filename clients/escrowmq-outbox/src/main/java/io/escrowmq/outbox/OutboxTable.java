@@ -46,6 +46,7 @@ public final class OutboxTable {
   private final int maxBodyBytes;
   private final long keepSentMs;
   private final String insertInto;
+  private final String insertReturning;
   private final SendGuard guard = new SendGuard();
 
   private record NewRow(String messageId, List<Object> values) {}
@@ -56,6 +57,8 @@ public final class OutboxTable {
     this.keepSentMs = keepSentMs;
     this.insertInto =
         "insert into " + schema.qualify(ApplicationTable.OUTBOX) + " (" + COLUMNS + ") ";
+    this.insertReturning =
+        insertInto + VALUES + " returning id, " + TableLocator.locationByOid("tableoid");
   }
 
   /** Returns the table in the default schema of each connection. Executes no DDL. */
@@ -143,15 +146,12 @@ public final class OutboxTable {
 
   private Optional<OutboxReceipt> insertReturningLocation(
       Connection connection, NewRow row, Predicate<String> served) throws SQLException {
-    String sql =
-        insertInto
-            + VALUES
-            + " returning id, ("
-            + TableLocator.LOCATION_BY_OID
-            + "escrow_outbox.tableoid)";
     Map.Entry<Long, String> inserted =
         Sql.on(connection)
-            .query(sql, it -> Map.entry(it.getLong(1), it.getString(2)), row.values().toArray())
+            .query(
+                insertReturning,
+                it -> Map.entry(it.getLong(1), it.getString(2)),
+                row.values().toArray())
             .get(0);
     String location = locationOf(connection, inserted.getValue());
     if (served.test(location)) {

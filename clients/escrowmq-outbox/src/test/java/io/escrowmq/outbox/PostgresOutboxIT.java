@@ -9,6 +9,7 @@ import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -116,6 +117,25 @@ class PostgresOutboxIT extends OutboxContract {
     assertThat(locationAt(url + "&cloudSqlInstance=p:r:north"))
         .isEqualTo(locationAt(url + "&password=x&cloudSqlInstance=p:r:north&socketTimeout=60"))
         .isNotEqualTo(locationAt(url + "&cloudSqlInstance=p:r:south"));
+  }
+
+  /** The ids of journals cover this spelling. */
+  @Test
+  void aLocationQuotesItsSchema() throws Exception {
+    try (Connection connection = database.begin();
+        Statement statement = connection.createStatement()) {
+      statement.execute(
+          """
+          create schema "North.1";
+          create table "North.1".escrow_outbox (like escrow_outbox including all);
+          set local search_path = public, "North.1"
+          """);
+      assertThat(
+              TABLE.sendIfServed(connection, keyed("0", "a"), any -> true).orElseThrow().location())
+          .isEqualTo(TABLE.location(connection))
+          .endsWith(" postgres.\"North.1\"");
+      connection.rollback();
+    }
   }
 
   private static String locationAt(String url) throws SQLException {

@@ -9,9 +9,15 @@ import java.util.Optional;
 
 /** Finds the table to which a name resolves on a connection. */
 public record TableLocator(TableSchema schema, String table) {
-  /** PostgreSQL's query for a {@link #location}, up to the table's oid. */
-  public static final String LOCATION_BY_OID =
-      "select current_database() || '.' || c.relnamespace::regnamespace::text from pg_catalog.pg_class c where c.oid = ";
+  /**
+   * Returns PostgreSQL's expression for the {@link #location} of the table with an oid. Unlike a
+   * subquery, the function reads the session's catalog cache.
+   */
+  public static String locationByOid(String oid) {
+    return "(current_database() || '.' || (pg_identify_object('pg_catalog.pg_class'::regclass, "
+        + oid
+        + ", 0)).schema)";
+  }
 
   /**
    * Returns the table's database and schema. On PostgreSQL, the table must exist. Journal ids cover
@@ -31,7 +37,7 @@ public record TableLocator(TableSchema schema, String table) {
   String locationSql(Dialect dialect) {
     // On PostgreSQL, the table need not be in the first schema of the search path.
     return dialect == Dialect.POSTGRESQL
-        ? "(" + LOCATION_BY_OID + "'" + schema.qualify(table) + "'::regclass)"
+        ? locationByOid("'" + schema.qualify(table) + "'::regclass")
         : schema.name().map(name -> "'" + name + "'").orElse("database()");
   }
 
