@@ -22,11 +22,16 @@ import java.util.stream.Collectors;
 final class RowDispatcher {
   /**
    * The pause between two scans for each row of the first. Below 200 rows a second, most rows are
-   * sent at once; above, batches grow until the pause is {@link #MAX_LINGER_MS}.
+   * sent at once; above, batches grow until the pause is {@link #LINGER_MS}.
    */
   private static final long LINGER_MS_PER_ROW = 5;
 
-  private static final long MAX_LINGER_MS = 20;
+  private static final long LINGER_MS = 20;
+
+  /** A slow scan shows a busy database, which larger batches relieve. */
+  private static final long LINGER_PER_SCAN_TIME = 10;
+
+  private static final long MAX_LINGER_MS = 100;
   private static final long POLLS_PER_AUDIT = 30;
 
   /** The longest wait of a page of resolved rows for the rows that are on their way. */
@@ -253,6 +258,7 @@ final class RowDispatcher {
   private void dispatchNew() throws SQLException {
     long startMs = context.nowMs();
     List<OutboxRow> rows = scanner.readNew();
+    long scanMs = context.nowMs() - startMs;
     Optional<List<RoutedRow>> routed = router.route(rows, RowStates.NEW);
     awaitsRoutes = routed.isEmpty();
     if (routed.isEmpty()) {
@@ -275,11 +281,13 @@ final class RowDispatcher {
       boolean fillsBatch =
           rows.stream().mapToLong(OutboxRow::bodyBytes).sum() >= OutboxBrokers.MAX_BATCH_BYTES;
       caughtUp |= !fillsBatch;
-      nextScanMs =
-          rows.isEmpty() || fillsBatch
-              ? 0
-              : startMs + Math.min(MAX_LINGER_MS, rows.size() * LINGER_MS_PER_ROW);
+      nextScanMs = rows.isEmpty() || fillsBatch ? 0 : startMs + lingerMs(rows.size(), scanMs);
     }
+  }
+
+  static long lingerMs(int rows, long scanMs) {
+    long limitMs = Math.min(MAX_LINGER_MS, Math.max(LINGER_MS, scanMs * LINGER_PER_SCAN_TIME));
+    return Math.min(limitMs, rows * LINGER_MS_PER_ROW);
   }
 
   /** Allows new rows to go to any broker, unless the sole broker may have stored some of them. */
