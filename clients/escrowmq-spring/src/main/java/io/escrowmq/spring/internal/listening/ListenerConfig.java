@@ -41,7 +41,8 @@ public record ListenerConfig(
   ListenerOptions options() {
     return new ListenerOptions(
         deliveryMode.shareTransaction() ? TransactionSharing.MAX_MESSAGES : deliveryMode.batch(),
-        deliveryMode.shareTransaction(),
+        // A batch has the messages of one topic.
+        deliveryMode.shareTransaction() || (deliveryMode.batch() > 1 && topics().size() == 1),
         deliveryMode.virtualThreads()
             ? new VirtualThreadTaskExecutor().getVirtualThreadFactory()
             : ListenerOptions.PLATFORM_THREADS);
