@@ -52,6 +52,16 @@ public enum DatabaseVendor {
    *     java.sql.DatabaseMetaData#getDatabaseProductName}
    */
   public static Optional<DatabaseVendor> find(String product) {
+    // Every send and delivery asks several times.
+    return switch (product) {
+      case "PostgreSQL" -> Optional.of(POSTGRESQL);
+      case "MySQL" -> Optional.of(MYSQL);
+      case "MariaDB" -> Optional.of(MARIADB);
+      default -> findByPart(product);
+    };
+  }
+
+  private static Optional<DatabaseVendor> findByPart(String product) {
     String name = product.toLowerCase(Locale.ROOT).replace(" ", "");
     return Arrays.stream(values()).filter(vendor -> name.contains(vendor.namePart)).findFirst();
   }

@@ -120,7 +120,12 @@ final class ListenerJob {
         return false;
       }
     }
-    return slice.stream().allMatch(InFlightMessage::begin);
+    for (InFlightMessage message : slice) {
+      if (!message.begin()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private boolean needsConfirmation(Listening listening) {
@@ -181,9 +186,11 @@ final class ListenerJob {
     if (failure == null) {
       failures = 0;
       retrying = false;
-      boolean willBeRedelivered = !slice.stream().allMatch(InFlightMessage::isValid);
+      boolean orderIsBroken =
+          listenerPool.listening().isOrdered()
+              && !slice.stream().allMatch(InFlightMessage::isValid);
       settle(slice.size(), InFlightMessage::acknowledge);
-      if (willBeRedelivered && listenerPool.listening().isOrdered()) {
+      if (orderIsBroken) {
         // Drop the remaining messages, so that they are redelivered in order after the messages
         // that are no longer valid.
         settle(remaining(), InFlightMessage::drop);

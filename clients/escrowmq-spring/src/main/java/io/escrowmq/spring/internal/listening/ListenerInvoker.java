@@ -100,7 +100,9 @@ final class ListenerInvoker {
   private void callTogether(List<Received> received, @Nullable GroupSession session)
       throws Exception {
     List<IncomingMessage> messages =
-        received.stream().map(MessageContent::new).map(IncomingMessage::new).toList();
+        received.size() == 1
+            ? List.of(new IncomingMessage(new MessageContent(received.get(0))))
+            : received.stream().map(MessageContent::new).map(IncomingMessage::new).toList();
     if (sharing != null && messages.size() > 1) {
       sharing.process(messages, shared -> processShared(sharing, shared, session));
       return;

@@ -31,6 +31,14 @@ public final class PayloadType extends MethodParameter {
   /** A limit is needed because the bound of a type variable may refer to that variable. */
   private static final int MAX_DEPTH = 12;
 
+  private static final ClassValue<Map<String, String>> HEADERS =
+      new ClassValue<>() {
+        @Override
+        protected Map<String, String> computeValue(Class<?> type) {
+          return readHeaders(type);
+        }
+      };
+
   private final Type type;
   private final Class<?> rawType;
 
@@ -96,6 +104,10 @@ public final class PayloadType extends MethodParameter {
 
   /** Returns the headers that name a payload class; none for arrays and the classes of the JDK. */
   public static Map<String, String> headersOf(Class<?> type) {
+    return HEADERS.get(type);
+  }
+
+  private static Map<String, String> readHeaders(Class<?> type) {
     Class<?> named = type.isAnonymousClass() ? type.getSuperclass() : ClassUtils.getUserClass(type);
     if (named.isArray() || named.getPackageName().startsWith("java.")) {
       return Map.of();

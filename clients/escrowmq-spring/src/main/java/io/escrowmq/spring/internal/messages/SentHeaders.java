@@ -48,8 +48,7 @@ public record SentHeaders(@Nullable String tag, List<String> keys, Map<String, S
   static SentHeaders ofConverter(Message<?> converted) {
     SentHeaders all = of(converted);
     Object type = converted.getHeaders().get(MessageHeaders.CONTENT_TYPE);
-    if (type instanceof MimeType known
-        && PLAIN_TYPES.stream().anyMatch(known::equalsTypeAndSubtype)) {
+    if (type instanceof MimeType known && known.isPresentIn(PLAIN_TYPES)) {
       all.properties().remove(MessageHeaders.CONTENT_TYPE);
     }
     return all;

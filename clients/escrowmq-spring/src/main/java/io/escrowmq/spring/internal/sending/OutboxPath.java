@@ -130,15 +130,20 @@ final class OutboxPath implements CommitPath, AutoCloseable {
 
   /** Looks for a new tenant on another thread, which, like a relay, has no current tenant. */
   private boolean isServed(Place place) {
-    if (!isKnown(place)) {
-      BoundedWait.onNewThread("tenants", () -> search(place), LOCATE_WAIT_MS);
+    if (isKnown(place)) {
+      return true;
     }
+    BoundedWait.onNewThread("tenants", () -> search(place), LOCATE_WAIT_MS);
     return isKnown(place);
   }
 
   private boolean isKnown(Place place) {
-    return byLocation.getOrDefault(place.location(), List.of()).stream()
-        .anyMatch(served -> served.isReachedBy(place.login()));
+    for (ServedTable served : byLocation.getOrDefault(place.location(), List.of())) {
+      if (served.isReachedBy(place.login())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void search(Place place) {
