@@ -1,0 +1,90 @@
+package io.escrowmq.benchmarks.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.benchmarks.harness.BenchmarkDatabase;
+import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.transfer.TransferCostMeter.Cost;
+import io.escrowmq.benchmarks.transfer.TransferSides.RunningSide;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Guards the database work of one transfer. With {@code outbox}, it includes a relay's batch. */
+class TransferCostIT {
+  private static final int TRANSFERS = 30;
+
+  @TempDir Path directory;
+
+  private record Counts(long statements, long roundTrips, long commits) {}
+
+  @Test
+  void onPostgres() throws Exception {
+    assertThat(measure(BenchmarkDatabase.postgres()))
+        .containsEntry("local", new Counts(8, 6, 2))
+        .containsEntry("outbox", new Counts(19, 10, 3))
+        .containsEntry("half", new Counts(12, 9, 2));
+  }
+
+  @Test
+  @Tag("mysql")
+  void onMySql() throws Exception {
+    assertThat(measure(BenchmarkDatabase.mySql()))
+        .containsEntry("local", new Counts(10, 10, 2))
+        .containsEntry("outbox", new Counts(19, 19, 3))
+        .containsEntry("half", new Counts(16, 16, 2));
+  }
+
+  private Map<String, Counts> measure(BenchmarkDatabase database) throws Exception {
+    BenchmarkSetup setup = new BenchmarkSetup(directory, Duration.ZERO, Map.of(), System.out);
+    Map<String, Counts> bySide = new HashMap<>();
+    try (database;
+        TransferCostMeter meter = new TransferCostMeter(database);
+        TransferSides sides = new TransferSides(setup, database)) {
+      for (String name : List.of("local", "half", "outbox")) {
+        RunningSide side = sides.start(name);
+        List<Counts> all = new ArrayList<>();
+        for (int i = 0; i < TRANSFERS; i++) {
+          all.add(transfer(side, meter));
+        }
+        assertThat(side.ledger().recount()).isEqualTo(TRANSFERS);
+        // Periodic work adds to some transfers, and a relay's poll can take over another's query.
+        all.sort(Comparator.comparingLong(it -> it.statements() + it.commits()));
+        bySide.put(name, all.get(TRANSFERS / 10));
+      }
+    }
+    return bySide;
+  }
+
+  private static Counts transfer(RunningSide side, TransferCostMeter meter) throws Exception {
+    long commits = meter.read(side, Cost.COMMITS);
+    long statements = side.traffic().statements();
+    long roundTrips = side.traffic().roundTrips();
+    side.service().pay(side.ledger().nextTransfer(1));
+    side.ledger().awaitCredits();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> isFinished(side, meter));
+    return new Counts(
+        side.traffic().statements() - statements,
+        side.traffic().roundTrips() - roundTrips,
+        meter.read(side, Cost.COMMITS) - commits);
+  }
+
+  private static boolean isFinished(RunningSide side, TransferCostMeter meter) {
+    HikariDataSource pool = (HikariDataSource) side.ledger().sql().getDataSource();
+    return (!side.name().equals("outbox")
+            || meter.number("select count(*) from bank_outbox.escrow_outbox") == 0)
+        && pool.getHikariPoolMXBean().getActiveConnections() == 0;
+  }
+}
