@@ -12,7 +12,7 @@
 
   <artifactId>storage-ignite</artifactId>
   <name>EscrowMQ :: storage-ignite</name>
-  <description>The storage engine on Apache Ignite 3, as a plug-in.</description>
+  <description>The experimental storage engine on Apache Ignite 3, as a plug-in.</description>
 
   <properties>
     <plugin.folder>${project.build.directory}/plugins/ignite</plugin.folder>

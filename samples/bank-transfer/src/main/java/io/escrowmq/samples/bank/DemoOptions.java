@@ -44,8 +44,8 @@ record DemoOptions(
         --transfers N        how many transfers, from 20 (default: 400)
         --accounts N         how many accounts on each side (default: 20)
         --seed N             repeat the run with this seed (default: 42)
-        --storage TYPE       storage engine of that server; ignite starts two servers on three Apache Ignite nodes and kills
-                             one of each, unless --set storage.ignite.addresses=... names a cluster
+        --storage TYPE       storage engine of that server; ignite (experimental) starts two servers on three Apache Ignite
+                             nodes and kills one of each, unless --set storage.ignite.addresses=... names a cluster
         --cluster            three servers that replicate (storage engine raft); their leader is killed twice
         --set KEY=VALUE      any setting of that server, for example --set storage.durability=written; repeatable
         --no-kill            do not kill the server in the middle
