@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
         "Copies the data of a stopped server into an empty store of any engine: messages"
             + " with their offsets and times, open and decided transactions, delayed messages,"
             + " consumer offsets, topics and groups. Compares both stores at the end; no server"
-            + " opens the target until they are equal. The source is not changed.")
+            + " opens the target until they are equal. The source keeps its data, but can get"
+            + " this release's format: back it up first if you may return to an earlier release.")
 final class StorageCopyCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
