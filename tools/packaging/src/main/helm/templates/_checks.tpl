@@ -227,6 +227,6 @@ The servers run with {{ $before }}, which a rolling update cannot change to {{ i
 {{- $settings := lookup "v1" "ConfigMap" .Release.Namespace (include "escrowmq.name" .) | dig "data" "escrowmq.yaml" "{}" | fromYaml }}
 {{- $shards := get $settings "escrowmq.cluster.shards" | int }}
 {{- if and (lt (include "escrowmq.shards" . | int) $shards) (dig "spec" "replicas" 0 $running) }}
-The servers run with {{ $shards }} shards, and refuse to start with fewer. Set shards to at least {{ $shards }}.
+The servers run with {{ $shards }} shards, which cannot be removed. A lower value would close the ports of some. Set shards to at least {{ $shards }}.
 {{- end }}
 {{- end }}
