@@ -21,6 +21,25 @@ import org.slf4j.LoggerFactory;
  * One server's ownership of a store. A group is committed by a compare-and-set of the {@link
  * StoreRow}, which refers to the group's entry in the {@link RedoLog} and fences former owners. The
  * group is then applied to the other tables, if necessary by the next owner. Not thread-safe.
+ *
+ * <p>A group is acknowledged after these steps. In each, a former owner's late request is harmless:
+ *
+ * <ol>
+ *   <li>Write the redo record, with auto-commit. Its id is unique.
+ *   <li>Commit by the compare-and-set. The store's row names its owner.
+ *   <li>Insert bodies, messages and keys, with auto-commit. These rows never change, and are
+ *       invisible below a queue's minimum.
+ *   <li>Write the other rows, the counters and the {@link TombstoneRows} in a transaction, which
+ *       first replaces the store's row and checks the old one.
+ *   <li>Delete rows, with auto-commit. The request matches only tombstones, or keys that are never
+ *       used again.
+ *   <li>Write the other rows again and clear the reference, fenced as in step 4. Then delete the
+ *       redo record.
+ * </ol>
+ *
+ * <p>After an error or a takeover, the owner replaces the store's row, which excludes a late step
+ * 2. If the row has a reference, the owner repeats steps 3 to 6. A group with only the rows of step
+ * 3 skips steps 4 and 5, and its step 6 is a compare-and-set.
  */
 final class StoreSession {
 
