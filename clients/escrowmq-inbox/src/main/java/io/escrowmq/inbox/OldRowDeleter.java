@@ -105,6 +105,9 @@ final class OldRowDeleter {
           Batch batch;
           do {
             batch = nextBatch(connection, afterMs, lastMs);
+            if (batch.rows() == 0) {
+              break;
+            }
             int rows =
                 group == null
                     ? deleteRange(connection, afterMs, batch)
