@@ -44,6 +44,7 @@ record SourceStatement(String className, String template) {
     return WORD.matcher(VALUE.matcher(sql.toLowerCase(Locale.ROOT)).replaceAll(" "))
         .results()
         .map(word -> word.group().replaceFirst("_b\\d+$", ""))
+        .map(word -> word.equals("distinctrow") ? "distinct" : word) // as in MySQL's digests
         .collect(Collectors.joining(" ", " ", " "));
   }
 
