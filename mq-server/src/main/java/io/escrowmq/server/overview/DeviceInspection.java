@@ -48,7 +48,7 @@ record DeviceInspection(BrokerServices broker, BrokerInspection inspection) {
               null,
               "Devices receive only part of topic "
                   + subject
-                  + ": delete the topic on all brokers except the first",
+                  + ": resend its messages to the first broker, and then delete the topic on the others",
               DetailsLink.topic(subject));
       case LIMIT_NEAR -> limitNear(it.user(), subject, it.count());
     }
