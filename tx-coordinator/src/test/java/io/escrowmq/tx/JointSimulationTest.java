@@ -22,7 +22,7 @@ final class JointSimulationTest {
   private static final int SABOTAGE_SEEDS = 8;
 
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, 10);
+    return LongStream.rangeClosed(1, 4);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * -Descrowmq.seeds=100000} runs more seeds.
  */
 final class SagaSimulationTest {
-  private static final int SEEDS = Integer.getInteger("escrowmq.seeds", 600);
+  private static final int SEEDS =
+      Integer.getInteger("escrowmq.seeds", Boolean.getBoolean("escrowmq.campaign") ? 600 : 200);
 
   private Connection database;
 

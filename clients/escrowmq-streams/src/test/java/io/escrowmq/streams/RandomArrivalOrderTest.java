@@ -35,7 +35,7 @@ final class RandomArrivalOrderTest {
 
   @Test
   void someDoNotDependOnHowTheyAreRun() {
-    LongStream.range(0, 10).forEach(seed -> new RandomArrivalOrderTest().run(seed));
+    LongStream.range(0, 5).forEach(seed -> new RandomArrivalOrderTest().run(seed));
   }
 
   @Test

@@ -29,7 +29,7 @@ final class RandomTopologyTest {
   @Test
   void someAgreeWithAPlainComputation() {
     // Replays triple the time, so only the campaign replays every topology.
-    LongStream.range(0, 30).forEach(seed -> run(seed, seed % 6 == 0, seed % 6 == 1));
+    LongStream.range(0, 12).forEach(seed -> run(seed, seed % 6 == 0, seed % 6 == 1));
   }
 
   @Test

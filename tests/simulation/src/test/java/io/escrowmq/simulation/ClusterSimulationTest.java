@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Runs fixed seeds on clusters. {@code ./mq test --simulate --clusters} runs new ones. */
 class ClusterSimulationTest {
   /** Cheap seeds that together cover all kinds of steps. */
-  private static final List<Integer> SEEDS = List.of(9, 10, 14, 16);
+  private static final List<Integer> SEEDS = List.of(5, 9, 10, 14, 16, 292);
 
   private static final int MAX_SEED = 50;
 

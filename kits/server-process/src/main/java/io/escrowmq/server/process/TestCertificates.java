@@ -90,7 +90,7 @@ public final class TestCertificates {
   }
 
   private Path keyStore() {
-    return folder.resolve("keys.p12");
+    return folder.resolve("keys.jks");
   }
 
   /** Replaces the file by a move, so that a server reads either the old or the new content. */
@@ -110,6 +110,8 @@ public final class TestCertificates {
     command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
     command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-alias", alias, "-dname", subject));
+    // A PKCS #12 store derives a key in 10,000 iterations at each access.
+    command.addAll(List.of("-storetype", "JKS", "-keypass", PASSWORD));
     command.addAll(List.of(options));
     command.addAll(List.of("-keystore", keyStore().toString(), "-storepass", PASSWORD));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

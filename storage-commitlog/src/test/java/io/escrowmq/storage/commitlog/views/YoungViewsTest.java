@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,8 +65,15 @@ class YoungViewsTest {
     views.close();
   }
 
+  @Tag("campaign")
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @ValueSource(longs = {2, 3})
+  void furtherSeedsFindTheSame(long seed) {
+    whatIsFoundDoesNotDependOnWhereItIs(seed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 4})
   void whatIsFoundDoesNotDependOnWhereItIs(long seed) {
     Random random = new Random(seed);
     for (int step = 0; step < 25; step++) {
