@@ -156,6 +156,13 @@
     <!-- The client. The version of the server for tests is in kits/dev-ignite/server. -->
     <ignite.version>3.1.0</ignite.version>
     <jraft.version>1.4.1</jraft.version>
+    <!-- Later patches of libraries that SOFAJRaft and Calcite bring. -->
+    <hessian.version>3.5.6</hessian.version>
+    <disruptor.version>3.3.11</disruptor.version>
+    <dropwizard-metrics.version>4.0.7</dropwizard-metrics.version>
+    <jctools.version>2.1.2</jctools.version>
+    <calcite-jackson.version>2.18.13</calcite-jackson.version>
+    <calcite-codec.version>1.16.1</calcite-codec.version>
 
     <!-- Tests -->
     <junit.version>6.1.3</junit.version>

@@ -34,22 +34,22 @@
       <dependency>
         <groupId>com.alipay.sofa</groupId>
         <artifactId>hessian</artifactId>
-        <version>3.5.6</version>
+        <version>${hessian.version}</version>
       </dependency>
       <dependency>
         <groupId>com.lmax</groupId>
         <artifactId>disruptor</artifactId>
-        <version>3.3.11</version>
+        <version>${disruptor.version}</version>
       </dependency>
       <dependency>
         <groupId>io.dropwizard.metrics</groupId>
         <artifactId>metrics-core</artifactId>
-        <version>4.0.7</version>
+        <version>${dropwizard-metrics.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jctools</groupId>
         <artifactId>jctools-core</artifactId>
-        <version>2.1.2</version>
+        <version>${jctools.version}</version>
       </dependency>
       <!-- Imported before the Spring Boot BOM, which would otherwise determine these versions. -->
       <dependency>

@@ -14,6 +14,32 @@
   <name>EscrowMQ :: storage-raft</name>
   <description>The replicated storage engine: servers agree through Raft on the writes that each applies to its own commitlog.</description>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- The tests use the versions that mq-server ships. -->
+      <dependency>
+        <groupId>com.alipay.sofa</groupId>
+        <artifactId>hessian</artifactId>
+        <version>${hessian.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.lmax</groupId>
+        <artifactId>disruptor</artifactId>
+        <version>${disruptor.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.dropwizard.metrics</groupId>
+        <artifactId>metrics-core</artifactId>
+        <version>${dropwizard-metrics.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jctools</groupId>
+        <artifactId>jctools-core</artifactId>
+        <version>${jctools.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>

@@ -20,12 +20,12 @@
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
-        <version>2.18.13</version>
+        <version>${calcite-jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
-        <version>1.16.1</version>
+        <version>${calcite-codec.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
