@@ -55,6 +55,7 @@ final class HelmChart {
     files.put(
         "alerts.yaml",
         Files.readString(sources.resolve("dist/conf/prometheus/escrowmq-alerts.yaml")));
+    files.put("NOTICE", Files.readString(tree.folder().resolve("NOTICE")));
     return files;
   }
 }

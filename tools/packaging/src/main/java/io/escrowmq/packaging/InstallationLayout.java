@@ -30,8 +30,7 @@ record InstallationLayout(Path folder, SourceTree tree) {
   private static final List<String> PROGRAMS =
       List.of("mq-server", "migration", "storage-check", SourceTree.WORKER);
 
-  private static final List<String> PAGES =
-      List.of("README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE");
+  private static final List<String> PAGES = List.of("README.md", "CHANGELOG.md", "SECURITY.md");
 
   /**
    * Creates the folder from scratch.
@@ -48,6 +47,7 @@ record InstallationLayout(Path folder, SourceTree tree) {
     for (String page : PAGES) {
       Files.copy(tree.folder().resolve(page), target.resolve(page));
     }
+    addNotices(tree, target);
     String programs = copyPrograms(tree, target.resolve("lib"));
     Files.writeString(target.resolve("lib/version"), tree.version() + "\n" + programs + "\n");
     BillOfMaterials billOfMaterials = BillOfMaterials.of(tree, PROGRAMS);
@@ -69,8 +69,16 @@ record InstallationLayout(Path folder, SourceTree tree) {
     BillOfMaterials billOfMaterials = BillOfMaterials.of(tree, List.of(module));
     FileUtils.deleteDirectory(target.toFile());
     copyFolder(tree.target(module).resolve("plugins").resolve(engine), target);
+    addNotices(tree, target);
     billOfMaterials.write(target);
     return new InstallationLayout(target, tree);
+  }
+
+  /** Copies the files that every package must contain into a package's folder. */
+  static void addNotices(SourceTree tree, Path target) throws IOException {
+    for (String file : List.of("LICENSE", "NOTICE")) {
+      Files.write(target.resolve(file), Files.readAllBytes(tree.folder().resolve(file)));
+    }
   }
 
   /** Returns the relative paths of all files in the folder, sorted. */

@@ -91,6 +91,7 @@ public final class Packages implements Callable<Integer> {
         "ignite",
         written.getLast());
     if (libraries != null) {
+      InstallationLayout.addNotices(sources, libraries);
       written.add(dist.resolve(name + "-maven.tar.gz"));
       TarArchive.write(
           new InstallationLayout(libraries, sources), name + "-maven", written.getLast());

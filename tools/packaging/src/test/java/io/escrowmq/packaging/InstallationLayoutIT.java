@@ -80,6 +80,7 @@ final class InstallationLayoutIT {
         download);
     Commands.succeed("tar", "-xzf", download.toString(), "-C", plugins.toString());
 
+    assertThat(plugins.resolve("ignite/NOTICE")).isNotEmptyFile();
     assertThat(mq(Map.of("MQ_PLUGINS", plugins.toString()), "plugin", "list").printed())
         .containsPattern("engine +ignite +.*/ignite/storage-ignite.*[.]jar");
     assertThat(plugins.resolve("ignite/licenses/README.md"))
@@ -140,6 +141,7 @@ final class InstallationLayoutIT {
           });
     }
     assertThat(installationLayout.folder().resolve("licenses/Apache-2.0.txt")).isNotEmptyFile();
+    assertThat(installationLayout.folder().resolve("NOTICE")).isNotEmptyFile();
     assertThat(licences).contains("The ANTLR Project", "BSD-3-Clause.txt");
     assertThat(installationLayout.folder().resolve("licenses/BSD-3-Clause.txt")).isNotEmptyFile();
   }
