@@ -2,7 +2,10 @@ package io.escrowmq.storage.jdbc;
 
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,6 +16,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.UUID;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.apache.commons.compress.compressors.xz.XZCompressorOutputStream;
 
 /**
  * One PostgreSQL for all tests of a JVM, with a schema per store. It runs as root as well, because
@@ -119,10 +126,30 @@ public final class PostgresServer {
     private static final String URL = start();
     private static final Connection ADMINISTRATOR = connect(URL);
 
+    /** {@code MQ_POSTGRES_HOME} names an installation to use instead of the embedded version. */
+    private static EmbeddedPostgres.Builder builder() {
+      String home = System.getenv("MQ_POSTGRES_HOME");
+      EmbeddedPostgres.Builder builder = EmbeddedPostgres.builder();
+      return home == null ? builder : builder.setPgBinaryResolver((_, _) -> linkTo(home));
+    }
+
+    /** The library accepts programs only as an archive, so this one contains a link to them. */
+    private static InputStream linkTo(String home) throws IOException {
+      ByteArrayOutputStream archive = new ByteArrayOutputStream();
+      try (var tar = new TarArchiveOutputStream(new XZCompressorOutputStream(archive))) {
+        TarArchiveEntry link = new TarArchiveEntry("bin", TarConstants.LF_SYMLINK);
+        link.setLinkName(Path.of(home, "bin").toRealPath().toString());
+        link.setModTime(0);
+        tar.putArchiveEntry(link);
+        tar.closeArchiveEntry();
+      }
+      return new ByteArrayInputStream(archive.toByteArray());
+    }
+
     private static String start() {
       try {
         EmbeddedPostgres server =
-            EmbeddedPostgres.builder()
+            builder()
                 .setPGStartupWait(Duration.ofMinutes(1))
                 .setServerConfig("fsync", "on")
                 .setServerConfig("synchronous_commit", "on")

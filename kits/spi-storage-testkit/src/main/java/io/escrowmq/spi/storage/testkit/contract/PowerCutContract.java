@@ -31,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The suite needs Linux, root, loop devices, e2fsprogs and libeatmydata, and fails without them.
  * It is not part of {@link WholeContract} and runs on request ({@code ./mq test --power-cuts}).
  * {@code escrowmq.power.cuts} sets the number of cuts (30 by default). {@code escrowmq.seed}
- * reproduces the batches, but not the moment of the cut.
+ * reproduces the batches, but not the moment of the cut. {@code escrowmq.power.file-system=xfs}
+ * replaces ext4, and needs xfsprogs.
  */
 @Tag("power-cuts")
 public abstract class PowerCutContract {

@@ -31,7 +31,12 @@ import org.awaitility.Awaitility;
  */
 final class PoweredDisk implements AutoCloseable {
 
-  private static final int VOLUME_MB = 384;
+  private static final String FILE_SYSTEM =
+      System.getProperty("escrowmq.power.file-system", "ext4");
+
+  /** The log of XFS takes 64 MB. */
+  private static final int VOLUME_MB = FILE_SYSTEM.equals("xfs") ? 448 : 384;
+
   private static final int SHELL_MB = VOLUME_MB + 40;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -171,7 +176,14 @@ final class PoweredDisk implements AutoCloseable {
   }
 
   private void formatVolume() throws IOException {
-    run("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "nodiscard", volume().toString());
+    switch (FILE_SYSTEM) {
+      case "ext4" ->
+          run("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "nodiscard", volume().toString());
+      case "xfs" -> run("mkfs.xfs", "-q", "-f", "-K", volume().toString());
+      default ->
+          throw new IOException(
+              "escrowmq.power.file-system is " + FILE_SYSTEM + "; choose ext4 or xfs");
+    }
     SystemCalls.syncFileSystem(shell);
   }
 
@@ -180,7 +192,7 @@ final class PoweredDisk implements AutoCloseable {
   }
 
   private void mountVolume() throws IOException {
-    run("mount", "-t", "ext4", "-o", "loop", volume().toString(), root.toString());
+    run("mount", "-t", FILE_SYSTEM, "-o", "loop", volume().toString(), root.toString());
   }
 
   private void unmount() {
