@@ -1,4 +1,4 @@
-# ./mq release. Sourced by the source tree's command, whose functions and variables it uses.
+# ./mq release. Sourced by the source tree's command, whose functions and variables it uses, as it does those of parts.sh.
 # The release is built in a clone, so that it contains nothing of earlier builds, and a failure leaves the source tree unchanged.
 
 COMPATIBILITY=tests/compatibility-tests
@@ -7,22 +7,57 @@ check_release() {
   number='(0|[1-9][0-9]*)'
   [ "$(printf '%s\n' "$1" | grep -Ecvx "$number\\.$number\\.$number")" = 0 ] ||
     die "release: '$1' is not a version; write three numbers, such as 1.2.0"
-  [ "$(printf '%s\n' "$1" "$VERSION" | sort -t . -k 1,1n -k 2,2n -k 3,3n | tail -1)" = "$1" ] ||
+  [ "$(printf '%s\n' "$1" "${VERSION%-SNAPSHOT}" | sort -t . -k 1,1n -k 2,2n -k 3,3n | tail -1)" = "$1" ] ||
     die "release: $1 is lower than $VERSION, the version of this tree; choose a higher version, or check out that release"
   changes=$(git -C "$ROOT" status --porcelain) || die "release: $ROOT is not a Git working tree; run the command in a clone"
   [ -z "$changes" ] || die "release: the tree has uncommitted changes; commit or remove them:
 $changes"
   grep -q "^## $1 (" "$ROOT/CHANGELOG.md" || die "release: CHANGELOG.md has no heading '## $1 (DATE)'; add the section and commit it"
-  $recorded || { command -v faketime && command -v mariadb-dump && has_mariadb && ls /usr/lib/postgresql/*/bin/pg_ctl; } >/dev/null 2>&1 ||
+  tagged=$(git -C "$ROOT" rev-parse -q --verify "refs/tags/v$1^{commit}")
+  if $recorded; then
+    [ "$tagged" = "$(git -C "$ROOT" rev-parse HEAD)" ] ||
+      die "release: $1 is already released, and this commit lacks the tag v$1; check out that release, or choose a higher version"
+  else
+    [ -z "$tagged" ] || die "release: the tag v$1 exists; choose a higher version, or delete the tag if it was never published"
+    check_parts
+    check_recording
+  fi
+}
+
+check_parts() {
+  ! open_parts | grep . >&2 ||
+    die "release: these parts have failed or have not run; run them with $MQ_COMMAND test --parts run, and commit $RESULTS"
+  exceptions=$(list_parts | awk '$2 == "skipped" || /\(earlier commit\)| with -/')
+  [ -z "$exceptions" ] || printf '%s\n' "these parts were skipped, or ran on an earlier commit or with further options:" "$exceptions" >&2
+}
+
+check_recording() {
+  git -C "$ROOT" var GIT_COMMITTER_IDENT >/dev/null || die "release: Git cannot commit; set user.name and user.email"
+  { command -v faketime && command -v mariadb-dump && has_mariadb && ls /usr/lib/postgresql/*/bin/pg_ctl; } >/dev/null 2>&1 ||
     die "release: recording the stores needs Debian or Ubuntu with these packages: apt-get install faketime postgresql mariadb-server"
 }
 
-# Writes the release's version into the poms, and into the manual's dependencies, file names and sample output.
+# replace_version OLD NEW PATHS...: replaces the project's own version in dependencies, file names and sample output.
+replace_version() {
+  old=$(echo "$1" | sed 's/\./\\./g') new=$2; shift 2
+  git grep -l "$old" -- "$@" | xargs sed -E -i \
+    -e "/<groupId>io\\.escrowmq</,/<version>|<\\/dependency>/s/<version>$old</<version>$new</" \
+    -e "s/(escrowmq[-_:]|escrowmq-[a-z0-9-]+:|escrowmq\\.version>|version=|\"version\":\")$old/\\1$new/g"
+}
+
+# Between releases, the poms have a snapshot version, and the manual names the latest release.
 set_version() {
-  old=$(echo "$VERSION" | sed 's/\./\\./g')
-  git grep -lF "$VERSION" -- '*pom.xml' README.md 'docs/*.md' ':!docs/operating/upgrading.md' | xargs sed -E -i \
-    -e "/<groupId>io\\.escrowmq</,/<version>|<\\/dependency>/s/<version>$old</<version>$release</" \
-    -e "s/(escrowmq[-_:]|escrowmq-[a-z0-9-]+:|escrowmq\\.version>|version=|\"version\":\")$old/\\1$release/g"
+  replace_version "$VERSION" "$release" '*pom.xml' &&
+    replace_version "$(released_versions | tail -1)" "$release" README.md 'docs/*.md' ':!docs/operating/upgrading.md'
+}
+
+# Commits and tags the release. The next commit has another version, and no records, so that the next release runs all parts again.
+commit_release() {
+  next=${release%.*}.$((${release##*.} + 1))-SNAPSHOT
+  git commit -q -m "release: $release" -m "Sets the version, and records the baselines." &&
+    git tag -a -m "EscrowMQ $release" "v$release" &&
+    replace_version "$release" "$next" '*pom.xml' && : >"$RESULTS" &&
+    git commit -q -a -m "release: continue as $next" -m "Only the commit with the tag v$release has that version."
 }
 
 # Builds everything, deploys the libraries into a folder, and records missing baselines except the stores.
@@ -79,7 +114,7 @@ release() {
   api=$COMPATIBILITY/src/test/resources/api/$release
   if [ -e "$ROOT/$api" ]; then recorded=true; else recorded=false; fi
   check_release "$release"
-  ! $recorded || echo "the baselines of $release are already recorded; only its files are built, from the current commit" >&2
+  ! $recorded || echo "the baselines of $release are already recorded; only its files are built" >&2
   find_java javac
   tree=$ROOT
   ROOT=$tree/target/release/$release-$(git -C "$tree" rev-parse --short HEAD)
@@ -90,11 +125,15 @@ release() {
   step "building" build_release
   step "writing the packages" write_packages "$@"
   $recorded || step "recording the stores" write_stores
+  [ "$(git -C "$tree" rev-parse HEAD)$(git -C "$tree" status --porcelain)" = "$(git rev-parse HEAD)" ] ||
+    die "release: the source tree has changed during the build; undo or commit the change, and repeat the command"
   rm -rf "$tree/target/dist" && cp -R target/dist "$tree/target/dist" || die "release: cannot copy the packages from $ROOT"
-  $recorded || { git add -A && git diff-index --cached --binary HEAD | git -C "$tree" apply --whitespace=nowarn; } ||
+  $recorded || { git add -A && git diff-index --cached --binary HEAD | git -C "$tree" apply --index --whitespace=nowarn; } ||
     die "release: cannot copy the version and the baselines from $ROOT"
-  cd "$tree" && rm -rf target/release
+  cd "$tree" || exit 1
+  $recorded || commit_release || die "release: Git could not commit or tag; reset the tree to ${ROOT##*-}, delete a tag v$release, and repeat the command"
+  rm -rf target/release
   ls -1 "$tree"/target/dist/*
   echo "EscrowMQ $release is built, and nothing is published."
-  $recorded || echo "Commit the changed files: they contain its version and its baselines."
+  $recorded || echo "Its commit has the tag v$release, and the tree continues as $next. Push both without a rebase: git push --follow-tags"
 }

@@ -41,6 +41,9 @@ final class ApplicationSwitchoverIT {
   @Test
   void onPostgres() throws Throwable {
     Optional<Path> programs = ReplicatedPostgres.programs();
+    if (programs.isEmpty()) {
+      System.out.println("left out: ApplicationSwitchoverIT needs Debian's package postgresql");
+    }
     Assumptions.assumeTrue(programs.isPresent(), "needs PostgreSQL's own programs");
     try (ReplicatedPostgres database = new ReplicatedPostgres(programs.get())) {
       Supplier<String> url = () -> database.url() + "&targetServerType=primary";

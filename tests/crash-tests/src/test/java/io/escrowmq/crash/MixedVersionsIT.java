@@ -166,6 +166,6 @@ final class MixedVersionsIT {
       System.out.println("left out: MixedVersionsIT needs -D" + property);
     }
     assumeTrue(!jar.isEmpty(), "it needs the server of an earlier release");
-    return Path.of(jar);
+    return Path.of(jar).toAbsolutePath();
   }
 }

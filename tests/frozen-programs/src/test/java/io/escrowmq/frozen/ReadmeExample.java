@@ -16,9 +16,13 @@ final class ReadmeExample {
   /** Returns the application's folder. Only the server's address differs from the README. */
   static Path write(String nameServer) throws IOException {
     String page = Files.readString(Build.CURRENT.tree().resolve("README.md"));
-    String version =
-        find(Files.readString(Build.CURRENT.tree().resolve("pom.xml")), "\n  <version>(.*?)<");
-    assertThat(page).contains("`io.escrowmq:escrowmq-spring-boot-starter:" + version + "`");
+    String version = find(page, "`io.escrowmq:escrowmq-spring-boot-starter:(.*?)`");
+    assertThat(
+            Build.CURRENT
+                .tree()
+                .resolve("tests/compatibility-tests/src/test/resources/api", version))
+        .as("the README names a release, whose version ./mq install provides")
+        .isDirectory();
     String settings = find(page, "```properties\n(.*?)```");
     assertThat(settings).contains("transactions=outbox", "127.0.0.1:9876");
 

@@ -37,16 +37,27 @@ final class ReleaseCommandIT {
   @BeforeEach
   void createTree() throws Exception {
     for (String script :
-        List.of("mq", "tools/packaging/release.sh", "tools/packaging/src/main/dist/lib/mq.sh")) {
+        List.of(
+            "mq",
+            ".gitignore",
+            "tests/parts/parts.sh",
+            "tools/packaging/release.sh",
+            "tools/packaging/src/main/dist/lib/mq.sh")) {
       write(script, Files.readString(Commands.tree().resolve(script)));
     }
     write("pom.xml", POM.formatted("1.9.0"));
     write("docs/installing.md", "escrowmq-1.9.0.tar.gz, since 1.9.0\n");
-    write("CHANGELOG.md", "## 1.9.0 (2027-01-01)\n");
+    write("CHANGELOG.md", "## 2.0.1 (soon)\n## 2.0.0 (soon)\n## 1.9.0 (2027-01-01)\n");
     write("tests/compatibility-tests/src/test/resources/api/1.9.0/spi-storage.zip", "");
+    write("tests/compatibility-tests/src/test/resources/api/1.0.0/spi-storage.zip", "");
+    write("tests/parts/parts.txt", "kills 5 integration rest\ncuts 5 xfs rest\n");
+    write("tests/parts/results.tsv", "");
     shell(
-        "git init -q && git add -A && git -c user.name=test -c user.email=test@example.org"
-            + " -c commit.gpgsign=false commit -q -m test");
+        """
+        git init -q && git config user.name test && git config user.email test@example.org &&
+        git config commit.gpgsign false && git config tag.gpgsign false &&
+        git add -A && git commit -q -m test
+        """);
   }
 
   @Test
@@ -60,14 +71,9 @@ final class ReleaseCommandIT {
 
   @Test
   void buildsARecordedVersionWithoutRecordingItAgain() throws Exception {
-    shell(
-        """
-        ROOT=$PWD VERSION=1.9.0; . tools/packaging/release.sh
-        die() { echo "$*"; exit 1; }; find_java() { :; }; projects() { echo "$1"; }
-        maven() { mkdir -p target/libraries/io/escrowmq; echo "$*" >target/arguments; }
-        write_packages() { mkdir target/dist; cp target/arguments target/dist; }
-        release 1.9.0 && git diff --exit-code
-        """);
+    assertThat(refusal("1.9.0")).contains("lacks the tag v1.9.0");
+    shell("git tag v1.9.0");
+    release("1.9.0");
     assertThat(tree.resolve("target/dist/arguments"))
         .content()
         .contains("javadoc")
@@ -81,10 +87,26 @@ final class ReleaseCommandIT {
   }
 
   @Test
-  void setsOnlyTheProjectsOwnVersion() throws Exception {
-    shell("VERSION=1.9.0 release=2.0.0; . tools/packaging/release.sh; set_version");
-    assertThat(tree.resolve("pom.xml")).hasContent(POM.formatted("2.0.0"));
+  void refusesWhileAPartHasFailedOrHasNotRun() throws Exception {
+    assertThat(refusal("2.0.0")).containsPattern("kills +not-run");
+    record("failed");
+    assertThat(refusal("2.0.0")).containsPattern("kills +failed").doesNotContain("cuts");
+  }
+
+  @Test
+  void onlyTheTaggedCommitHasTheVersion() throws Exception {
+    record("passed");
+    assertThat(release("2.0.0")).containsPattern("kills .*earlier commit").contains("no XFS");
+
+    assertThat(shell("git show v2.0.0:pom.xml")).isEqualTo(POM.formatted("2.0.0"));
+    assertThat(shell("sh mq version")).isEqualTo("EscrowMQ 2.0.1-SNAPSHOT\n");
     assertThat(tree.resolve("docs/installing.md")).hasContent("escrowmq-2.0.0.tar.gz, since 1.9.0");
+    assertThat(refusal("2.0.1")).contains("not-run");
+
+    record("passed");
+    release("2.0.1");
+    assertThat(shell("git show v2.0.1:pom.xml")).isEqualTo(POM.formatted("2.0.1"));
+    assertThat(tree.resolve("docs/installing.md")).hasContent("escrowmq-2.0.1.tar.gz, since 1.9.0");
   }
 
   @Test
@@ -107,6 +129,8 @@ final class ReleaseCommandIT {
 
     assertThat(run.code()).as(run.printed()).isZero();
     assertThat(tree.resolve(legacy + ".jar")).hasContent("new code");
+    assertThat(tree.resolve(installed.replace("1.9.0", "1.0.0") + ".pom"))
+        .hasContent(POM.formatted("1.0.0"));
     assertThat(tree.resolve(legacy + ".pom")).hasContent(POM.formatted("0.1.0-SNAPSHOT"));
 
     Files.writeString(maven, "#!/bin/sh\n");
@@ -115,15 +139,36 @@ final class ReleaseCommandIT {
     assertThat(quiet.printed()).contains("0.1.0-SNAPSHOT is not", "without Maven's -q");
   }
 
+  /** Runs the command with stand-ins for the steps that build. */
+  private String release(String version) throws Exception {
+    return shell(
+        """
+        sh -c '. ./mq; . tests/parts/parts.sh; . tools/packaging/release.sh
+        find_java() { :; }; check_recording() { :; }
+        maven() { mkdir -p target/libraries/io/escrowmq; echo "$*" >target/arguments; }
+        write_packages() { mkdir target/dist; cp target/arguments target/dist; }
+        write_stores() { mkdir "$api"; touch "$api/spi-storage.zip"; }
+        release "$1"' ./mq version %s && git diff --exit-code HEAD
+        """
+            .formatted(version));
+  }
+
+  private void record(String kills) throws Exception {
+    write(
+        "tests/parts/results.tsv",
+        "2027-01-01T00:00:00Z\tkills\t" + kills + "\t0123456789\t5:00\t\n");
+    shell("sh mq test --parts skip cuts 'no XFS' && git commit -q -a -m records");
+  }
+
   private String refusal(String version) throws Exception {
     Run run = Commands.run(Map.of(), "sh", tree.resolve("mq").toString(), "release", version);
     assertThat(run.code()).isOne();
-    assertThat(tree.resolve("target")).doesNotExist();
+    assertThat(tree.resolve("target/release")).doesNotExist();
     return run.printed();
   }
 
-  private void shell(String script) throws Exception {
-    Commands.succeed("sh", "-c", "cd \"$0\" || exit; " + script, tree.toString());
+  private String shell(String script) throws Exception {
+    return Commands.succeed("sh", "-c", "cd \"$0\" || exit; " + script, tree.toString());
   }
 
   private Path write(String name, String text) throws IOException {

@@ -49,9 +49,11 @@ final class TutorialIT {
   @Test
   void everyPaymentArrivesOnceAfterTheKill() throws Exception {
     SourceTree tree = SourceTree.at(Commands.tree());
-    assumeTrue(
-        Files.exists(tree.target("mq-server").resolve("bom.json")),
-        "the archive needs a build without Maven's offline mode");
+    boolean listed = Files.exists(tree.target("mq-server").resolve("bom.json"));
+    if (!listed) {
+      System.out.println("left out: TutorialIT needs a build without Maven's offline mode");
+    }
+    assumeTrue(listed, "the archive needs a build without Maven's offline mode");
     String page = isolate(Files.readString(tree.folder().resolve("docs/tutorial.md")));
     writeArchives(tree, VERSION.matcher(page).results().findFirst().orElseThrow().group(1));
     for (MatchResult file : FILE.matcher(page).results().toList()) {

@@ -1,0 +1,10 @@
+name: Prepare
+description: Provides the JDK and micromamba, which the scripts in .ci need.
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-java@v4
+      with:
+        distribution: temurin
+        java-version: 25
+    - uses: mamba-org/setup-micromamba@v2

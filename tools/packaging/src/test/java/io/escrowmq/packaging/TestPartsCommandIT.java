@@ -1,0 +1,102 @@
+package io.escrowmq.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.packaging.Commands.Run;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests {@code ./mq test --parts} in a small tree, with a script in place of Maven. */
+final class TestPartsCommandIT {
+  @TempDir private Path tree;
+
+  @BeforeEach
+  void createTree() throws Exception {
+    shell(
+        0,
+        """
+        (cd "$SOURCES" && cp --parents mq .gitignore tests/parts/parts.sh \\
+          tools/packaging/src/main/dist/lib/mq.sh "$HOME")
+        mkdir -p bin target/kept-checks/io/escrowmq/kept kits/kept-checks/src/main/java/io/escrowmq/kept m/src/test
+        touch -t 202001010000 kits/kept-checks/src/main/java/io/escrowmq/kept/KeptChecks.java
+        touch pom.xml tests/parts/results.tsv m/src/test/SlowIT.java target/kept-checks/io/escrowmq/kept/KeptChecks.class
+        cat >bin/mvn <<'END'
+        #!/bin/sh
+        echo "$*" >>target/calls
+        echo "[INFO] Tests run: ${TESTS:-3}, Failures: ${FAILURES:-0}, Errors: 0, Skipped: 0"
+        echo "${OUTPUT:-}"
+        END
+        echo '#!/bin/sh' >bin/sleep
+        chmod +x bin/*
+        cat >tests/parts/parts.txt <<'END'
+        method*2 5 integration SlowIT#long* -Drounds=50
+        class    5 integration SlowIT
+        module   5 integration :m
+        others   5 integration rest
+        END
+        git init -q && git config user.name test && git config user.email test@example.org
+        git add -A && git commit -qm test
+        """);
+  }
+
+  @Test
+  void resumesWithOneBuildAndSelectsEachTestOnce() throws Exception {
+    shell(0, "sh mq test --parts run class && git commit -qam records");
+    assertThat(shell(0, "sh mq test --parts")).contains("4 not run (about 20 minutes)");
+
+    assertThat(shell(0, "sh mq test --parts run")).contains("5 passed, 0 failed, 0 skipped");
+
+    assertThat(Files.readAllLines(tree.resolve("target/calls")))
+        .zipSatisfy(
+            List.of(
+                "-DskipTests install$",
+                "-pl m .*it.test=SlowIT,!SlowIT#long\\*$",
+                "-pl m .*it.test=SlowIT#long\\* -Drounds=50$",
+                "-pl m .*it.test=SlowIT#long\\* -Drounds=50$",
+                "-pl :m .*failsafe.excludesFile",
+                "-pl !:m .*failsafe.excludesFile"),
+            (call, pattern) -> assertThat(call).containsPattern(pattern));
+    assertThat(tree.resolve("target/parts/excluded")).hasContent("**/SlowIT.java");
+    assertThat(shell(0, "sh mq test --parts")).doesNotContain("earlier");
+    assertThat(shell(0, "echo >pom.xml && git commit -qam change && sh mq test --parts"))
+        .contains("(earlier commit)");
+  }
+
+  @Test
+  void aFailureAMissingProgramOrAnEmptySelectionFailsThePart() throws Exception {
+    shell(1, "FAILURES=1 sh mq test --parts run class");
+    shell(1, "OUTPUT='left out: SlowIT needs weed' sh mq test --parts run module");
+    shell(1, "TESTS=0 sh mq test --parts run method-1");
+    assertThat(shell(1, "sh mq test --parts run")).contains("2 passed, 3 failed", "needs weed");
+
+    shell(0, "sh mq test --parts run class && sh mq test --parts skip module 'no weed here'");
+
+    assertThat(shell(0, "sh mq test --parts"))
+        .contains("no weed here (failed on ", "3 passed, 1 failed, 1 skipped");
+  }
+
+  @Test
+  void refusesWrongInputWithoutARecord() throws Exception {
+    assertThat(shell(1, "sh mq test --parts run typo class")).contains("no part or tier 'typo'");
+    assertThat(shell(1, "sh mq test --parts skip class ' '")).contains("skip NAME REASON");
+    assertThat(shell(1, "touch New.java; sh mq test --parts run")).contains("New.java");
+    assertThat(tree.resolve("tests/parts/results.tsv")).isEmptyFile();
+  }
+
+  private String shell(int exitCode, String script) throws Exception {
+    Map<String, String> variables =
+        Map.of(
+            "HOME", tree.toString(),
+            "SOURCES", Commands.tree().toString(),
+            "MQ_JAVA_HOME", System.getProperty("java.home"),
+            "PATH", tree + "/bin:" + System.getenv("PATH"));
+    Run run = Commands.run(variables, "sh", "-ec", "cd; " + script);
+    assertThat(run.code()).as(run.printed()).isEqualTo(exitCode);
+    return run.printed();
+  }
+}
