@@ -32,7 +32,7 @@ class TransferCostIT {
     assertThat(measure(BenchmarkDatabase.postgres()))
         .containsEntry("local", new Counts(8, 6, 2))
         .containsEntry("outbox", new Counts(19, 10, 3))
-        .containsEntry("half", new Counts(12, 9, 2));
+        .containsEntry("half", new Counts(12, 8, 2));
   }
 
   @Test

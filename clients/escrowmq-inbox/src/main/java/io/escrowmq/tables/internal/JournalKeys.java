@@ -1,5 +1,6 @@
 package io.escrowmq.tables.internal;
 
+import org.jspecify.annotations.Nullable;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -44,6 +45,11 @@ public final class JournalKeys {
   private final AtomicLong counter =
       new AtomicLong(HexFormat.fromHexDigitsToLong(JournalRandomness.name()));
 
+  /** Saves two hashes for each key. */
+  private volatile @Nullable Origin lastOrigin;
+
+  private record Origin(String location, DatabaseLogin login, String digits) {}
+
   /**
    * The prefix covers the servers, because only the cluster that holds a transaction can tell the
    * cleaner that its row is obsolete. One group uses two clusters during a migration.
@@ -74,11 +80,18 @@ public final class JournalKeys {
   public String next(
       String journalId, String location, DatabaseLogin login, long timeMs, boolean covered) {
     String unique = instance + HEX.toHexDigits(counter.incrementAndGet(), 6);
-    String origin =
-        (covered ? coveredMark : mark)
-            + digest(location, login.route())
-            + digest(location, login.instance());
+    String origin = (covered ? coveredMark : mark) + originDigits(location, login);
     return boundAt(timeMs) + "-" + journalId + "-" + unique + origin;
+  }
+
+  private String originDigits(String location, DatabaseLogin login) {
+    Origin origin = lastOrigin;
+    if (origin == null || !origin.location().equals(location) || !origin.login().equals(login)) {
+      String digits = digest(location, login.route()) + digest(location, login.instance());
+      origin = new Origin(location, login, digits);
+      lastOrigin = origin;
+    }
+    return origin.digits();
   }
 
   /**

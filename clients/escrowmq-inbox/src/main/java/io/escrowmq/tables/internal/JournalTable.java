@@ -1,5 +1,8 @@
 package io.escrowmq.tables.internal;
 
+import org.jspecify.annotations.Nullable;
+import java.sql.PreparedStatement;
+import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.TableSchema;
@@ -148,15 +151,21 @@ public final class JournalTable {
         : dialect.tryInsert(connection, insert + "values (?, 'C')", key);
   }
 
-  /** Writes the row {@code 'C'} in one round trip, if the table has the expected location. */
-  public Insertion insert(String key, String location) throws SQLException {
+  /**
+   * Writes the row {@code 'C'} in one round trip, if the table has the expected location.
+   *
+   * @param mark set in the same round trip
+   */
+  public Insertion insert(String key, String location, @Nullable PostgresTransactionMark mark)
+      throws SQLException {
     String actual = locator.locationSql(dialect);
     if (dialect == Dialect.POSTGRESQL) {
       String row =
           "select ?, 'C' where "
               + actual
               + " = ? returning current_setting('transaction_isolation')";
-      return sql.text(insert + row, key, location)
+      String request = mark == null ? insert + row : mark.appendTo(insert + row);
+      return sql.run(request, JournalTable::firstText, key, location)
           .map(it -> it.equals("serializable") ? Insertion.WRITTEN_SERIALIZABLE : Insertion.WRITTEN)
           .orElse(Insertion.OTHER_LOCATION);
     }
@@ -166,6 +175,11 @@ public final class JournalTable {
             ? sql.update(insert + row, key, location) > 0
             : location().equals(location) && sql.update(insert + "values (?, 'C')", key) > 0;
     return written ? Insertion.WRITTEN : Insertion.OTHER_LOCATION;
+  }
+
+  private static Optional<String> firstText(PreparedStatement request) throws SQLException {
+    request.execute();
+    return Sql.rows(request.getResultSet(), row -> row.getString(1)).stream().findFirst();
   }
 
   /** Returns the keys for which the connection sees a row {@code 'C'}. */

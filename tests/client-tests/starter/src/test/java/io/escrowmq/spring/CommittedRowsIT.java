@@ -161,6 +161,28 @@ class CommittedRowsIT {
     assertThatThrownBy(() -> bank.sql.execute("select 1 / 0")).hasMessageContaining("zero");
   }
 
+  @Test
+  void aSingleHalfMessageNeedsNoQueryUnlessItsRowIsUndone() {
+    try (SendingApplication bank = new SendingApplication(running, TransactionMode.HALF, database)) {
+      bank.commit(() -> {
+        bank.send("kept");
+        // This role may not read the journal.
+        bank.sql.execute("set local role pg_monitor");
+      });
+      bank.commit(() -> sendAndUndo(bank));
+      bank.commit(() -> {
+        bank.send("first of two");
+        sendAndUndo(bank);
+      });
+      bank.commit(() -> {
+        bank.send("rolled back by hand");
+        bank.sql.execute("rollback and chain");
+      });
+
+      assertThat(bank.delivered()).containsExactly("kept", "first of two");
+    }
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"OUTBOX", "HALF", "ENQUEUE"})
   void aJpaCommitThatThrowsAfterCommittingKeepsItsMessages(TransactionMode mode) {

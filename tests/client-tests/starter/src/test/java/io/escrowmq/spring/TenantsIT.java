@@ -127,6 +127,7 @@ class TenantsIT {
       assertThatThrownBy(() ->
               bank.commit(() -> {
                 bank.send("hidden row");
+                bank.send("second hidden row");
                 bank.sql.execute(useSouth);
               }))
           .hasMessageContaining("changed its schema");

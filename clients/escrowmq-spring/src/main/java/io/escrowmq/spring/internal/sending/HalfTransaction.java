@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.sending;
 
+import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Transaction;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *       EarlyHold} under its key.
  *   <li>Before the commit, one query finds the rows that have survived savepoints. Their messages
  *       are held under the key of the first surviving row. So a key is committed only together with
- *       the rows of all its messages, and a check-back needs no more than that key's row.
+ *       the rows of all its messages, and a check-back needs no more than that key's row. For a single row, a {@link PostgresTransactionMark} usually replaces the query.
  *   <li>After the commit has begun, only the journal decides a rollback.
  * </ol>
  */
@@ -58,7 +59,8 @@ final class HalfTransaction implements CommitPath.Participant {
       MessageDraft message,
       Identity journal,
       Connection connection,
-      Insertion insertion) {}
+      Insertion insertion,
+      @Nullable PostgresTransactionMark mark) {}
 
   /**
    * A transaction of the broker.
@@ -103,9 +105,12 @@ final class HalfTransaction implements CommitPath.Participant {
         abandonEarlyHold();
         early = producer.holdEarly(key, message.outgoing());
       }
-      Insertion insertion = table.insert(key, journal.location());
+      // A mark belongs to a physical connection, which JTA may release before the commit.
+      PostgresTransactionMark mark =
+          holdEarly && !isGlobal() ? PostgresTransactionMark.create(connection).orElse(null) : null;
+      Insertion insertion = table.insert(key, journal.location(), mark);
       if (insertion != Insertion.OTHER_LOCATION) {
-        last = new Row(key, message, journal, connection, insertion);
+        last = new Row(key, message, journal, connection, insertion, mark);
         return last;
       }
     }
@@ -143,11 +148,16 @@ final class HalfTransaction implements CommitPath.Participant {
   private int holdSurvivors(Connection connection, List<Row> rows) throws SQLException {
     // During the commit, each row is held right after it is written.
     List<Row> survivors =
-        prepared ? rows : survivors(new JournalTable(database.schema(), connection), rows);
+        prepared || isMarkedIntact(rows) ? rows : survivors(new JournalTable(database.schema(), connection), rows);
     for (int from = 0; from < survivors.size(); from += MAX_MESSAGES) {
       hold(connection, survivors.subList(from, Math.min(from + MAX_MESSAGES, survivors.size())));
     }
     return survivors.size();
+  }
+
+  private static boolean isMarkedIntact(List<Row> rows) throws SQLException {
+    PostgresTransactionMark mark = rows.get(0).mark();
+    return rows.size() == 1 && mark != null && mark.isIntact();
   }
 
   private static List<Row> survivors(JournalTable table, List<Row> rows) throws SQLException {

@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.sending;
 
+import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.sending.JournalDirectory.Identity;
 import io.escrowmq.tables.internal.JournalKeys;
@@ -63,7 +64,8 @@ final class JournalRegistrar {
    * @throws IllegalStateException if the journal belongs to another cluster
    */
   String newKey(Identity journal, JournalTable table, long nowMs) throws SQLException {
-    Target target = new Target(journal, table.login().route());
+    DatabaseLogin login = table.login();
+    Target target = new Target(journal, login.route());
     // Cached test contexts share a journal, and each has its own server.
     if (!self.isTest()
         && !accepted.contains(target)
@@ -73,7 +75,7 @@ final class JournalRegistrar {
     }
     SenderMark mark = marks.get(target);
     return keys.next(
-        journal.id(), journal.location(), table.login(), nowMs, mark != null && mark.covers(nowMs));
+        journal.id(), journal.location(), login, nowMs, mark != null && mark.covers(nowMs));
   }
 
   /** Returns false while no broker answers; the hold of the message then fails by itself. */
