@@ -47,6 +47,8 @@ record PostgresDriver() implements DatabaseDriver {
     if (role.equals(ConnectionFactory.WRITER)) {
       // Bounds the database's memory for plans: each entry has all statements of a group.
       properties.setProperty("preparedStatementCacheQueries", "64");
+      // With the default of 8 KiB, the database wakes up many times for one group.
+      properties.setProperty("maxSendBufferSize", "262144");
     }
     return properties;
   }
