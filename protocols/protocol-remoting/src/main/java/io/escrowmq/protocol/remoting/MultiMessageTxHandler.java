@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.remoting;
 
+import java.util.regex.Pattern;
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Send;
@@ -45,6 +46,7 @@ final class MultiMessageTxHandler {
 
   private static final int MAX_QUOTED_LENGTH = 100;
   private static final String ALL = "all";
+  private static final Pattern SEQUENCE_NUMBER = Pattern.compile("[0-9]{1,6}");
 
   private final BrokerServices services;
   private final Routes routes;
@@ -230,7 +232,7 @@ final class MultiMessageTxHandler {
   }
 
   private static int number(String text, String digits) {
-    if (!digits.matches("[0-9]{1,6}") || Integer.parseInt(digits) > MAX_SEQUENCE_NUMBER) {
+    if (!SEQUENCE_NUMBER.matcher(digits).matches() || Integer.parseInt(digits) > MAX_SEQUENCE_NUMBER) {
       throw malformed(text);
     }
     return Integer.parseInt(digits);
