@@ -254,7 +254,7 @@ public final class InboxWorkload implements Workload {
     table.setOwner(new TableOwner("a", ""));
     table.addMark(new SenderMark("abcdef", 1, 2));
     assertThat(table.marks("abcdef")).hasSize(1);
-    table.insert("key", table.location());
+    table.insert("key", table.location(), null);
     assertThat(table.existing(List.of("key", "other"))).containsExactly("key");
     if (run.vendor().equals("postgresql")) {
       table.existingByInsert(List.of("key"));
