@@ -1,18 +1,18 @@
 package io.escrowmq.tables.internal;
 
-import org.jspecify.annotations.Nullable;
-import java.sql.PreparedStatement;
-import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.TableSchema;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The statements on the table {@code escrow_tx} that one connection reaches. {@code Journal}

@@ -163,7 +163,8 @@ class CommittedRowsIT {
 
   @Test
   void aSingleHalfMessageNeedsNoQueryUnlessItsRowIsUndone() {
-    try (SendingApplication bank = new SendingApplication(running, TransactionMode.HALF, database)) {
+    try (SendingApplication bank =
+        new SendingApplication(running, TransactionMode.HALF, database)) {
       bank.commit(() -> {
         bank.send("kept");
         // This role may not read the journal.

@@ -1,6 +1,5 @@
 package io.escrowmq.spring.internal.sending;
 
-import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Transaction;
@@ -10,6 +9,7 @@ import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.JournalDirectory.Identity;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.internal.JournalTable;
 import io.escrowmq.tables.internal.JournalTable.Insertion;
@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  *       EarlyHold} under its key.
  *   <li>Before the commit, one query finds the rows that have survived savepoints. Their messages
  *       are held under the key of the first surviving row. So a key is committed only together with
- *       the rows of all its messages, and a check-back needs no more than that key's row. For a single row, a {@link PostgresTransactionMark} usually replaces the query.
+ *       the rows of all its messages, and a check-back needs no more than that key's row. For a
+ *       single row, a {@link PostgresTransactionMark} usually replaces the query.
  *   <li>After the commit has begun, only the journal decides a rollback.
  * </ol>
  */
@@ -148,7 +149,9 @@ final class HalfTransaction implements CommitPath.Participant {
   private int holdSurvivors(Connection connection, List<Row> rows) throws SQLException {
     // During the commit, each row is held right after it is written.
     List<Row> survivors =
-        prepared || isMarkedIntact(rows) ? rows : survivors(new JournalTable(database.schema(), connection), rows);
+        prepared || isMarkedIntact(rows)
+            ? rows
+            : survivors(new JournalTable(database.schema(), connection), rows);
     for (int from = 0; from < survivors.size(); from += MAX_MESSAGES) {
       hold(connection, survivors.subList(from, Math.min(from + MAX_MESSAGES, survivors.size())));
     }

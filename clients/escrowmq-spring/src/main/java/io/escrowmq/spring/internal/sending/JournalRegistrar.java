@@ -1,8 +1,8 @@
 package io.escrowmq.spring.internal.sending;
 
-import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.sending.JournalDirectory.Identity;
+import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.JournalTable;
 import io.escrowmq.tables.internal.SenderMark;
