@@ -1,6 +1,5 @@
 package io.escrowmq.protocol.remoting;
 
-import java.util.regex.Pattern;
 import static io.escrowmq.protocol.remoting.wire.JsonWriter.object;
 
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Send;
@@ -27,6 +26,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -232,7 +232,8 @@ final class MultiMessageTxHandler {
   }
 
   private static int number(String text, String digits) {
-    if (!SEQUENCE_NUMBER.matcher(digits).matches() || Integer.parseInt(digits) > MAX_SEQUENCE_NUMBER) {
+    if (!SEQUENCE_NUMBER.matcher(digits).matches()
+        || Integer.parseInt(digits) > MAX_SEQUENCE_NUMBER) {
       throw malformed(text);
     }
     return Integer.parseInt(digits);
