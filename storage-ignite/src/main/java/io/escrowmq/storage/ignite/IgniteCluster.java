@@ -32,7 +32,6 @@ final class IgniteCluster implements AutoCloseable {
   private final ScheduledExecutorService checker =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("ignite-durability-check").factory());
-  private volatile boolean fsync;
   private volatile StorageHealth health = StorageHealth.UP;
 
   private IgniteCluster(IgniteOptions options, Durability durability) {
@@ -56,8 +55,7 @@ final class IgniteCluster implements AutoCloseable {
     PreparedBatch.requireKnown(durability);
     IgniteCluster cluster = new IgniteCluster(options, durability);
     try {
-      cluster.fsync =
-          IgniteFailures.retry(IgniteConnection.START_TIMEOUT, cluster::prepare).fsync();
+      var _ = IgniteFailures.retry(IgniteConnection.START_TIMEOUT, cluster::prepare);
       var _ =
           cluster.checker.scheduleWithFixedDelay(
               cluster::check, CHECK_INTERVAL_SECONDS, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
@@ -106,7 +104,7 @@ final class IgniteCluster implements AutoCloseable {
   private void check() {
     StorageHealth found = StorageHealth.UP;
     try {
-      fsync = nodes.run().fsync();
+      var _ = nodes.run();
       IgniteSchema.checkZone(connection, options);
       checkReplicas(StorageException::refused);
     } catch (StorageException e) {
@@ -139,10 +137,12 @@ final class IgniteCluster implements AutoCloseable {
     return health;
   }
 
-  /** Ignite has one durability for all commits. */
+  /**
+   * Ignite has one durability for all commits. Power cuts are not declared, because they are not
+   * tested.
+   */
   CommitDurability durability() {
-    Set<Mishap> survived =
-        fsync ? Set.of(Mishap.SERVER_KILL, Mishap.POWER_CUT) : Set.of(Mishap.SERVER_KILL);
+    Set<Mishap> survived = Set.of(Mishap.SERVER_KILL);
     return new CommitDurability(survived, survived, Optional.empty());
   }
 

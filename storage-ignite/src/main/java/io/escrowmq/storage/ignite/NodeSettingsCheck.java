@@ -50,8 +50,8 @@ final class NodeSettingsCheck {
    */
   private record NodeSettings(String name, boolean fsync, String engine) {}
 
-  /** The number of running nodes that can store the tables, and whether all of them sync. */
-  record Result(int dataNodes, boolean fsync) {}
+  /** The number of running nodes that can store the tables. */
+  record Result(int dataNodes) {}
 
   NodeSettingsCheck(ManagementClient management, IgniteOptions options, Durability durability) {
     this.management = management;
@@ -88,7 +88,7 @@ final class NodeSettingsCheck {
                       : String.join("; ", new LinkedHashSet<>(errors))),
           ManagementClient.REMEDY);
     }
-    return new Result(dataNodes.size(), dataNodes.stream().allMatch(NodeSettings::fsync));
+    return new Result(dataNodes.size());
   }
 
   /** Returns the ids of the members by name; none if no node responds. */

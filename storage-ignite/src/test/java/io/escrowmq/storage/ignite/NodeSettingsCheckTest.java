@@ -51,7 +51,7 @@ class NodeSettingsCheckTest {
     withoutFsync.clear();
     assertThatThrownBy(check::run).hasMessageContaining("node b has raft.fsync=false");
     idsByName.put("b", "b2");
-    assertThat(check.run()).isEqualTo(new NodeSettingsCheck.Result(2, true));
+    assertThat(check.run()).isEqualTo(new NodeSettingsCheck.Result(2));
   }
 
   @Test

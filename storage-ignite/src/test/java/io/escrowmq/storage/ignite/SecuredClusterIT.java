@@ -99,7 +99,7 @@ class SecuredClusterIT {
   @Test
   void aNodeThatRestartsWithoutFsyncStopsDurableWrites() throws Exception {
     try (Storage storage = store.open()) {
-      assertThat(storage.survives(Durability.DURABLE)).contains(Mishap.POWER_CUT);
+      assertThat(storage.survives(Durability.DURABLE)).containsExactly(Mishap.SERVER_KILL);
       append(storage, "m0").join();
       configure("node", "ignite.raft.fsync = false");
       ignite.kill(0);
