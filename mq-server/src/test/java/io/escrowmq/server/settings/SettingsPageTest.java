@@ -6,6 +6,10 @@ import io.escrowmq.server.FragileStorageProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Writes the page with {@code -Descrowmq.docs.update=true}, else compares it with the code. */
@@ -40,6 +44,8 @@ final class SettingsPageTest {
       `${NAME}`, it stands for another setting or an environment variable. The variables that Kubernetes sets for a Service called `escrowmq`
       (`ESCROWMQ_SERVICE_HOST`, `ESCROWMQ_PORT` and so on) are ignored.
 
+      Settings with the same meaning and default share a row, so search for the full name.
+
       | setting | type | default | meaning |
       |---|---|---|---|
       """;
@@ -64,14 +70,16 @@ final class SettingsPageTest {
   }
 
   private static String page() {
-    StringBuilder page = new StringBuilder(INTRODUCTION);
-    for (SettingDescriptor settingDescriptor : FragileStorageProvider.settingsOfTheProduct()) {
-
-      page.append("| `").append(settingDescriptor.key()).append("` | ");
-      page.append(settingDescriptor.type()).append(" | ");
-      page.append(settingDescriptor.defaultText()).append(" | ");
-      page.append(settingDescriptor.description()).append(" |\n");
+    Map<List<String>, List<String>> keysByCells = new LinkedHashMap<>();
+    for (SettingDescriptor it : FragileStorageProvider.settingsOfTheProduct()) {
+      keysByCells
+          .computeIfAbsent(
+              List.of(it.type(), it.defaultText(), it.description()), _ -> new ArrayList<>())
+          .add("`" + it.key() + "`");
     }
+    StringBuilder page = new StringBuilder(INTRODUCTION);
+    keysByCells.forEach((cells, keys) ->
+        page.append("| " + String.join(", ", keys) + " | " + String.join(" | ", cells) + " |\n"));
     return page.append(FRAMEWORK).toString();
   }
 }

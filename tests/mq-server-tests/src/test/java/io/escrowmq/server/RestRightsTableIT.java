@@ -1,7 +1,5 @@
 package io.escrowmq.server;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Authority;
@@ -11,6 +9,7 @@ import io.escrowmq.spi.protocol.security.ResourcePattern;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.testkit.PermissionTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -19,9 +18,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +37,20 @@ final class RestRightsTableIT {
   private static final String TOPIC = "secret";
   private static final String GROUP = "others";
 
-  /** The users, in the order of the table's columns. The first one is anonymous. */
+  private static final List<String> NAMES_IN_MANUAL =
+      List.of(
+          "no log-in",
+          "no right",
+          "Sub",
+          "Pub",
+          "owner",
+          "LOOK",
+          "OPERATE",
+          "SETTLE",
+          "ADMIN",
+          "super");
+
+  /** The users, in the same order. The first one is anonymous. */
   private static final List<String> USERS =
       List.of(
           "", "none", "sub", "pub", "owner", "look", "operate", "settle", "administer", "admin");
@@ -69,7 +79,7 @@ final class RestRightsTableIT {
 
   @Test
   void everyRouteIsAnsweredAsTheTableSays(@TempDir Path directory) throws Exception {
-    List<String> rows = new ArrayList<>();
+    PermissionTable table = new PermissionTable(NAMES_IN_MANUAL);
     try (RunningServer server =
         RunningServer.start(
             directory.resolve("data"),
@@ -86,17 +96,13 @@ final class RestRightsTableIT {
       operator(authority, "settle", Role.SETTLE);
       operator(authority, "administer", Role.ADMIN);
       for (String route : server.routes()) {
-        rows.add(row(server, route));
+        callAsEachUser(server, route, table);
       }
       DeniedTopic denied = new DeniedTopic(server);
       denied.isClosedOnEveryRoute();
       denied.showsNoBodyToAMaintainer();
     }
-    Path actual = Path.of("target", "rights-rest.md");
-    Files.write(actual, rows);
-    assertThat(Files.readAllLines(PAGE).stream().filter(line -> line.matches("\\| [A-Z]+ /.*")))
-        .as("the rows of %s; those of this server are in %s", PAGE, actual.toAbsolutePath())
-        .containsExactlyElementsOf(rows);
+    table.check(PAGE, "REST API");
   }
 
   private static void user(Authority authority, String name, Action... actions) {
@@ -119,14 +125,13 @@ final class RestRightsTableIT {
         .create(new User(name, secret, User.Type.NORMAL, User.Status.ENABLED, Set.of(role)));
   }
 
-  private String row(RunningServer server, String route) throws IOException, InterruptedException {
-    StringBuilder row = new StringBuilder("| " + route + " |");
+  private void callAsEachUser(RunningServer server, String route, PermissionTable table)
+      throws IOException, InterruptedException {
     for (String user : USERS) {
       String handle = SampleSend.half(server.node().broker(), GROUP, TOPIC, route + user);
       int status = status(server, route, handle, user);
-      row.append(status == 401 || status == 403 ? " |" : " yes |");
+      table.add(route, status != 401 && status != 403);
     }
-    return row.toString();
   }
 
   private int status(RunningServer server, String route, String handle, String user)

@@ -1,7 +1,6 @@
 package io.escrowmq.protocol.grpc;
 
 import static io.escrowmq.protocol.grpc.WireClient.named;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -12,6 +11,7 @@ import io.escrowmq.protocol.grpc.v2.MessageType;
 import io.escrowmq.protocol.grpc.v2.MessagingServiceGrpc;
 import io.escrowmq.protocol.grpc.v2.Status;
 import io.escrowmq.protocol.grpc.v2.TransactionResolution;
+import io.escrowmq.spi.storage.testkit.PermissionTable;
 import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
@@ -19,7 +19,6 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,7 @@ final class RightsTableTest {
   @Test
   void everyCallIsAnsweredAsTheTableSays() throws Exception {
     SecuredBroker secured = new SecuredBroker();
-    List<String> rows = new ArrayList<>();
+    PermissionTable table = new PermissionTable(PermissionTable.PROTOCOL_USERS);
     try (GrpcFixture fixture = secured.fixture()) {
       fixture.topic(TOPIC, 1);
       secured.user("none");
@@ -54,27 +53,16 @@ final class RightsTableTest {
       }
       for (MethodDescriptor<?, ?> call : MessagingServiceGrpc.getServiceDescriptor().getMethods()) {
         if (call.getType() != MethodType.BIDI_STREAMING) {
-          rows.add(row(call, clients));
+          for (WireClient client : clients) {
+            Code code = answer(call, client, clients.getLast());
+            table.add(
+                call.getBareMethodName(), code != Code.UNAUTHORIZED && code != Code.FORBIDDEN);
+          }
         }
       }
       clients.forEach(WireClient::close);
     }
-    Path actual = Path.of("target", "rights-grpc.md");
-    Files.createDirectories(actual.toAbsolutePath().getParent());
-    Files.write(actual, rows);
-    assertThat(
-            Files.readAllLines(PAGE).stream().filter(line -> line.matches("\\| [A-Z]\\w+ \\|.*")))
-        .as("the rows of %s; those of this server are in %s", PAGE, actual.toAbsolutePath())
-        .containsExactlyElementsOf(rows);
-  }
-
-  private static String row(MethodDescriptor<?, ?> call, List<WireClient> clients) {
-    StringBuilder row = new StringBuilder("| " + call.getBareMethodName() + " |");
-    for (WireClient client : clients) {
-      Code code = answer(call, client, clients.getLast());
-      row.append(code == Code.UNAUTHORIZED || code == Code.FORBIDDEN ? " |" : " yes |");
-    }
-    return row.toString();
+    table.check(PAGE, "gRPC clients");
   }
 
   private static <Q, A> Code answer(

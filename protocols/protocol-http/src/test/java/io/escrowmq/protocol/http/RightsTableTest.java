@@ -4,10 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spi.protocol.security.Action;
+import io.escrowmq.spi.storage.testkit.PermissionTable;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -80,7 +79,7 @@ final class RightsTableTest {
 
   @Test
   void everyRequestIsAnsweredAsTheTableSays() throws Exception {
-    List<String> rows = new ArrayList<>();
+    PermissionTable table = new PermissionTable(PermissionTable.PROTOCOL_USERS);
     try (HttpFixture fixture = HttpFixture.withUsers()) {
       ApiClient admin = fixture.client().as("ann", "secret-of-ann");
       assertThat(admin.raw("messages?topic=t", new byte[1]).status()).isEqualTo(201);
@@ -94,20 +93,13 @@ final class RightsTableTest {
               admin);
       String receipt = "1.0.0.0.0.t." + fixture.broker.identity().name();
       for (Attempt attempt : ATTEMPTS) {
-        StringBuilder row = new StringBuilder("| " + attempt.route() + " |");
         for (ApiClient user : users) {
           int status = status(attempt, user, admin, receipt);
-          row.append(status == 401 || status == 403 ? " |" : " yes |");
+          table.add(attempt.route(), status != 401 && status != 403);
         }
-        rows.add(row.toString());
       }
     }
-    Path actual = Path.of("target", "rights-http.md");
-    Files.createDirectories(actual.toAbsolutePath().getParent());
-    Files.write(actual, rows);
-    assertThat(Files.readAllLines(PAGE).stream().filter(line -> line.matches("\\| [A-Z]+ [a-z].*")))
-        .as("the rows of %s; those of this server are in %s", PAGE, actual.toAbsolutePath())
-        .containsExactlyElementsOf(rows);
+    table.check(PAGE, "HTTP clients");
   }
 
   private int status(Attempt attempt, ApiClient user, ApiClient admin, String receipt)

@@ -1,20 +1,17 @@
 package io.escrowmq.protocol.remoting;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.escrowmq.protocol.remoting.WireClient.Received;
 import io.escrowmq.protocol.remoting.wire.RequestCodes;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.testkit.PermissionTable;
 import java.io.IOException;
 import java.lang.reflect.Field;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -54,33 +51,31 @@ final class RightsTableTest {
 
   @Test
   void everyRequestIsAnsweredAsTheTableSays() throws Exception {
-    List<String> rows = new ArrayList<>();
+    PermissionTable table = new PermissionTable(PermissionTable.PROTOCOL_USERS);
     try (ServerFixture fixture = new ServerFixture(Map.of(), broker());
         WireClient client = fixture.client()) {
       for (Field code : RequestCodes.class.getFields()) {
-        row(client, code.getInt(null), code.getName()).ifPresent(rows::add);
+        String request = code.getInt(null) + " " + code.getName();
+        responseCodes(client, code.getInt(null))
+            .forEach(it -> table.add(request, it != NO_PERMISSION));
       }
     }
-    Path actual = Path.of("target", "rights-remoting.md");
-    Files.write(actual, rows);
-    assertThat(Files.readAllLines(PAGE).stream().filter(line -> line.matches("\\| \\d+ .*")))
-        .as("the rows of %s; those of this server are in %s", PAGE, actual.toAbsolutePath())
-        .containsExactlyElementsOf(rows);
+    table.check(PAGE, "RocketMQ clients and tools");
   }
 
-  /** Returns the table row of a request; empty for a code that only the server sends. */
-  private static Optional<String> row(WireClient client, int code, String name) throws IOException {
-    StringBuilder row = new StringBuilder("| " + code + " " + name + " |");
+  /** Returns each user's response code; empty for a code that only the server sends. */
+  private static List<Integer> responseCodes(WireClient client, int code) throws IOException {
+    List<Integer> codes = new ArrayList<>();
     byte[] body = EveryRequest.body(code);
-    row.append(cell(client.call(code, about(client), body)));
+    codes.add(client.call(code, about(client), body).code());
     for (Signed user : USERS) {
       Received answer = user.call(client, code, about(client), body);
       if (answer.code() == ResponseCodes.REQUEST_CODE_NOT_SUPPORTED) {
-        return Optional.empty();
+        return List.of();
       }
-      row.append(cell(answer));
+      codes.add(answer.code());
     }
-    return Optional.of(row.toString());
+    return codes;
   }
 
   /**
@@ -94,9 +89,5 @@ final class RightsTableTest {
     fields.put("offset", position);
     fields.put("commitLogOffset", position);
     return fields;
-  }
-
-  private static String cell(Received answer) {
-    return answer.code() == NO_PERMISSION ? " |" : " yes |";
   }
 }
