@@ -3,6 +3,7 @@ package io.escrowmq.broker;
 import io.escrowmq.broker.admin.AddedQueueInitializer;
 import io.escrowmq.broker.admin.BrokerOperations;
 import io.escrowmq.broker.admin.ClusterConfiguration;
+import io.escrowmq.broker.admin.TransactionConflicts;
 import io.escrowmq.broker.admin.UncheckedBrokerAdmin;
 import io.escrowmq.broker.catalog.PlacedTopic;
 import io.escrowmq.broker.devices.DevicePublisher;
@@ -292,6 +293,7 @@ final class BrokerComponents {
             messageFinder(),
             messages.deadLetters(),
             core.recovery().events(),
+            TransactionConflicts.in(core.storage()),
             new ClusterConfiguration(
                 core.catalog(),
                 core.runtime().peers(),

@@ -99,7 +99,7 @@ public final class ReadComponents {
             redelivery,
             core.settings(),
             modes,
-            core.registry().consumers().modes(),
+            core.registry().consumers(),
             core.idGenerator().firstNumber());
     return new PullService(
         core.storage(),

@@ -102,6 +102,7 @@ public final class BrokerInspection {
     OutboxInspection.run(broker, inspection);
     new GroupRetentionInspection(broker, inspection).inspectServers(statistics);
     losses.retention();
+    losses.transactionConflicts(nowMs);
     losses.clockJump(statistics);
     new EncryptionInspection(inspection).secrets(statistics);
     new AccessInspection(inspection).permissions(broker.authority().acls().list());
@@ -333,6 +334,7 @@ public final class BrokerInspection {
     }
     new GroupRetentionInspection(broker, this).inspect(groups, lags, nowMs);
     new GroupStartInspection(this).inspect(groups, lags);
+    new SubscriptionInspection(broker, this, lags).inspect(groups, nowMs);
     return laggingGroups.size();
   }
 

@@ -29,6 +29,9 @@ public final class CountedFindingTexts {
                       subject,
                       countOf(count, "undecided transaction"),
                       GrouplessProducer.ROLLBACK_REMEDY);
+          case TRANSACTION_CONFLICTS ->
+              "At least %s contradicted a transaction's decision in the last 24 hours, so a message may be lost or wrongly delivered: compare with the producer's database"
+                  .formatted(countOf(count, "request"));
           case SAGAS_PARKED ->
               countOf(count, "saga") + " parked: an operator must retry or answer the step";
           case SAGAS_FAILING -> countOf(count, "saga") + " with a step that keeps failing";

@@ -3,6 +3,7 @@ package io.escrowmq.server.overview;
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
 import static io.escrowmq.server.overview.BrokerInspection.worst;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.BrokerStatistics;
@@ -25,6 +26,19 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
             RetentionReport.Unread::messages)
         .forEach(this::expiring);
     worst(report.compaction().topicsWithSplitKeys().stream(), _ -> 1).forEach(this::splitKeys);
+  }
+
+  void transactionConflicts(long nowMs) {
+    int count =
+        BrokerAdmin.of(broker).conflicts().countSince(nowMs - Duration.ofDays(1).toMillis());
+    if (count > 0) {
+      inspection.addCounted(
+          Code.TRANSACTION_CONFLICTS,
+          count,
+          null,
+          null,
+          new DetailsLink("transactions?state=CONFLICT", "tx conflicts --from 1d"));
+    }
   }
 
   /** Reports a forward jump of the clock for as long as the jump extends the retention. */

@@ -94,6 +94,11 @@ public record Finding(
      * back.
      */
     TRANSACTIONS_ORPHANED(Severity.LOOK),
+    /**
+     * Requests contradicted recorded decisions in the last 24 hours, such as a commit after a
+     * rollback.
+     */
+    TRANSACTION_CONFLICTS(Severity.LOOK),
     /** Sagas are parked: the broker no longer retries their steps, and waits for an operator. */
     SAGAS_PARKED(Severity.ACT),
     /** Steps of sagas have failed ten times or more. */
@@ -215,6 +220,13 @@ public record Finding(
     GROUP_NOT_KEEPING(Severity.LOOK),
     /** A group without a start position has started behind messages that are still stored. */
     GROUP_SKIPPED_BACKLOG(Severity.LOOK),
+    /**
+     * A group's consumers with different filters skipped each other's messages in the last 24
+     * hours.
+     */
+    GROUP_FILTERS_DIFFER(Severity.LOOK),
+    /** Queues are not read, because only some members of a group subscribe to their topic. */
+    GROUP_TOPICS_DIFFER(Severity.ACT),
     /** A compacted topic has a key in more than one queue, and keeps the key's old value. */
     COMPACTION_KEYS_SPLIT(Severity.ACT),
     /**

@@ -62,7 +62,8 @@ public final class GroupLags {
     this(
         broker,
         group ->
-            new GroupStatus(group, Optional.empty(), false, 0, List.of(), List.of(), Map.of()));
+            new GroupStatus(
+                group, Optional.empty(), false, 0, List.of(), List.of(), Map.of(), Map.of()));
     all.forEach(status -> statuses.put(status.group(), status));
   }
 
@@ -222,6 +223,15 @@ public final class GroupLags {
    */
   public long keptBacklog(String group, long nowMs) {
     return keptQueues(group, nowMs).mapToLong(QueueStatus::lag).sum();
+  }
+
+  /** Returns the topics with old unread messages in a queue that no consumer reads. */
+  Stream<String> topicsWithUnreadQueues(String group, long nowMs) {
+    return lagging(group)
+        .filter(it -> it.owner().isEmpty() && nowMs - oldestMs(it).orElse(nowMs) > SLOW_AFTER_MS)
+        .map(it -> it.queue().topic())
+        .filter(topic -> !TopicNames.isRetry(topic))
+        .distinct();
   }
 
   /** Returns the topics of the {@link #keptBacklog} to which no running consumer subscribes. */

@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.TransactionServices;
 import io.escrowmq.spi.storage.QueueId;
 import java.io.BufferedReader;
 import java.io.InputStream;
@@ -207,6 +208,41 @@ final class OperatorApiIT {
       assertThat(inDays(2).findings()).noneMatch(it -> it.code() == Code.GROUP_KEEPS_BACKLOG);
     }
     server.request("DELETE", "/api/v1/groups/keepers", "");
+  }
+
+  @Test
+  void aCommitAfterARollbackIsReportedForADay() throws Exception {
+    String handle = SampleSend.half(broker, "contradicted", "c");
+    SampleSend.end(broker, handle, TransactionServices.Decision.ROLLBACK);
+    assertThat(inDays(0).findings()).noneMatch(it -> it.code() == Code.TRANSACTION_CONFLICTS);
+    SampleSend.end(broker, handle, TransactionServices.Decision.COMMIT);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() ->
+            assertThat(
+                    finding(server.json("/api/v1/overview"), "TRANSACTION_CONFLICTS", "")
+                        .toString())
+                .contains("At least 1 request ", "./mq tx conflicts --from 1d"));
+    assertThat(CliRun.of("tx", "conflicts", "--from", "1d", "--data=" + directory).out())
+        .contains(handle);
+    assertThat(inDays(2).findings()).noneMatch(it -> it.code() == Code.TRANSACTION_CONFLICTS);
+  }
+
+  @Test
+  void membersWithDifferentTopicsAreReportedWhileMessagesWait() throws Exception {
+    send("halved", 2);
+    group("halves", "halved", 1);
+    try (SampleClient _ = SampleClient.consuming(broker, "half-1", "halves", "halved");
+        SampleClient _ = SampleClient.consuming(broker, "half-2", "halves", "halved")) {
+      try (SampleClient _ = SampleClient.consuming(broker, "half-3", "halves", "successor")) {
+        assertThat(inDays(1).findings())
+            .filteredOn(it -> it.code() == Code.GROUP_TOPICS_DIFFER)
+            .map(Finding::subject)
+            .containsExactly("halves");
+      }
+      assertThat(inDays(1).findings()).noneMatch(it -> it.code() == Code.GROUP_TOPICS_DIFFER);
+    }
+    server.request("DELETE", "/api/v1/groups/halves", "");
   }
 
   private static Overview inDays(int days) {

@@ -49,6 +49,9 @@ public final class AuditTrail {
   /** The word by which the records with {@link #KEYS_OMITTED} are indexed. */
   public static final String KEYS_OMITTED_WORD = "EMQ_KEYS_OMITTED";
 
+  /** The word by which the records of conflicts are indexed. */
+  public static final String CONFLICT_WORD = "EMQ_CONFLICT";
+
   /** The kind of event that an audit record describes. */
   public enum Event {
     DECIDED,
@@ -110,6 +113,9 @@ public final class AuditTrail {
     Collection<String> words = AuditedMessage.allKeys(more);
     if (!words.isEmpty()) {
       keys += words.stream().map(it -> " " + sanitizeKey(it)).collect(Collectors.joining());
+    }
+    if (event == Event.CONFLICT) {
+      keys += " " + CONFLICT_WORD;
     }
     return record(event, keys, nowMs, body(event, subject, decider, nowMs, more));
   }

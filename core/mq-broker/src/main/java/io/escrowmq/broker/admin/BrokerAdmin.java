@@ -47,4 +47,7 @@ public interface BrokerAdmin {
 
   /** The rewinds and refused copies of the whole cluster. */
   RecoveryEvents recovery();
+
+  /** The requests that contradicted a transaction's decision. */
+  TransactionConflicts conflicts();
 }

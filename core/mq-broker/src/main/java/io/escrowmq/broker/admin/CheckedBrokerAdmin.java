@@ -53,4 +53,10 @@ final class CheckedBrokerAdmin implements BrokerAdmin {
   public RecoveryEvents recovery() {
     return new CheckedRecoveryEvents(admin.recovery(), permissionChecker);
   }
+
+  @Override
+  public TransactionConflicts conflicts() {
+    permissionChecker.requireCluster(PermissionChecker.LIST);
+    return admin.conflicts();
+  }
 }

@@ -14,6 +14,7 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   private final MessageLookup lookup;
   private final DeadLetterChanges deadLetters;
   private final RecoveryEvents recovery;
+  private final TransactionConflicts conflicts;
   private final CatalogAdmin catalog;
 
   public UncheckedBrokerAdmin(
@@ -22,12 +23,14 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
       MessageLookup lookup,
       DeadLetterChanges deadLetters,
       RecoveryEvents recovery,
+      TransactionConflicts conflicts,
       CatalogAdmin catalog) {
     this.groups = groups;
     this.history = history;
     this.lookup = lookup;
     this.deadLetters = deadLetters;
     this.recovery = recovery;
+    this.conflicts = conflicts;
     this.catalog = catalog;
   }
 
@@ -59,5 +62,10 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   @Override
   public RecoveryEvents recovery() {
     return recovery;
+  }
+
+  @Override
+  public TransactionConflicts conflicts() {
+    return conflicts;
   }
 }

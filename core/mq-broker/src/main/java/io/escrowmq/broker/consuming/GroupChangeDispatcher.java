@@ -80,6 +80,7 @@ public final class GroupChangeDispatcher implements OffsetListener {
   @Override
   public void onOffsetsDeleted(String group) {
     fences.remove(group);
+    consumers.filterConflicts().remove(group);
     resizeGate.forget(group);
     staleCommits.remove(group);
     pops.onOffsetsDeleted(group);
@@ -145,5 +146,6 @@ public final class GroupChangeDispatcher implements OffsetListener {
 
   void expire() {
     staleCommits.expire();
+    consumers.filterConflicts().expire();
   }
 }

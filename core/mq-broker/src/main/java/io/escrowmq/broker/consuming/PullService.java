@@ -224,6 +224,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
               deadline,
               recordBatches && !isThrottled(request),
               modeLock);
+      subscribe(pull, subscription, filter);
       if (!respondIfOffsetReset(pull)) {
         deliveries.pulled(request, request.offset());
         serve(pull);
@@ -314,8 +315,20 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   private void refreshFilter(PendingPull pull) {
     PullRequest request = pull.request;
     if (request.subscription().isEmpty()) {
-      validator.registeredSubscription(request).ifPresent(it -> pull.subscribe(it, filters.of(it)));
+      validator
+          .registeredSubscription(request)
+          .ifPresent(it -> subscribe(pull, it, filters.of(it)));
     }
+  }
+
+  /** A pull without a mode lock, as in broadcasting mode, skips nothing for other members. */
+  private void subscribe(PendingPull pull, Subscription subscription, MessageFilter filter) {
+    String group = pull.request.consumerGroup();
+    pull.subscribe(
+        subscription,
+        pull.modeLock == null
+            ? filter
+            : registry.consumers().filterConflicts().track(group, subscription, filter));
   }
 
   /** Serves the pull, or parks it while POP consumers have the queue. May block. */

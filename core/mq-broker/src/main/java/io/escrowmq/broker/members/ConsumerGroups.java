@@ -72,6 +72,7 @@ public final class ConsumerGroups {
   private final Predicate<String> notifies;
   private final QueueHandovers handover;
   private final ConsumeModeTracker modes;
+  private final FilterConflictTracker filterConflicts;
   private final TimeSource time;
   private final RebalanceNotifier rebalanceNotifier;
 
@@ -80,6 +81,7 @@ public final class ConsumerGroups {
     this.handover = new QueueHandovers(runtime);
     this.time = runtime.time();
     this.modes = new ConsumeModeTracker(time);
+    this.filterConflicts = new FilterConflictTracker(time);
     this.rebalanceNotifier = new RebalanceNotifier(runtime, new GroupNotifier());
   }
 
@@ -91,6 +93,11 @@ public final class ConsumerGroups {
   /** Returns the component that detects groups that both pop and pull. */
   public ConsumeModeTracker modes() {
     return modes;
+  }
+
+  /** Returns the component that detects consumers that skip each other's messages. */
+  public FilterConflictTracker filterConflicts() {
+    return filterConflicts;
   }
 
   /**

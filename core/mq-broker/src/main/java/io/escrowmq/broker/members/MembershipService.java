@@ -153,23 +153,36 @@ public final class MembershipService implements GroupServices {
     List<Subscription> added = registry.consumers().added(member, consumer);
     added.forEach(it -> storeStartOffsets(consumer, it));
     boolean changed = registry.consumers().join(member, consumer);
-    if (changed || !added.isEmpty()) {
-      consumer.subscriptions().forEach(it -> logInvalidFilter(member, consumer, it));
-    }
+    boolean isNew = changed || !added.isEmpty();
+    consumer.subscriptions().forEach(it -> registerFilter(member, consumer, it, isNew));
     return changed;
   }
 
-  /** Logs an invalid filter. The client stays in its group, but its pulls will be rejected. */
-  private void logInvalidFilter(
-      ClientEndpoint member, Heartbeat.Consumer consumer, Subscription subscription) {
+  /**
+   * Tracks the filter of a push consumer, which sends no pulls while it has no queue. A client with
+   * an invalid filter stays in its group, but its pulls will be rejected.
+   */
+  private void registerFilter(
+      ClientEndpoint member,
+      Heartbeat.Consumer consumer,
+      Subscription subscription,
+      boolean isNew) {
     try {
-      checkSubscription(consumer.group(), subscription);
+      MessageFilter filter = filters.of(subscription);
+      if (consumer.model() == Heartbeat.MessageModel.CLUSTERING
+          && consumer.type() == Heartbeat.ConsumeType.PASSIVELY
+          && !consumer.pops()) {
+        var _ =
+            registry.consumers().filterConflicts().track(consumer.group(), subscription, filter);
+      }
     } catch (BrokerException e) {
-      LOG.warn(
-          "client {} of group {} has an invalid filter and will receive no messages: {}",
-          member.clientId(),
-          consumer.group(),
-          e.describe());
+      if (isNew) {
+        LOG.warn(
+            "client {} of group {} has an invalid filter and will receive no messages: {}",
+            member.clientId(),
+            consumer.group(),
+            e.describe());
+      }
     }
   }
 

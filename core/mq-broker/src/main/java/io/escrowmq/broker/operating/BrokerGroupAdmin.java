@@ -226,7 +226,8 @@ final class BrokerGroupAdmin implements GroupAdmin {
               waiting.getOrDefault(group, 0L),
               queues,
               pulls.resizeGate().waitsOf(group),
-              skippedAtStart(group, queues)));
+              skippedAtStart(group, queues),
+              registry.consumers().filterConflicts().of(group)));
     });
     return statuses;
   }

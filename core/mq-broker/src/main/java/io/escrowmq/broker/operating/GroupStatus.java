@@ -20,6 +20,8 @@ import java.util.TreeMap;
  * @param resizeWaits the resized topics whose newer messages the group does not receive yet
  * @param skippedAtStart by topic, the number of retained offsets that the group skipped because it
  *     had no start position
+ * @param filterConflicts by topic, the store time in milliseconds of the oldest message that one
+ *     consumer's filter skipped although another's matched; kept for 24 hours after the last skip
  */
 public record GroupStatus(
     String group,
@@ -28,7 +30,8 @@ public record GroupStatus(
     long waitingForRetry,
     List<QueueStatus> queues,
     List<ResizeWait> resizeWaits,
-    Map<String, Long> skippedAtStart) {
+    Map<String, Long> skippedAtStart,
+    Map<String, Long> filterConflicts) {
 
   public GroupStatus {
     queues = List.copyOf(queues);
@@ -50,11 +53,22 @@ public record GroupStatus(
         resizeWaits.stream()
             .filter(wait -> others.stream().anyMatch(it -> it.queue().topic().equals(wait.topic())))
             .toList();
-    Map<String, Long> skipped = new TreeMap<>(skippedAtStart);
-    skipped
-        .keySet()
-        .removeIf(topic -> others.stream().noneMatch(it -> it.queue().topic().equals(topic)));
-    return new GroupStatus(group, pausedAt, active, waitingForRetry, others, waits, skipped);
+    return new GroupStatus(
+        group,
+        pausedAt,
+        active,
+        waitingForRetry,
+        others,
+        waits,
+        inTopicsOf(others, skippedAtStart),
+        inTopicsOf(others, filterConflicts));
+  }
+
+  private static Map<String, Long> inTopicsOf(List<QueueStatus> queues, Map<String, Long> byTopic) {
+    Map<String, Long> kept = new TreeMap<>(byTopic);
+    kept.keySet()
+        .removeIf(topic -> queues.stream().noneMatch(it -> it.queue().topic().equals(topic)));
+    return kept;
   }
 
   Map<QueueId, GroupProgress.Backlog> backlog() {

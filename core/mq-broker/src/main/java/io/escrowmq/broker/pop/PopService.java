@@ -3,6 +3,7 @@ package io.escrowmq.broker.pop;
 import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.members.ConsumeModeTracker;
+import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.members.DeliveryTracker;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.StartOffsets;
@@ -66,7 +67,7 @@ public final class PopService implements PopServices, PopLeases {
   private final StartOffsets startOffsets;
   private final BrokerSettings settings;
   private final RequestModes modes;
-  private final ConsumeModeTracker modesInUse;
+  private final ConsumerGroups consumers;
   private final PopCounters counters = new PopCounters();
   private final PopQueues queues;
   private final PopWaiters waiters;
@@ -88,9 +89,9 @@ public final class PopService implements PopServices, PopLeases {
       RedeliveryService redelivery,
       BrokerSettings settings,
       RequestModes modes,
-      ConsumeModeTracker modesInUse,
+      ConsumerGroups consumers,
       int firstGeneration) {
-    this.modesInUse = modesInUse;
+    this.consumers = consumers;
     this.runtime = runtime;
     this.checks = checks;
     this.filters = filters;
@@ -180,7 +181,7 @@ public final class PopService implements PopServices, PopLeases {
   public CompletionStage<PopAnswer> pop(PopRequest request) {
     return translated(() -> {
       checks.throttle().admit(request.consumerGroup(), checks.groups());
-      return modesInUse.track(request, start(request, Kind.POP));
+      return consumers.modes().track(request, start(request, Kind.POP));
     });
   }
 
@@ -191,7 +192,7 @@ public final class PopService implements PopServices, PopLeases {
 
   @Override
   public CompletionStage<Boolean> hasMessages(PopRequest request) {
-    modesInUse.recordActivity(request.consumerGroup(), request.topic());
+    consumers.modes().recordActivity(request.consumerGroup(), request.topic());
     return translated(() ->
         start(request, Kind.CHECK_AVAILABLE)
             .thenApply(answer -> {
@@ -232,7 +233,7 @@ public final class PopService implements PopServices, PopLeases {
           byQueue.computeIfAbsent(delivery.queue(), _ -> new ArrayList<>()).add(delivery);
         }
       }
-      byQueue.keySet().forEach(it -> modesInUse.recordActivity(consumerGroup, it.topic()));
+      byQueue.keySet().forEach(it -> consumers.modes().recordActivity(consumerGroup, it.topic()));
       Map<Delivery, Delivery.Outcome> outcomes = new ConcurrentHashMap<>();
       CompletableFuture<?>[] done =
           byQueue.entrySet().stream()
@@ -293,7 +294,7 @@ public final class PopService implements PopServices, PopLeases {
                 Delivery.Outcome.UNKNOWN,
                 new PopLease(delivery.popTimeMs(), 0, delivery.generation())));
       }
-      modesInUse.recordActivity(consumerGroup, seen.queue().topic());
+      consumers.modes().recordActivity(consumerGroup, seen.queue().topic());
       PopLease lease = newLease(Math.min(invisibleMs, MAX_INVISIBLE_MS));
       return queues
           .of(consumerGroup, delivery.queue())
@@ -348,13 +349,15 @@ public final class PopService implements PopServices, PopLeases {
     int readQueues = checks.readQueues(request.consumerGroup(), request.topic());
     PopLimits.check(request, readQueues);
     if (kind == Kind.POP) {
-      modesInUse.record(request.consumerGroup(), request.topic(), ConsumeModeTracker.Mode.POP);
+      consumers
+          .modes()
+          .record(request.consumerGroup(), request.topic(), ConsumeModeTracker.Mode.POP);
     }
     if (checks.isPaused(request.consumerGroup())) {
       // A new group must not miss the messages that arrive during its pause.
       startOffsets.start(request.consumerGroup(), request.topic(), request.fromEnd());
     }
-    MessageFilter filter = filterOf(request.topic(), request.subscription());
+    MessageFilter filter = filterOf(request, kind);
     long maxWaitMs = kind == Kind.PEEK ? 0 : settings.timings().maxSuspend().toMillis();
     long waitMs = Math.clamp(request.waitMs(), 0, maxWaitMs);
     long deadline = runtime.time().nanos() + TimeUnit.MILLISECONDS.toNanos(waitMs);
@@ -455,9 +458,15 @@ public final class PopService implements PopServices, PopLeases {
    * Returns the subscription's filter, or a filter that matches all messages if there is no
    * subscription.
    */
-  private MessageFilter filterOf(String topic, Optional<Subscription> subscription) {
-    return filters.of(
-        subscription.orElseGet(
-            () -> new Subscription(topic, Subscription.TAG, Subscription.ALL, 0)));
+  private MessageFilter filterOf(PopRequest request, Kind kind) {
+    Subscription subscription =
+        request
+            .subscription()
+            .orElseGet(
+                () -> new Subscription(request.topic(), Subscription.TAG, Subscription.ALL, 0));
+    MessageFilter filter = filters.of(subscription);
+    return kind == Kind.POP
+        ? consumers.filterConflicts().track(request.consumerGroup(), subscription, filter)
+        : filter;
   }
 }

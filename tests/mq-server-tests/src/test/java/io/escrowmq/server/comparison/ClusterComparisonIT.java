@@ -114,6 +114,9 @@ final class ClusterComparisonIT {
     all.put("consumption", it -> new MessageScenarios(it, new Random(seed), size).consumption());
     all.put("pushes", it -> new MessageScenarios(it, new Random(seed), size).pushes());
     all.put("deadLetters", it -> new MessageScenarios(it, new Random(seed), size).deadLetters());
+    all.put(
+        "differentFilters",
+        it -> new MessageScenarios(it, new Random(seed), size).differentFilters());
     all.put("delays", it -> new MessageScenarios(it, new Random(seed), size).delays());
     all.put("decisions", it -> new TransactionScenarios(it, new Random(seed), size).decisions());
     all.put(

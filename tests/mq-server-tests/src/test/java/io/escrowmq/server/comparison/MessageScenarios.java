@@ -185,6 +185,22 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
     return xml.toString().replaceFirst(".*(<" + name + ">.*</" + name + ">).*", "$1");
   }
 
+  void differentFilters() {
+    site.rest("POST topics {'name':'colours','queues':2}");
+    site.rest("POST groups {'name':'painters'}");
+    String receive = "POST groups/painters/receive {'topic':'colours','waitMs':0,'filter':'";
+    site.http(receive + "green'}");
+    for (int i = 0; i < size; i++) {
+      site.http("POST messages {'topic':'colours','tag':'green','body':'b'}");
+    }
+    site.http(receive + "red'}");
+    site.http(receive + "green'}");
+    String code = "GROUP_FILTERS_DIFFER";
+    site.await("GET overview", it -> TransactionScenarios.findings(it, code).size() == 1)
+        .select(it -> TransactionScenarios.findings(it, code))
+        .without("command");
+  }
+
   void deadLetters() {
     fill("bills");
     site.rest("POST groups {'name':'billing'}");

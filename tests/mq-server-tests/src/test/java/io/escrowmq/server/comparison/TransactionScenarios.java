@@ -85,6 +85,13 @@ record TransactionScenarios(ComparedSite site, Random random, int size) {
         "transactions",
         2 + random.nextInt(4));
     site.await("GET transactions/conflicts", it -> it.path("events").size() == size).unordered();
+    site.await(
+            "GET overview",
+            it ->
+                findings(it, "TRANSACTION_CONFLICTS").stream()
+                    .anyMatch(finding -> finding.path("count").asInt() == size))
+        .select(it -> findings(it, "TRANSACTION_CONFLICTS"))
+        .without("command");
     site.pages("messages?topic=shop", "messages", size);
     site.rest("GET transactions/export?from=1d").select(it -> columns(it, 1, 3, 4));
     site.rest("GET transactions/export?from=1d&format=json");

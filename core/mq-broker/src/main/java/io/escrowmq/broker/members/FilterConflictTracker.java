@@ -1,0 +1,118 @@
+package io.escrowmq.broker.members;
+
+import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.filter.ObservedFilter;
+import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Detects that one consumer's filter skips a message that another filter of the same group matches.
+ * The skip counts only when the other filter is used again, so that a group can replace its filter.
+ * The state is in memory only. Thread-safe; never blocks.
+ */
+public final class FilterConflictTracker {
+
+  private static final long FILTER_TIMEOUT_MS = Duration.ofMinutes(5).toMillis();
+  private static final long CONFLICT_TIMEOUT_MS = Duration.ofDays(1).toMillis();
+
+  /** Bounds the work for each skipped message. */
+  private static final int MAX_FILTERS_PER_TOPIC = 4;
+
+  private static final long NONE = Long.MAX_VALUE;
+
+  private record GroupTopic(String group, String topic) {}
+
+  private record Expression(String type, String text) {}
+
+  /**
+   * A filter that a group uses.
+   *
+   * @param missedMs the oldest store time of the matching messages that other filters have skipped
+   *     since this filter's last use, or {@link #NONE}
+   */
+  private record FilterUse(MessageFilter filter, AtomicLong usedMs, AtomicLong missedMs) {}
+
+  private record Conflict(long oldestStoreMs, long detectedMs) {}
+
+  private final TimeSource time;
+  private final Map<GroupTopic, Map<Expression, FilterUse>> uses = new ConcurrentHashMap<>();
+  private final Map<GroupTopic, Conflict> conflicts = new ConcurrentHashMap<>();
+
+  FilterConflictTracker(TimeSource time) {
+    this.time = time;
+  }
+
+  /**
+   * Records the filter of a consumer that shares the group's offsets, and returns the filter with
+   * which that consumer must read.
+   */
+  public MessageFilter track(String group, Subscription subscription, MessageFilter filter) {
+    long nowMs = time.steadyMs();
+    GroupTopic key = new GroupTopic(group, subscription.topic());
+    Map<Expression, FilterUse> filters = uses.computeIfAbsent(key, _ -> new ConcurrentHashMap<>());
+    Expression own = new Expression(subscription.expressionType(), subscription.expression());
+    FilterUse use = filters.get(own);
+    if (use != null) {
+      use.usedMs().set(nowMs);
+      long missedMs = use.missedMs().getAndSet(NONE);
+      if (missedMs != NONE) {
+        conflicts.merge(
+            key,
+            new Conflict(missedMs, nowMs),
+            (old, _) -> new Conflict(Math.min(old.oldestStoreMs(), missedMs), nowMs));
+      }
+    } else if (filters.size() < MAX_FILTERS_PER_TOPIC) {
+      filters.putIfAbsent(own, new FilterUse(filter, new AtomicLong(nowMs), new AtomicLong(NONE)));
+    }
+    return filter.matchesAll()
+        ? filter
+        : new ObservedFilter(filter, message -> onSkipped(message, own, filters));
+  }
+
+  private static void onSkipped(
+      Message message, Expression by, Map<Expression, FilterUse> filters) {
+    if (filters.size() > 1) {
+      filters.forEach((expression, use) -> {
+        if (!expression.equals(by) && use.filter().matches(message)) {
+          use.missedMs().accumulateAndGet(message.storeTimeMs(), Math::min);
+        }
+      });
+    }
+  }
+
+  /**
+   * Returns the group's topics with a conflict in the last 24 hours, each with the store time of
+   * the oldest skipped message.
+   */
+  public Map<String, Long> of(String group) {
+    Map<String, Long> topics = new TreeMap<>();
+    conflicts.forEach((key, conflict) -> {
+      if (key.group().equals(group)) {
+        topics.put(key.topic(), conflict.oldestStoreMs());
+      }
+    });
+    return topics;
+  }
+
+  /** Forgets a deleted group. */
+  public void remove(String group) {
+    uses.keySet().removeIf(it -> it.group().equals(group));
+    conflicts.keySet().removeIf(it -> it.group().equals(group));
+  }
+
+  /** Forgets unused filters and old conflicts. */
+  public void expire() {
+    long nowMs = time.steadyMs();
+    for (Map<Expression, FilterUse> filters : uses.values()) {
+      filters.values().removeIf(it -> nowMs - it.usedMs().get() >= FILTER_TIMEOUT_MS);
+    }
+    uses.values().removeIf(Map::isEmpty);
+    conflicts.values().removeIf(it -> nowMs - it.detectedMs() >= CONFLICT_TIMEOUT_MS);
+  }
+}

@@ -1,0 +1,122 @@
+package io.escrowmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.Heartbeat.MessageModel;
+import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.storage.QueueId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Consumers of one group with different filters. */
+final class FilterConflictTest {
+  private static final QueueId QUEUE = new QueueId("orders", 0);
+
+  private final BrokerFixture fixture = BrokerFixture.withDefaults();
+
+  @BeforeEach
+  void createTopic() {
+    fixture.topic("orders", 1);
+  }
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"CLUSTERING,1", "BROADCASTING,0"})
+  void aSkipDuringARollingUpdateIsReportedForADay(MessageModel model, int reported) {
+    FakeConnection old = new FakeConnection("old");
+    FakeConnection updated = new FakeConnection("updated");
+    heartbeat(old, model, "red");
+    var waiting = fixture.pull(BrokerFixture.pull(old, QUEUE, 0, 10_000, "red", "g"));
+    heartbeat(updated, model, "red || green");
+    send("green");
+    send("red");
+    BrokerFixture.get(waiting).close();
+    fixture.broker.groups().connectionClosed(old);
+    heartbeat(updated, model, "red || green");
+
+    skip(Duration.ofHours(23));
+    assertThat(conflicts()).hasSize(reported);
+    skip(Duration.ofHours(1));
+    assertThat(conflicts()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "TAG,green,true",
+    "TAG,*,true",
+    "SQL92,TAGS <> 'red',true",
+    "TAG,red || blue,false",
+    "TAG,blue||red,false",
+    "SQL92,TAGS = 'red',false"
+  })
+  void popsConflictOnlyIfTheOtherFilterMatchesASkippedMessage(
+      String type, String expression, boolean reported) {
+    long firstMs = fixture.time.nowMs();
+    pop(type, expression);
+    for (int round = 0; round < 2; round++) {
+      send("green");
+      fixture.pass(Duration.ofSeconds(1));
+      pop(Subscription.TAG, "red || blue");
+      pop(type, expression);
+    }
+    assertThat(conflicts()).isEqualTo(reported ? Map.of("orders", firstMs) : Map.of());
+  }
+
+  @Test
+  void aReplacedFilterIsNoConflict() {
+    pop(Subscription.TAG, "green");
+    send("green");
+    pop(Subscription.TAG, "red");
+    pop(Subscription.TAG, "red");
+    assertThat(conflicts()).isEmpty();
+    skip(Duration.ofMinutes(5));
+    pop(Subscription.TAG, "green");
+    assertThat(conflicts()).isEmpty();
+  }
+
+  /** Advances the clock, and then lets the periodic tasks run. */
+  private void skip(Duration duration) {
+    fixture.time.advance(duration);
+    fixture.pass(Duration.ofMinutes(1));
+  }
+
+  private void send(String tag) {
+    fixture.send(Requests.to("orders").body(tag).property("TAGS", tag));
+  }
+
+  private void pop(String type, String expression) {
+    assertThat(new PopFixture(fixture, "g", "orders").wanting(type, expression).pop(1, 60_000))
+        .isEmpty();
+  }
+
+  private void heartbeat(FakeConnection connection, MessageModel model, String tags) {
+    Heartbeat.Consumer consumer =
+        new Heartbeat.Consumer(
+            "g",
+            Heartbeat.ConsumeType.PASSIVELY,
+            model,
+            Heartbeat.ConsumeFrom.FIRST_OFFSET,
+            Set.of(new Subscription("orders", Subscription.TAG, tags, 1)));
+    fixture
+        .broker
+        .groups()
+        .heartbeat(connection, new Heartbeat(connection.id(), Set.of(), List.of(consumer)));
+  }
+
+  private Map<String, Long> conflicts() {
+    return BrokerAdmin.of(fixture.broker).groups().status("g").filterConflicts();
+  }
+}
