@@ -100,7 +100,8 @@ final class InboxWriter {
         "insert into "
             + table
             + " (consumer_group, processed_at_ms, message_key, content_hash)"
-            + " select ?, ?, * from unnest(?, ?) on conflict do nothing returning message_key";
+            + " select ?, ?, * from unnest(?::text[], ?::text[])"
+            + " on conflict do nothing returning message_key";
     Set<String> returned =
         executeMarked(
             sql,

@@ -16,6 +16,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PostgresInboxIT extends InboxContract {
 
@@ -160,6 +162,35 @@ class PostgresInboxIT extends InboxContract {
       assertThat(Inbox.create().onceEach(open, "g", messages(50), (c, keys) -> {})).hasSize(50);
     }
     assertThat(statements).hasValue(11);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "preferQueryMode=simple",
+        "prepareThreshold=0",
+        "prepareThreshold=-1",
+        "stringtype=unspecified",
+        "binaryTransfer=false",
+        "reWriteBatchedInserts=true",
+        "autosave=always&cleanupSavepoints=true",
+        "autosave=always&preferQueryMode=simple"
+      })
+  void duplicatesAreFoundWithEachDriverOption(String option) throws SQLException {
+    String url = postgres.url("inbox" + SCHEMAS.incrementAndGet()) + "&" + option;
+    Inbox inbox = Inbox.create();
+    try (Connection open = connectingTo(url).getConnection()) {
+      sql(open, Inbox.ddl(product()));
+      open.setAutoCommit(false);
+      for (int i = 0; i < 20; i += 2) {
+        assertThat(inbox.insert(open, "g", "m" + i, new byte[1])).isPresent();
+        open.commit();
+        assertThat(inbox.onceEach(open, "g", messages(i + 2), (c, keys) -> {}))
+            .containsExactly("m" + (i + 1));
+        assertThat(inbox.insert(open, "g", "m" + (i + 1), new byte[1])).isEmpty();
+        open.commit();
+      }
+    }
   }
 
   @Test

@@ -60,7 +60,7 @@ public enum ProcessedRows {
       String query =
           "select count((select 1 from "
               + table
-              + " where consumer_group = ? and message_key = k)) from unnest(?) k";
+              + " where consumer_group = ? and message_key = k)) from unnest(?::text[]) k";
       return sql.query(
               query,
               row -> row.getInt(1),
