@@ -135,9 +135,14 @@ final class ListenerJob {
             || listenerPool.clock().nanos() - confirmedNanos > CONFIRMATION_INTERVAL_NANOS);
   }
 
-  /** Whether the job's next message waits for a local retry. */
-  boolean hasFailed() {
-    return retrying;
+  /** Whether the job has neither a local retry nor a request, which needs its own reply. */
+  boolean mayMerge() {
+    for (InFlightMessage message : inFlight) {
+      if (listenerPool.received(message, failures).isRequest()) {
+        return false;
+      }
+    }
+    return !retrying;
   }
 
   /**

@@ -21,7 +21,7 @@ final class ListenerTask implements Runnable {
     this.listenerPool = listenerPool;
     this.job = job;
     this.count = job.remaining();
-    this.mergeFrom = job.hasFailed() ? null : mergeFrom;
+    this.mergeFrom = mergeFrom != null && job.mayMerge() ? mergeFrom : null;
   }
 
   @Override

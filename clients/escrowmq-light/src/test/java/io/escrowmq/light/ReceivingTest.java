@@ -154,6 +154,35 @@ final class ReceivingTest {
     assertThat(begun).containsExactly("[7, 8, 9]", "[10, 11]", "[10]", "[11]");
   }
 
+  @Test
+  void aRequestIsNotMergedWithOtherFetches() throws Exception {
+    client.listen(
+        ORDERS.broadcast(),
+        new ListenerOptions(3, true, ListenerOptions.PLATFORM_THREADS),
+        messages -> {
+          begun.add(messages.stream().map(Received::text).toList().toString());
+          if (messages.get(0).text().equals("6")) {
+            mayEnd.acquire();
+          }
+        });
+    for (int offset = 5; offset < 7; offset++) {
+      answerWithOffsets(nextPullOfQueueZero(), offset, offset + 1);
+      assertThat(begun.take()).isEqualTo("[" + offset + "]");
+    }
+    answerWithOffsets(nextPullOfQueueZero(), 7, 8);
+    byte[] request =
+        ScriptedServer.message(
+            8, "request", "REPLY_TO_CLIENT\1shop\2".getBytes(StandardCharsets.UTF_8));
+    nextPullOfQueueZero().answer(ProtocolCodes.SUCCESS, request, "nextBeginOffset", "9");
+    answerWithOffsets(nextPullOfQueueZero(), 9, 10);
+    nextPullOfQueueZero();
+    mayEnd.release();
+
+    for (String call : List.of("[7]", "[request]", "[9]")) {
+      assertThat(begun.take()).isEqualTo(call);
+    }
+  }
+
   private static void answerWithOffsets(ScriptedServer.ReceivedRequest pull, int from, int to) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (int offset = from; offset < to; offset++) {

@@ -246,14 +246,19 @@ final class ScriptedServer implements AutoCloseable {
 
   /** Encodes a message of queue 0, as in the response to a pop. */
   static byte[] message(long offset, String body) {
+    return message(offset, body, new byte[0]);
+  }
+
+  static byte[] message(long offset, String body, byte[] properties) {
     byte[] bytes = body.getBytes(UTF_8);
-    ByteBuffer out = ByteBuffer.allocate(92 + bytes.length);
+    ByteBuffer out = ByteBuffer.allocate(92 + bytes.length + properties.length);
     out.putInt(out.capacity()).putInt(0xDAA320A7).putLong(20, offset).position(84);
     return out.putInt(bytes.length)
         .put(bytes)
         .put((byte) 1)
         .put((byte) 't')
-        .putShort((short) 0)
+        .putShort((short) properties.length)
+        .put(properties)
         .array();
   }
 
