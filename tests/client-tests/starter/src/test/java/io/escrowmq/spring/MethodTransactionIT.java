@@ -1,6 +1,8 @@
 package io.escrowmq.spring;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
@@ -40,7 +42,30 @@ class MethodTransactionIT {
     try (DevMariaDb database = DevMariaDb.start()) {
       DataSource source = new DriverManagerDataSource(database.url("method_ends"));
       assertDetected(source, () -> new JdbcTemplate(source).execute("rollback"));
+      assertAll(
+          () -> assertJoiningHidesNoRollback(source),
+          () -> assertJoiningInSavepointCommits(source));
     }
+  }
+
+  private static void assertJoiningHidesNoRollback(DataSource source) throws Exception {
+    MethodTransaction method = watched(new JdbcTransactionManager(source));
+    TransactionStatus outer = method.manager().getTransaction(null);
+    new JdbcTemplate(source).execute("rollback");
+    method.run(connection -> "");
+    assertThatThrownBy(() -> method.manager().commit(outer)).hasMessageContaining(ENDED);
+  }
+
+  private static void assertJoiningInSavepointCommits(DataSource source) throws Exception {
+    JdbcTemplate sql = new JdbcTemplate(source);
+    sql.execute("create table answer (id int)");
+    MethodTransaction method = watched(new JdbcTransactionManager(source));
+    TransactionStatus outer = method.manager().getTransaction(null);
+    Object savepoint = outer.createSavepoint();
+    method.run(connection -> sql.update("insert into answer values (1)"));
+    outer.releaseSavepoint(savepoint);
+    method.manager().commit(outer);
+    assertThat(sql.queryForList("select id from answer", Integer.class)).containsExactly(1);
   }
 
   private static void assertDetected(DataSource source, Runnable fault) throws Exception {

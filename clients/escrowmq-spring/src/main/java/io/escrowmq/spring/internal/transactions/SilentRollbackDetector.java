@@ -133,8 +133,10 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
     if (!settled && TransactionSynchronizationManager.isSynchronizationActive()) {
       SilentRollbackDetector verifier = current();
       for (ConnectionHolder holder : connections(verifier.transaction).values()) {
-        if (restartsSilently(holder.getConnection())) {
-          verifier.setSavepoint(holder.getConnection());
+        Connection connection = holder.getConnection();
+        // A caller that has joined has not verified the statements before its own.
+        if (restartsSilently(connection) && (commitFollows || !verifier.hasSavepoint(connection))) {
+          verifier.setSavepoint(connection);
         }
       }
       verifier.schedule();
@@ -162,6 +164,10 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
     }
   }
 
+  private boolean hasSavepoint(Connection connection) {
+    return withSavepoint.contains(DataSourceUtils.getTargetConnection(connection));
+  }
+
   private void setSavepoint(Connection connection) throws SQLException {
     if (!connection.getAutoCommit()) {
       withSavepoint.add(DataSourceUtils.getTargetConnection(connection));
@@ -184,7 +190,7 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
       }
       try {
         Connection connection = holder.getConnection();
-        if (last && withSavepoint.contains(DataSourceUtils.getTargetConnection(connection))) {
+        if (last && hasSavepoint(connection)) {
           execute(connection, "release " + SAVEPOINT);
         } else if (Dialect.of(connection) == Dialect.POSTGRESQL
             && PostgresTransactionMark.mayBeAborted(connection)) {
