@@ -136,6 +136,30 @@ class TenantsIT {
     }
   }
 
+  /** A committed row would release the expired hold too, if the hold's rollback were lost. */
+  @Test
+  void aChangedSchemaCommitsNoRowOfAnExpiredHold(TestServer.Running running) throws SQLException {
+    routing(running.postgres()::url);
+    try (SendingApplication bank =
+        new SendingApplication(
+            running, TransactionMode.HALF, new BusinessDatabase(tenants.get("north")))) {
+      Runnable slow =
+          () -> {
+            bank.send("slow");
+            bank.sql.execute("set local search_path = south" + SCHEMAS.get());
+            SendingApplication.until(() -> bank.hasTransaction("rolled-back"));
+          };
+      assertAll(
+          () ->
+              assertThatThrownBy(() -> bank.commit(slow))
+                  .hasMessageContaining("changed its schema"),
+          () ->
+              assertThat(bank.sql.queryForList("select state from escrow_tx", String.class))
+                  .doesNotContain("C"),
+          () -> assertThat(bank.delivered()).isEmpty());
+    }
+  }
+
   @Test
   void anOutboxServesTheListedTenants(TestServer.Running running) throws SQLException {
     assertRelays(running, routing(running.postgres()::url));

@@ -172,6 +172,11 @@ final class HalfTransaction implements CommitPath.Participant {
     if (existing.size() == rows.size()) {
       return rows;
     }
+    requireSameSchema(table, rows);
+    return rows.stream().filter(row -> existing.contains(row.key())).toList();
+  }
+
+  private static void requireSameSchema(JournalTable table, List<Row> rows) throws SQLException {
     String location = table.location();
     if (rows.stream().anyMatch(row -> !row.journal().location().equals(location))) {
       throw new IllegalStateException(
@@ -179,7 +184,6 @@ final class HalfTransaction implements CommitPath.Participant {
               + " cannot be verified: keep the schema until the commit, or set"
               + " escrowmq.client.schema");
     }
-    return rows.stream().filter(row -> existing.contains(row.key())).toList();
   }
 
   private void hold(Connection connection, List<Row> rows) throws SQLException {
@@ -189,7 +193,10 @@ final class HalfTransaction implements CommitPath.Participant {
       claimed = early.claim(producer.nowMs());
       if (claimed.isEmpty()) {
         // The rollback of the expired hold may be lost, so its key must not be committed.
-        new JournalTable(database.schema(), connection).delete(List.of(first.key()));
+        JournalTable table = new JournalTable(database.schema(), connection);
+        if (table.delete(List.of(first.key())) == 0) {
+          requireSameSchema(table, rows);
+        }
         first = write(connection, first.message(), false);
       }
     }
