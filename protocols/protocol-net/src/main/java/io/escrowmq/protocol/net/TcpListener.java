@@ -112,7 +112,8 @@ public final class TcpListener implements AutoCloseable {
    * @throws BrokerException with {@link ErrorCode#ADDRESS_IN_USE} if the port cannot be bound
    */
   public int bind(String role, String setting, int port, Consumer<Channel> initializer) {
-    return bind(role, setting, port, bootstrap(initializer));
+    ServerBootstrap bootstrap = bootstrap(initializer);
+    return bind(role, setting, port, bootstrap.handler(new RoundRobinAcceptor(bootstrap.config())));
   }
 
   private int bind(String role, String setting, int port, ServerBootstrap bootstrap) {
