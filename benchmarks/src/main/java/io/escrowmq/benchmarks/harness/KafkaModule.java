@@ -40,6 +40,15 @@ public final class KafkaModule {
     return "-D" + LOGGING_PROPERTY + "=" + System.getProperty(LOGGING_PROPERTY);
   }
 
+  /** Returns the JVM flag with which a child process finds the module. */
+  public static String locationFlag() {
+    return "-Descrowmq.kafka=" + location();
+  }
+
+  private static String location() {
+    return System.getProperty("escrowmq.kafka", "benchmarks/kafka");
+  }
+
   /**
    * Returns the directory {@code target} of a module that has been built.
    *
@@ -47,9 +56,7 @@ public final class KafkaModule {
    * @param module the module's path, relative to {@code benchmarks/kafka}
    */
   public static Path buildDirectory(String product, String module) throws IOException {
-    Path built =
-        Path.of(System.getProperty("escrowmq.kafka", "benchmarks/kafka"), module, "target")
-            .normalize();
+    Path built = Path.of(location(), module, "target").normalize();
     if (!Files.isDirectory(built.resolve("lib"))) {
       throw new IOException(
           product

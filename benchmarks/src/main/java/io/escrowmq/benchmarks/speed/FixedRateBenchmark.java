@@ -73,6 +73,10 @@ final class FixedRateBenchmark {
     ColdTurn turn = runner.coldTurn(side, backlog, rate);
     double coldShare = turn.read().usage().deviceReadBytes() / (double) backlog.bytes();
     report.add(side.name(), turn.sends(), turn.read().perSecond(), coldShare);
+    requireCold(side, coldShare);
+  }
+
+  static void requireCold(ComparedServer side, double coldShare) {
     if (coldShare < MIN_COLD_SHARE) {
       throw new IllegalStateException(
           format(

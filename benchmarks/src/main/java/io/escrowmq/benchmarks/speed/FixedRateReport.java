@@ -76,6 +76,27 @@ final class FixedRateReport {
     });
     out.print(format("%n%s%n%s%s", title, medians, ranges.rows()));
     turnsBySide.forEach(this::printTotals);
+    printWorstTurn();
+  }
+
+  /** Compares the first side's worst turn with the other sides, because a median hides stalls. */
+  private void printWorstTurn() {
+    List<String> sides = List.copyOf(turnsBySide.keySet());
+    double worst = Collections.max(tails(sides.getFirst()));
+    out.print(format("%np99.996 in the worst turn of %s: %.1f ms%n", sides.getFirst(), worst));
+    for (String other : sides.subList(1, sides.size())) {
+      double median = median(tails(other));
+      out.print(
+          format(
+              "p99.996 in the median turn of %s: %.1f ms; ratio %.2f%n",
+              other, median, worst / median));
+    }
+  }
+
+  private List<Double> tails(String side) {
+    return turnsBySide.getOrDefault(side, List.of()).stream()
+        .map(turn -> turn.sends().millis(99.996))
+        .toList();
   }
 
   private static double median(List<Double> figures) {

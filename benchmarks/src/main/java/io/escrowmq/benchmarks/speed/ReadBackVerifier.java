@@ -68,6 +68,10 @@ final class ReadBackVerifier implements MeasuredBroker.ReadListener {
     }
   }
 
+  synchronized long messages() {
+    return messages;
+  }
+
   /** Returns the time from the first message to the last, which excludes joining the group. */
   synchronized long nanos() {
     return Math.max(1, lastNanos - firstNanos);

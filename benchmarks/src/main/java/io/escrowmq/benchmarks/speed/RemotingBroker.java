@@ -9,9 +9,7 @@ import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
 import io.escrowmq.benchmarks.speed.shared.MessageSender;
 import io.escrowmq.benchmarks.speed.shared.TopicSpec;
 import io.escrowmq.light.EscrowClient;
-import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
-import io.escrowmq.light.Received;
 import io.escrowmq.server.process.ServerProcess;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -41,20 +39,15 @@ final class RemotingBroker implements MeasuredBroker {
 
   private static final String TEMPLATE_TOPIC = TopicValidator.AUTO_CREATE_TOPIC_KEY_TOPIC;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final int READ_BATCH_SIZE = 1_024;
-  private static final int READ_THREADS = 2;
   private static final int ADMIN_THREADS = 16;
 
   private final Servers servers;
   private final DefaultMQProducer admin;
   private final String brokerAddress;
-  private final EscrowClient producer;
+  private final LightClients producer;
 
   /** A separate client for consuming, so that sends do not queue behind responses to pulls. */
-  private final EscrowClient consumer;
-
-  /** Numbers the consumer groups, so that every read starts at the beginning of its topic. */
-  private int readers;
+  private final LightClients consumer;
 
   /**
    * The running server processes of EscrowMQ or RocketMQ.
@@ -76,8 +69,8 @@ final class RemotingBroker implements MeasuredBroker {
     this.admin =
         OfficialProducers.started(new DefaultMQProducer("bench-admin"), servers.nameServer());
     this.brokerAddress = awaitRoute(TEMPLATE_TOPIC);
-    this.producer = EscrowClient.at(servers.nameServer()).timeout(TIMEOUT).start();
-    this.consumer = EscrowClient.at(servers.nameServer()).timeout(TIMEOUT).start();
+    this.producer = new LightClients(servers.nameServer());
+    this.consumer = new LightClients(servers.nameServer());
   }
 
   /**
@@ -198,7 +191,7 @@ final class RemotingBroker implements MeasuredBroker {
 
   /** Returns a sender that does not share its connection with those of {@link #sender}. */
   MessageSender secondSender(TopicSpec topic) {
-    return new LightSender(consumer, topic);
+    return consumer.sender(topic);
   }
 
   /** Creates topics that each contain one message. */
@@ -251,22 +244,18 @@ final class RemotingBroker implements MeasuredBroker {
   }
 
   @Override
+  public String bootstrapAddress() {
+    return servers.nameServer();
+  }
+
+  @Override
   public MessageSender sender(TopicSpec topic) {
-    return new LightSender(producer, topic);
+    return producer.sender(topic);
   }
 
   @Override
   public AutoCloseable read(TopicSpec topic, ReadListener listener) {
-    return consumer.listen(
-        Listening.to(topic.name(), "reader-" + readers++).byQueue().concurrency(READ_THREADS),
-        READ_BATCH_SIZE,
-        messages -> {
-          long bodyBytes = 0;
-          for (Received message : messages) {
-            bodyBytes += message.body().length;
-          }
-          listener.received(messages.size(), bodyBytes);
-        });
+    return consumer.read(topic, listener);
   }
 
   @Override

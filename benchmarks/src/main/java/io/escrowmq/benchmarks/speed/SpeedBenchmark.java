@@ -37,25 +37,27 @@ public final class SpeedBenchmark {
             empty            latency at --rate on a new store with default settings, beside Kafka: the median of the turns,
                              each second's slowest send, and the sends over 20 ms in seconds without a stall of the machine
             cold             the same while a consumer reads --cold-mb from the disk, and that consumer's rate
+            fresh            like cold, without warm-up: each turn has a new server, and its sender and its reader are new processes
         --side NAMES         escrowmq, and any of kafka (synced) and kafka-written (not synced; only in send and replicas); default: all
         --rocketmq DIR       single, batches: the jars of Apache RocketMQ
         --baseline-jar JAR   send, tail, curve, single, batches, flood: an mq-server.jar as a further side, without --set and --server-flags
         --mosquitto FILE     light: the Mosquitto program as a further side
-        --turns N            turns of each side in a measurement (default 3; empty, cold: 5)
-        --seconds N          length of a turn at the top rate (default 2); --latency-seconds: at a fixed rate (default 4; empty: 10)
+        --turns N            turns of each side in a measurement (default 3; empty, cold: 5; fresh: 10); --kafka-every N: fresh runs Kafka in every Nth turn
+        --seconds N          length of a turn at the top rate (default 2); --latency-seconds: at a fixed rate (default 4; empty: 10; fresh: 20)
         --warm-seconds N     warm-up of each server process for each kind of load (default 10, longer while the JIT compiler is busy; empty, cold: 30)
         --sizes N,M          body sizes in bytes of send (default 100,1024,8192) and replicas (100,1024); --size: of most other parts (default 1024)
         --top-rate N         tail, curve, topics, backlog: messages per second that count as 100 % (default: EscrowMQ's, measured)
-        --rate N             empty, cold: messages per second (default 10000)
+        --rate N             empty, cold, fresh: messages per second (default 10000)
         --loads N,M          curve: percentages of the top rate (default 5,25,50,75)
-        --idle-seconds N     idle: the wait before the memory is read (default 10; the server shrinks its heap after a minute)
+        --idle-seconds N     idle: the wait before the memory is read (default 10; the server shrinks its heap after a minute); fresh: after the fill
         --light-rate N       light: messages per second (default 2000)
         --quota N            flood: messages per second that the flooded topic may receive (default 20000)
         --in-flight N        single, cluster, flood: unanswered raw sends (default 1024)
         --retention-mb N     size of EscrowMQ's log, whose segments are recycled (default 2048); a turn ends after 40 % of it
-        --cold-mb N          backlog: default 10240; cold: 5000; --backlog-mb: default 16384; --topics: default 10000
+        --cold-mb N          backlog: default 10240; cold, fresh: 5000; --backlog-mb: default 16384; --topics: default 10000
         --plots DIR          where the PNG files are written (default: plots in --dir)
         --server-flags 'A B' additional JVM flags of the EscrowMQ servers, such as a profiler agent; --set 'K=V K=V': their settings
+        --client-flags 'A B' fresh: additional JVM flags of the senders and readers
         --kafka-set 'K=V'    settings of Kafka's producer; --kafka-broker-set: of its broker; --kafka-partitions N: of every topic
       """;
 
@@ -136,6 +138,7 @@ public final class SpeedBenchmark {
       case "replicas" -> new ThroughputBenchmark(run).replicas();
       case "empty" -> new FixedRateBenchmark(run).emptyStore();
       case "cold" -> new FixedRateBenchmark(run).coldRead();
+      case "fresh" -> new FreshProcessBenchmark(run).compare();
       default -> throw new IllegalStateException("unknown part " + part);
     }
   }

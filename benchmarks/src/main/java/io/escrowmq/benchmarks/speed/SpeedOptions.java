@@ -33,7 +33,8 @@ record SpeedOptions(Map<String, String> values) {
           "flood",
           "replicas",
           "empty",
-          "cold");
+          "cold",
+          "fresh");
 
   /** The largest body that fits into one of Kafka's record batches with room to spare. */
   private static final int MAX_BODY_BYTES = 1_000_000;
@@ -50,6 +51,7 @@ record SpeedOptions(Map<String, String> values) {
           "mosquitto",
           "baseline-jar",
           "server-flags",
+          "client-flags",
           "set",
           "kafka-set",
           "kafka-broker-set");
@@ -62,6 +64,7 @@ record SpeedOptions(Map<String, String> values) {
           Map.entry("warm-seconds", new NumberOption(0, 10)),
           Map.entry("idle-seconds", new NumberOption(0, 10)),
           Map.entry("turns", new NumberOption(1, 3)),
+          Map.entry("kafka-every", new NumberOption(1, 1)),
           Map.entry("size", new NumberOption(1, 1_024)),
           Map.entry("top-rate", new NumberOption(0, 0)),
           Map.entry("rate", new NumberOption(1, 10_000)),

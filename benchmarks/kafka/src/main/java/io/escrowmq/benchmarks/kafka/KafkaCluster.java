@@ -138,6 +138,10 @@ final class KafkaCluster implements AutoCloseable {
 
   /** Returns the configuration of a client of this cluster. */
   Map<String, Object> client(List<String> settings) {
+    return client(address, settings);
+  }
+
+  static Map<String, Object> client(String address, List<String> settings) {
     return KafkaSettings.map(List.of(List.of("bootstrap.servers=" + address), settings));
   }
 

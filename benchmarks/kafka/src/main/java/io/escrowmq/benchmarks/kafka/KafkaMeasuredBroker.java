@@ -1,38 +1,23 @@
 package io.escrowmq.benchmarks.kafka;
 
+import io.escrowmq.benchmarks.speed.shared.BrokerClients;
 import io.escrowmq.benchmarks.speed.shared.MeasuredBroker;
 import io.escrowmq.benchmarks.speed.shared.MessageSender;
 import io.escrowmq.benchmarks.speed.shared.TopicSpec;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.internals.AppInfoParser;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The Kafka side of {@code ./mq bench speed}: one or three brokers with Kafka's producer and
  * consumer.
  */
 public final class KafkaMeasuredBroker implements MeasuredBroker {
-  private static final Duration POLL_TIMEOUT = Duration.ofMillis(10);
-
-  private final Map<String, List<String>> options;
+  private final KafkaSpeedClients clients;
   private final List<String> flags;
   private final List<String> tuning;
   private final KafkaCluster broker;
@@ -52,6 +37,11 @@ public final class KafkaMeasuredBroker implements MeasuredBroker {
       return new KafkaMeasuredBroker(
           3, KafkaSpeedSettings.REPLICATED_BROKER, folder, flags, options);
     }
+
+    @Override
+    public BrokerClients connect(String bootstrapAddress, Map<String, List<String>> options) {
+      return new KafkaSpeedClients(bootstrapAddress, options);
+    }
   }
 
   private KafkaMeasuredBroker(
@@ -61,26 +51,10 @@ public final class KafkaMeasuredBroker implements MeasuredBroker {
       List<String> flags,
       Map<String, List<String>> options)
       throws IOException, InterruptedException {
-    this.options = options;
     this.flags = KafkaSpeedSettings.jvmFlags(flags);
-    this.tuning = withOverrides(settings, "kafka-broker-set");
+    this.tuning = KafkaSpeedSettings.withOverrides(settings, options, "kafka-broker-set");
     this.broker = new KafkaCluster(nodes, folder, this.flags, tuning);
-  }
-
-  private List<String> withOverrides(List<String> settings, String option) {
-    return Stream.concat(settings.stream(), options.getOrDefault(option, List.of()).stream())
-        .toList();
-  }
-
-  private List<String> producerSettings(TopicSpec topic) {
-    return withOverrides(KafkaSpeedSettings.producer(topic), "kafka-set");
-  }
-
-  private int partitions(TopicSpec topic) {
-    List<String> chosen = options.get("kafka-partitions");
-    return chosen == null
-        ? KafkaSpeedSettings.partitions(topic)
-        : Integer.parseInt(chosen.getFirst());
+    this.clients = new KafkaSpeedClients(broker.address(), options);
   }
 
   @Override
@@ -101,8 +75,8 @@ public final class KafkaMeasuredBroker implements MeasuredBroker {
             new TopicSpec(
                 "throughput, from " + large + " B", large, TopicSpec.Goal.THROUGHPUT, true),
             new TopicSpec("latency", 1, TopicSpec.Goal.LATENCY, true))) {
-      String producer = String.join(" ", producerSettings(use));
-      lines.add(use.name() + ": partitions=" + partitions(use) + " " + producer);
+      String producer = String.join(" ", clients.producerSettings(use));
+      lines.add(use.name() + ": partitions=" + clients.partitions(use) + " " + producer);
     }
     lines.add("consumer: " + String.join(" ", KafkaSpeedSettings.CONSUMER));
     return lines;
@@ -122,90 +96,28 @@ public final class KafkaMeasuredBroker implements MeasuredBroker {
   public void createTopic(TopicSpec topic) throws ExecutionException, InterruptedException {
     broker.createTopic(
         topic.name(),
-        partitions(topic),
+        clients.partitions(topic),
         topic.synced() ? KafkaSpeedSettings.SYNCED_TOPIC : Map.of());
   }
 
   @Override
-  public MessageSender sender(TopicSpec topic) {
-    return new Sender(topic, broker.client(producerSettings(topic)));
+  public String bootstrapAddress() {
+    return broker.address();
   }
 
-  /**
-   * Sends through Kafka's producer. The producer blocks while its buffer is full, so this sender
-   * never refuses a message.
-   */
-  private static final class Sender implements MessageSender {
-    private final String topic;
-    private final byte[] body;
-    private final KafkaProducer<byte[], byte[]> producer;
-
-    Sender(TopicSpec topic, Map<String, Object> settings) {
-      this.topic = topic.name();
-      this.body = topic.body();
-      this.producer =
-          new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
-    }
-
-    @Override
-    public Future<?> trySend() {
-      return producer.send(new ProducerRecord<>(topic, body));
-    }
-
-    @Override
-    public boolean trySend(Consumer<@Nullable Throwable> completion) {
-      var _ =
-          producer.send(
-              new ProducerRecord<>(topic, body), (_, failure) -> completion.accept(failure));
-      return true;
-    }
-
-    @Override
-    public void sendAndWait() throws ExecutionException, InterruptedException {
-      trySend().get();
-    }
-
-    @Override
-    public void close() {
-      producer.close(Duration.ZERO);
-    }
+  @Override
+  public MessageSender sender(TopicSpec topic) {
+    return clients.sender(topic);
   }
 
   @Override
   public AutoCloseable read(TopicSpec topic, ReadListener listener) {
-    AtomicBoolean closed = new AtomicBoolean();
-    Thread reader = Thread.ofPlatform().daemon().start(() -> consume(topic, listener, closed::get));
-    return () -> {
-      closed.set(true);
-      reader.join();
-    };
-  }
-
-  private void consume(TopicSpec topic, ReadListener listener, BooleanSupplier closed) {
-    try (KafkaConsumer<byte[], byte[]> consumer =
-        new KafkaConsumer<>(
-            broker.client(KafkaSpeedSettings.CONSUMER),
-            new ByteArrayDeserializer(),
-            new ByteArrayDeserializer())) {
-      consumer.assign(KafkaCluster.partitions(topic.name(), partitions(topic)));
-      while (!closed.getAsBoolean()) {
-        ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
-        long bodyBytes = 0;
-        for (ConsumerRecord<byte[], byte[]> record : records) {
-          bodyBytes += record.value().length;
-        }
-        if (!records.isEmpty()) {
-          listener.received(records.count(), bodyBytes);
-        }
-      }
-    } catch (RuntimeException e) {
-      listener.failed(e);
-    }
+    return clients.read(topic, listener);
   }
 
   @Override
   public long storedMessages(TopicSpec topic) throws ExecutionException, InterruptedException {
-    return broker.sumOfEndOffsets(topic.name(), partitions(topic));
+    return broker.sumOfEndOffsets(topic.name(), clients.partitions(topic));
   }
 
   @Override

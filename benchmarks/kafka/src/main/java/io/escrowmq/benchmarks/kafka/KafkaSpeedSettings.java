@@ -63,6 +63,13 @@ final class KafkaSpeedSettings {
         .toList();
   }
 
+  /** Appends the settings of a command-line option. */
+  static List<String> withOverrides(
+      List<String> settings, Map<String, List<String>> options, String option) {
+    return Stream.concat(settings.stream(), options.getOrDefault(option, List.of()).stream())
+        .toList();
+  }
+
   static int partitions(TopicSpec topic) {
     return topic.goal() == TopicSpec.Goal.THROUGHPUT && isSmall(topic) ? 8 : 1;
   }

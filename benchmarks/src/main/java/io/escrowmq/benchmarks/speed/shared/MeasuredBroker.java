@@ -8,7 +8,7 @@ import java.util.Map;
  * A running broker under test (EscrowMQ, RocketMQ or Kafka), together with the Java client through
  * which it is measured. Not thread-safe.
  */
-public interface MeasuredBroker extends AutoCloseable {
+public interface MeasuredBroker extends BrokerClients, AutoCloseable {
 
   /** Starts a product. The Kafka provider is found by {@link java.util.ServiceLoader}. */
   interface Provider {
@@ -24,6 +24,9 @@ public interface MeasuredBroker extends AutoCloseable {
     /** Like {@link #start}, for three servers that each store every message. */
     MeasuredBroker startReplicated(
         Path folder, List<String> flags, Map<String, List<String>> options) throws Exception;
+
+    /** Returns the clients of a product that another process has started. */
+    BrokerClients connect(String bootstrapAddress, Map<String, List<String>> options);
   }
 
   /** Receives the progress of a consumer, on any thread. */
@@ -47,10 +50,8 @@ public interface MeasuredBroker extends AutoCloseable {
   /** Creates a topic and waits until clients can use it. */
   void createTopic(TopicSpec topic) throws Exception;
 
-  MessageSender sender(TopicSpec topic);
-
-  /** Reads a topic from the beginning, with one consumer, until the returned handle is closed. */
-  AutoCloseable read(TopicSpec topic, ReadListener listener);
+  /** Returns the address that clients are configured with. */
+  String bootstrapAddress();
 
   /** Returns the sum of the end offsets of the topic's queues. */
   long storedMessages(TopicSpec topic) throws Exception;
