@@ -56,7 +56,9 @@ final class CheckedBrokerAdmin implements BrokerAdmin {
 
   @Override
   public TransactionConflicts conflicts() {
-    permissionChecker.requireCluster(PermissionChecker.LIST);
-    return admin.conflicts();
+    return fromMs -> {
+      permissionChecker.requireCluster(PermissionChecker.LIST);
+      return admin.conflicts().countSince(fromMs);
+    };
   }
 }

@@ -98,6 +98,7 @@ final class DeniedTopicTest {
           "TopicServices.list",
           "TopicServices.layout",
           "TopicServices.route",
+          "TransactionConflicts.countSince",
           "TransactionServices.hasOwnCheck",
           // Groups, which are not denied.
           "DeadLetterDesk.target",
