@@ -132,12 +132,7 @@ final class InboxWriter {
   private <T> T executeMarked(String sql, Sql.Mapper<PreparedStatement, T> reader, Object... values)
       throws SQLException {
     mark = PostgresTransactionMark.create(connection).orElse(null);
-    Sql.Mapper<PreparedStatement, T> execution =
-        statement -> {
-          statement.execute();
-          return reader.apply(statement);
-        };
-    return Sql.on(connection).run(mark == null ? sql : mark.appendTo(sql), execution, values);
+    return Sql.on(connection).executeMarked(sql, mark, reader, values);
   }
 
   private boolean insertAllOrNone(List<InboxEntry> entries) throws SQLException {

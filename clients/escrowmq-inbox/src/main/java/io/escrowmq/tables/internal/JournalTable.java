@@ -164,8 +164,7 @@ public final class JournalTable {
           "select ?, 'C' where "
               + actual
               + " = ? returning current_setting('transaction_isolation')";
-      String request = mark == null ? insert + row : mark.appendTo(insert + row);
-      return sql.run(request, JournalTable::firstText, key, location)
+      return sql.executeMarked(insert + row, mark, JournalTable::firstText, key, location)
           .map(it -> it.equals("serializable") ? Insertion.WRITTEN_SERIALIZABLE : Insertion.WRITTEN)
           .orElse(Insertion.OTHER_LOCATION);
     }
@@ -178,7 +177,6 @@ public final class JournalTable {
   }
 
   private static Optional<String> firstText(PreparedStatement request) throws SQLException {
-    request.execute();
     return Sql.rows(request.getResultSet(), row -> row.getString(1)).stream().findFirst();
   }
 

@@ -1,5 +1,6 @@
 package io.escrowmq.tables.internal;
 
+import io.escrowmq.tables.PostgresTransactionMark;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -65,6 +66,21 @@ public record Sql(Connection connection, int timeoutSeconds) {
       }
       return execution.apply(statement);
     }
+  }
+
+  /** Executes a statement together with its mark, if any, and reads the statement's result. */
+  public <T> T executeMarked(
+      String sql,
+      @Nullable PostgresTransactionMark mark,
+      Mapper<PreparedStatement, T> reader,
+      @Nullable Object... values)
+      throws SQLException {
+    Mapper<PreparedStatement, T> execution =
+        statement -> {
+          statement.execute();
+          return reader.apply(statement);
+        };
+    return run(mark == null ? sql : mark.appendTo(sql), execution, values);
   }
 
   /** Reads and closes a result. */
