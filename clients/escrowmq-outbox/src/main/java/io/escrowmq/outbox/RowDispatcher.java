@@ -285,7 +285,7 @@ final class RowDispatcher {
     }
   }
 
-  static long lingerMs(int rows, long scanMs) {
+  private static long lingerMs(int rows, long scanMs) {
     long limitMs = Math.min(MAX_LINGER_MS, Math.max(LINGER_MS, scanMs * LINGER_PER_SCAN_TIME));
     return Math.min(limitMs, rows * LINGER_MS_PER_ROW);
   }

@@ -15,6 +15,7 @@ import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageObservations;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -99,10 +100,9 @@ final class ListenerInvoker {
 
   private void callTogether(List<Received> received, @Nullable GroupSession session)
       throws Exception {
-    List<IncomingMessage> messages =
-        received.size() == 1
-            ? List.of(new IncomingMessage(new MessageContent(received.get(0))))
-            : received.stream().map(MessageContent::new).map(IncomingMessage::new).toList();
+    IncomingMessage[] incoming = new IncomingMessage[received.size()];
+    Arrays.setAll(incoming, index -> new IncomingMessage(new MessageContent(received.get(index))));
+    List<IncomingMessage> messages = List.of(incoming);
     if (sharing != null && messages.size() > 1) {
       sharing.process(messages, shared -> processShared(sharing, shared, session));
       return;
