@@ -90,7 +90,7 @@ final class MultiMessageBatches {
     return open.queue().equals(MultiMessageCoordinator.QUEUE);
   }
 
-  /** Returns the anchor message, which is sent in check-backs. */
+  /** Returns the anchor message, which is sent in check-backs and becomes visible on commit. */
   static Message anchor(OpenRequest opening, TxHandle transaction, long nowMs) {
     Map<String, String> properties = new LinkedHashMap<>();
     properties.put(MessageProperties.UNIQUE_KEY, opening.key());

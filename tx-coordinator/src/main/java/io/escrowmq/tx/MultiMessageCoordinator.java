@@ -46,7 +46,7 @@ public final class MultiMessageCoordinator {
 
   /**
    * The queue of anchor messages. An anchor is the held message that represents a whole
-   * multi-message transaction. An engine need not keep a released anchor.
+   * multi-message transaction, and it is appended here on commit.
    */
   public static final QueueId QUEUE = new QueueId(JointServices.TOPIC, 0);
 

@@ -2,7 +2,6 @@ package io.escrowmq.spi.protocol;
 
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.transactions.TransactionMoves;
-import io.escrowmq.spi.storage.Mutation;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +29,7 @@ public interface JointServices {
    * The topic of the placeholder message that represents a multi-message transaction in
    * check-backs. Clients do not send to this topic.
    */
-  String TOPIC = Mutation.Release.MARKER_TOPIC;
+  String TOPIC = "EMQ_SYS_TX_JOINT";
 
   /** Opens a transaction, or returns the transaction already opened under this key. */
   CompletionStage<Opened> open(OpenRequest request);

@@ -44,14 +44,7 @@ public sealed interface Mutation {
   }
 
   /** Makes the held message visible at its queue's next offset. */
-  record Release(HoldId id) implements Mutation {
-
-    /**
-     * The topic of holds that exist only to be decided, and that are not read after their release.
-     * An engine may drop such a message, and record its release with the offset and position -1.
-     */
-    public static final String MARKER_TOPIC = "EMQ_SYS_TX_JOINT";
-  }
+  record Release(HoldId id) implements Mutation {}
 
   /** Deletes the held message. */
   record Discard(HoldId id) implements Mutation {}

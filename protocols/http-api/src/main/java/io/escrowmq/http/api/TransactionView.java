@@ -1,7 +1,6 @@
 package io.escrowmq.http.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.transactions.AuditEvent;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.Proposal;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
@@ -126,7 +125,7 @@ public record TransactionView(
         numberOf(it.queue()),
         it.decided()
             .map(TransactionEntry.Decided::queueOffset)
-            .filter(offset -> offset >= 0 && !topicOf(it.queue()).equals(JointServices.TOPIC))
+            .filter(offset -> offset >= 0)
             .orElse(null),
         instant(it.heldAtMs()),
         it.attempts() < 0 ? null : it.attempts(),

@@ -220,15 +220,13 @@ public record GroupBatchEvaluator(GroupOverlay overlay, long clockMs, StoredDeci
       return Outcome.of(status(id));
     }
     Outcome outcome =
-        held.entry().queue().topic().equals(Mutation.Release.MARKER_TOPIC)
-            ? Outcome.APPLIED
-            : append(
-                overlay.head(held.entry().queue()),
-                held.message(),
-                held.message() == null ? id : null,
-                overlay.counters.storeMs,
-                held.sizeBytes(),
-                held.hashes().get());
+        append(
+            overlay.head(held.entry().queue()),
+            held.message(),
+            held.message() == null ? id : null,
+            overlay.counters.storeMs,
+            held.sizeBytes(),
+            held.hashes().get());
     decide(
         state,
         new HoldStatus(
