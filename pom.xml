@@ -138,7 +138,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- Ahead of Spring Boot, because 1.5.38 has CVE-2026-19880. -->
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hikaricp.version>7.0.2</hikaricp.version>
     <jdbi.version>3.55.0</jdbi.version>

@@ -32,7 +32,7 @@
       <dependency>
         <groupId>com.alibaba.fastjson2</groupId>
         <artifactId>fastjson2</artifactId>
-        <version>2.0.66</version>
+        <version>2.0.67</version>
       </dependency>
       <dependency>
         <groupId>at.yawk.lz4</groupId>
