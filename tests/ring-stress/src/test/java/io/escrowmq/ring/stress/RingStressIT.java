@@ -39,15 +39,27 @@ final class RingStressIT {
     // Of the compilers only the one that moves the most code about: one JVM for each race.
     all.add("-jvmArgs");
     all.add("-XX:-TieredCompilation -XX:+UnlockDiagnosticVMOptions -XX:+StressLCM -XX:+StressGCM");
-    run("quick", 10, all.toArray(String[]::new));
+    run("quick", 10, races(), all.toArray(String[]::new));
   }
 
   @Test
-  void everyRaceEndsWellUnderEveryPairOfCompilers() throws Exception {
-    run("thorough", 180, "-m", "default");
+  void theFirstHalfEndsWellUnderEveryPairOfCompilers() throws Exception {
+    List<String> races = races();
+    run("first-half", 180, races.subList(0, races.size() / 2), "-m", "default");
   }
 
-  private static void run(String name, int minutes, String... options) throws Exception {
+  @Test
+  void theSecondHalfEndsWellUnderEveryPairOfCompilers() throws Exception {
+    List<String> races = races();
+    run("second-half", 180, races.subList(races.size() / 2, races.size()), "-m", "default");
+  }
+
+  private static List<String> races() {
+    return TestList.tests().stream().sorted().toList();
+  }
+
+  private static void run(String name, int minutes, List<String> races, String... options)
+      throws Exception {
     Path home = RUNS.resolve(name);
     deleteResults(home);
     Files.createDirectories(home);
@@ -55,6 +67,7 @@ final class RingStressIT {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-cp", classPath(), "org.openjdk.jcstress.Main", "-r", "report"));
+    command.addAll(List.of("-t", "^(" + String.join("|", races) + ")$"));
     command.addAll(List.of(options));
     Process process =
         new ProcessBuilder(command)
@@ -70,11 +83,11 @@ final class RingStressIT {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       process.destroyForcibly();
     }
-    judge(results(home), log);
+    judge(races, results(home), log);
     assertThat(process.exitValue()).as("exit status, see %s", log).isZero();
   }
 
-  private static void judge(Collection<TestResult> results, File log) {
+  private static void judge(List<String> races, Collection<TestResult> results, File log) {
     Map<String, Long> samples = new TreeMap<>();
     List<String> failures = new ArrayList<>();
     for (TestResult result : results) {
@@ -86,7 +99,7 @@ final class RingStressIT {
     }
     System.out.printf("%d runs of races, tries of each: %s%n", results.size(), samples);
     assertThat(failures).as("races that ended badly, see %s", log).isEmpty();
-    assertThat(samples.keySet()).containsExactlyInAnyOrderElementsOf(TestList.tests());
+    assertThat(samples.keySet()).containsExactlyInAnyOrderElementsOf(races);
     assertThat(samples)
         .allSatisfy((race, tries) -> assertThat(tries).isGreaterThanOrEqualTo(MIN_SAMPLES));
   }
