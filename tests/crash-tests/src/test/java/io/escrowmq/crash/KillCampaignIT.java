@@ -11,8 +11,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class KillCampaignIT {
 
@@ -28,12 +26,18 @@ final class KillCampaignIT {
     assertThat(new KillCampaign(directory, storage, 1, seed(), Clients.REMOTING).run()).isEmpty();
   }
 
-  @ParameterizedTest
+  @Test
   @Tag("campaign")
-  @ValueSource(strings = {"commitlog", "rocksdb"})
-  void twoHundredKillsUnderMixedLoadLoseNothing(String storage) throws Exception {
-    assertThat(new KillCampaign(directory, engine(storage), 200, seed(), Clients.REMOTING).run())
-        .isEmpty();
+  void twoHundredKillsUnderMixedLoadLoseNothingOnTheCommitlog() throws Exception {
+    List<String> storage = engine("commitlog");
+    assertThat(new KillCampaign(directory, storage, 200, seed(), Clients.REMOTING).run()).isEmpty();
+  }
+
+  @Test
+  @Tag("campaign")
+  void twoHundredKillsUnderMixedLoadLoseNothingOnRocksDb() throws Exception {
+    List<String> storage = engine("rocksdb");
+    assertThat(new KillCampaign(directory, storage, 200, seed(), Clients.REMOTING).run()).isEmpty();
   }
 
   /** The clients are killed too; order holds within each message group. */
@@ -44,11 +48,19 @@ final class KillCampaignIT {
     assertThat(new KillCampaign(directory, storage, 2, seed(), Clients.GRPC).run()).isEmpty();
   }
 
-  @ParameterizedTest
+  @Test
   @Tag("campaign")
-  @ValueSource(strings = {"commitlog", "rocksdb"})
-  void aHundredKillsUnderGrpcLoadLoseAndReorderNothing(String storage) throws Exception {
-    assertThat(new KillCampaign(directory, engine(storage), 100, seed(), Clients.MANY_GRPC).run())
+  void aHundredKillsUnderGrpcLoadLoseAndReorderNothingOnTheCommitlog() throws Exception {
+    List<String> storage = engine("commitlog");
+    assertThat(new KillCampaign(directory, storage, 100, seed(), Clients.MANY_GRPC).run())
+        .isEmpty();
+  }
+
+  @Test
+  @Tag("campaign")
+  void aHundredKillsUnderGrpcLoadLoseAndReorderNothingOnRocksDb() throws Exception {
+    List<String> storage = engine("rocksdb");
+    assertThat(new KillCampaign(directory, storage, 100, seed(), Clients.MANY_GRPC).run())
         .isEmpty();
   }
 

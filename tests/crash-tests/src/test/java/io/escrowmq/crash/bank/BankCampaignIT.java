@@ -28,6 +28,7 @@ final class BankCampaignIT {
 
   @TempDir Path directory;
 
+  /** Each engine needs its rows in {@code tests/parts/parts.txt}. */
   static List<String> engines() {
     String only = System.getProperty("escrowmq.bank.storage");
     return only == null ? List.of("commitlog", "rocksdb", "jdbc") : List.of(only);
