@@ -24,10 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Compares the send rate of three members with and without a standby that is 50 ms away. */
 @Tag("campaign")
 @EnabledOnOs(OS.LINUX)
+@Isolated
 final class StandbyDistanceIT {
 
   private static final Duration PHASE =
