@@ -116,7 +116,7 @@ final class ApplicationKillsIT {
     }
   }
 
-  /** Needs MariaDB and takes long, so no build runs it; docs/testing.md has the command. */
+  /** Needs MariaDB and takes long, so only {@code ./mq test --parts} runs it. */
   @Test
   @Tag("campaign")
   @Tag("mariadb")
