@@ -81,6 +81,11 @@ final class TestPartsCommandIT {
   }
 
   @Test
+  void aTimeoutThatMavenOnlyLogsFailsThePart() throws Exception {
+    shell(1, "OUTPUT='[ERROR] There was a timeout in the fork' sh mq test --parts run class");
+  }
+
+  @Test
   void refusesWrongInputWithoutARecord() throws Exception {
     assertThat(shell(1, "sh mq test --parts run typo class")).contains("no part or tier 'typo'");
     assertThat(shell(1, "sh mq test --parts skip class ' '")).contains("skip NAME REASON");
