@@ -85,7 +85,7 @@ final class ListenerJob {
   void run() {
     boolean proceed = true;
     while (proceed && remaining() > 0) {
-      List<InFlightMessage> slice = inFlight.subList(next, next + Math.min(batchSize, remaining()));
+      List<InFlightMessage> slice = nextSlice();
       if (listenerPool.isAbandoned() || (retrying && listenerPool.isClosing())) {
         settle(remaining(), InFlightMessage::redeliverNow);
       } else if (begin(slice)) {
@@ -102,6 +102,20 @@ final class ListenerJob {
         settle(dropped, InFlightMessage::drop);
       }
     }
+  }
+
+  /** Returns the messages of the next listener call. */
+  private List<InFlightMessage> nextSlice() {
+    int limit = next + Math.min(batchSize, remaining());
+    int end = next;
+    while (end < limit && !needsOwnCall(inFlight.get(end))) {
+      end++;
+    }
+    return inFlight.subList(next, Math.max(end, next + 1));
+  }
+
+  private boolean needsOwnCall(InFlightMessage message) {
+    return listenerPool.options().needsOwnCall(message.message());
   }
 
   /**
@@ -135,10 +149,10 @@ final class ListenerJob {
             || listenerPool.clock().nanos() - confirmedNanos > CONFIRMATION_INTERVAL_NANOS);
   }
 
-  /** Whether the job has neither a local retry nor a request, which needs its own reply. */
+  /** Whether the job has neither a local retry nor a message that needs its own call. */
   boolean mayMerge() {
     for (InFlightMessage message : inFlight) {
-      if (listenerPool.received(message, failures).isRequest()) {
+      if (needsOwnCall(message)) {
         return false;
       }
     }

@@ -143,6 +143,10 @@ final class ListenerPool {
     return batchListener.options().batchSize();
   }
 
+  ListenerOptions options() {
+    return batchListener.options();
+  }
+
   PrefetchLimiter prefetchLimiter() {
     return prefetchLimiter;
   }
@@ -194,7 +198,10 @@ final class ListenerPool {
   void acceptPulled(BulkListenerJob.Source source, int bytes) {
     int count = source.messages().size();
     int bulkSize = Math.min(count, prefetchLimiter.bulkSize());
-    if (listening.isOrdered() || bulkSize < MIN_BULK_SIZE) {
+    if (listening.isOrdered()
+        || bulkSize < MIN_BULK_SIZE
+        || (options().separatesRequests()
+            && source.messages().stream().anyMatch(options()::needsOwnCall))) {
       accept(source.inFlight(0, count, false), bytes);
       return;
     }

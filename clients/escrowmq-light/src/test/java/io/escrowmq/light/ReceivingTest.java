@@ -6,6 +6,7 @@ import io.escrowmq.light.internal.DelayLevels;
 import io.escrowmq.light.internal.JsonElement;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.light.internal.PrefetchLimiter;
+import io.escrowmq.light.internal.ProgressGate;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -158,7 +159,7 @@ final class ReceivingTest {
   void aRequestIsNotMergedWithOtherFetches() throws Exception {
     client.listen(
         ORDERS.broadcast(),
-        new ListenerOptions(3, true, ListenerOptions.PLATFORM_THREADS),
+        new ListenerOptions(3, true, true, ListenerOptions.PLATFORM_THREADS, ProgressGate.NONE),
         messages -> {
           begun.add(messages.stream().map(Received::text).toList().toString());
           if (messages.get(0).text().equals("6")) {
@@ -170,10 +171,7 @@ final class ReceivingTest {
       assertThat(begun.take()).isEqualTo("[" + offset + "]");
     }
     answerWithOffsets(nextPullOfQueueZero(), 7, 8);
-    byte[] request =
-        ScriptedServer.message(
-            8, "request", "REPLY_TO_CLIENT\1shop\2".getBytes(StandardCharsets.UTF_8));
-    nextPullOfQueueZero().answer(ProtocolCodes.SUCCESS, request, "nextBeginOffset", "9");
+    nextPullOfQueueZero().answer(ProtocolCodes.SUCCESS, request(8), "nextBeginOffset", "9");
     answerWithOffsets(nextPullOfQueueZero(), 9, 10);
     nextPullOfQueueZero();
     mayEnd.release();
@@ -181,6 +179,33 @@ final class ReceivingTest {
     for (String call : List.of("[7]", "[request]", "[9]")) {
       assertThat(begun.take()).isEqualTo(call);
     }
+  }
+
+  /** The second fetch finds a fast listener, and would be processed in bulk. */
+  @Test
+  void aRequestDividesTheBatchOfItsFetch() throws Exception {
+    client.listen(
+        ORDERS.broadcast(),
+        new ListenerOptions(20, false, true, ListenerOptions.PLATFORM_THREADS, ProgressGate.NONE),
+        messages -> begun.add(messages.size() + " from " + messages.get(0).text()));
+    for (int first : List.of(5, 25)) {
+      ByteArrayOutputStream all = new ByteArrayOutputStream();
+      for (int offset = first; offset < first + 20; offset++) {
+        all.writeBytes(
+            offset == first + 2 ? request(offset) : ScriptedServer.message(offset, "plain"));
+      }
+      nextPullOfQueueZero()
+          .answer(ProtocolCodes.SUCCESS, all.toByteArray(), "nextBeginOffset", "" + (first + 20));
+
+      for (String call : List.of("2 from plain", "1 from request", "17 from plain")) {
+        assertThat(begun.take()).isEqualTo(call);
+      }
+    }
+  }
+
+  private static byte[] request(long offset) {
+    return ScriptedServer.message(
+        offset, "request", "REPLY_TO_CLIENT\1shop\2".getBytes(StandardCharsets.UTF_8));
   }
 
   private static void answerWithOffsets(ScriptedServer.ReceivedRequest pull, int from, int to) {

@@ -8,10 +8,16 @@ import java.util.concurrent.ThreadFactory;
  * @param batchSize the maximum number of messages for one call
  * @param mergesFetches whether an unordered call may combine waiting messages of several fetches,
  *     and therefore of several queues and topics
+ * @param separatesRequests whether each request gets a call of its own, because the result of a
+ *     call is one reply
  * @param threads creates unstarted threads, which may be virtual
  */
 public record ListenerOptions(
-    int batchSize, boolean mergesFetches, ThreadFactory threads, ProgressGate gate) {
+    int batchSize,
+    boolean mergesFetches,
+    boolean separatesRequests,
+    ThreadFactory threads,
+    ProgressGate gate) {
 
   /** Creates threads that keep the JVM running. */
   public static final ThreadFactory PLATFORM_THREADS =
@@ -22,10 +28,15 @@ public record ListenerOptions(
       };
 
   public ListenerOptions(int batchSize, boolean mergesFetches, ThreadFactory threads) {
-    this(batchSize, mergesFetches, threads, ProgressGate.NONE);
+    this(batchSize, mergesFetches, false, threads, ProgressGate.NONE);
   }
 
   public ListenerOptions withGate(ProgressGate changed) {
-    return new ListenerOptions(batchSize, mergesFetches, threads, changed);
+    return new ListenerOptions(batchSize, mergesFetches, separatesRequests, threads, changed);
+  }
+
+  public boolean needsOwnCall(MessageView message) {
+    return separatesRequests
+        && PropertyCodec.find(message.properties(), PropertyCodec.REPLY_TO).isPresent();
   }
 }

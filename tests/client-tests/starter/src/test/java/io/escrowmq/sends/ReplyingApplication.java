@@ -68,6 +68,11 @@ class ReplyingApplication {
         .toList();
   }
 
+  @EscrowListener(topic = "baskets", group = "baskets", batch = 8)
+  String basket(List<String> articles) {
+    return String.join("+", articles);
+  }
+
   /** Replies only when the request is delivered again. */
   @EscrowListener(topic = "doubts", group = "doubts")
   String doubt(String question) throws InterruptedException {

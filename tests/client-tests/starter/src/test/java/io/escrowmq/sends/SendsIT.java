@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.rocketmq.client.exception.RequestTimeoutException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.message.Message;
@@ -99,6 +100,20 @@ class SendsIT {
     }
 
     assertThat(sends.stream().map(it -> it.join().place().orElseThrow().offset())).isSorted();
+  }
+
+  @Test
+  void aBatchListenerAnswersEachRequest() {
+    List<String> articles = IntStream.range(0, 24).mapToObj(it -> "article " + it).toList();
+    List<CompletableFuture<String>> answers = new ArrayList<>();
+    for (String article : articles) {
+      answers.add(
+          CompletableFuture.supplyAsync(
+              () -> messages.to("baskets").orderingKey("k").request(article, String.class, LONG),
+              task -> new Thread(task).start()));
+    }
+
+    assertThat(answers).map(CompletableFuture::join).isEqualTo(articles);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.escrowmq.light.Listening;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.ListenerOptions;
+import io.escrowmq.light.internal.ProgressGate;
 import io.escrowmq.light.internal.SubscriptionFilter;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import java.util.List;
@@ -43,9 +44,11 @@ public record ListenerConfig(
         deliveryMode.shareTransaction() ? TransactionSharing.MAX_MESSAGES : deliveryMode.batch(),
         // A batch has the messages of one topic.
         deliveryMode.shareTransaction() || (deliveryMode.batch() > 1 && topics().size() == 1),
+        deliveryMode.batch() > 1,
         deliveryMode.virtualThreads()
             ? new VirtualThreadTaskExecutor().getVirtualThreadFactory()
-            : ListenerOptions.PLATFORM_THREADS);
+            : ListenerOptions.PLATFORM_THREADS,
+        ProgressGate.NONE);
   }
 
   List<String> topics() {

@@ -44,7 +44,7 @@ record CheckpointedStepTransactions(LocalTransactions plain, GroupSession sessio
     return new Wire(client)
         .listen(
             listening.onFailure(session.postponing(retrying)),
-            new ListenerOptions(1, false, ListenerOptions.PLATFORM_THREADS, session),
+            new ListenerOptions(1, false, false, ListenerOptions.PLATFORM_THREADS, session),
             messages -> listener.handle(messages.get(0)));
   }
 
