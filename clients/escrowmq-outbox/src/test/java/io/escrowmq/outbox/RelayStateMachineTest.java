@@ -10,9 +10,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The relay's behaviour that does not depend on the database's vendor. */
 class RelayStateMachineTest {
@@ -117,6 +120,37 @@ class RelayStateMachineTest {
     relay.step(0);
     assertThat(brokers.bodies()).containsExactly("fast");
     assertThat(statements).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,0,5", "1,3,5", "30,0,20", "30,4,40", "30,15,100"})
+  void thePauseBetweenScansGrowsWithTheRowsAndTheScanTime(int rows, long scanMs, long pauseMs)
+      throws Exception {
+    AtomicLong nextStatementMs = new AtomicLong();
+    relay =
+        new SteppedRelay(
+            database.pool(statement -> {
+              relay.step(nextStatementMs.getAndSet(0));
+              return statement.call();
+            }),
+            OutboxTable.create(),
+            brokers);
+    relay.run(1_200);
+    for (int row = 0; row < rows; row++) {
+      database.send(message("early"));
+    }
+    nextStatementMs.set(scanMs);
+    relay.machine.wake();
+    relay.step(0);
+    relay.settle();
+
+    database.send(message("late"));
+    relay.machine.wake();
+    relay.step(pauseMs - scanMs - 1);
+    relay.settle();
+    assertThat(brokers.bodies()).hasSize(rows);
+    relay.step(1);
+    assertThat(brokers.bodies()).hasSize(rows + 1).endsWith("late");
   }
 
   @Test
