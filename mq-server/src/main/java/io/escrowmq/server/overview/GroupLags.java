@@ -225,10 +225,10 @@ public final class GroupLags {
     return keptQueues(group, nowMs).mapToLong(QueueStatus::lag).sum();
   }
 
-  /** Returns the topics with old unread messages in a queue that no consumer reads. */
-  Stream<String> topicsWithUnreadQueues(String group, long nowMs) {
+  /** Returns the topics with old unread messages. */
+  Stream<String> topicsWithOldBacklog(String group, long nowMs) {
     return lagging(group)
-        .filter(it -> it.owner().isEmpty() && nowMs - oldestMs(it).orElse(nowMs) > SLOW_AFTER_MS)
+        .filter(it -> nowMs - oldestMs(it).orElse(nowMs) > SLOW_AFTER_MS)
         .map(it -> it.queue().topic())
         .filter(topic -> !TopicNames.isRetry(topic))
         .distinct();

@@ -28,7 +28,10 @@ record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection
         .forEach(this::reportTopics);
   }
 
-  /** Clients divide a topic's queues among all pulling members, even those without that topic. */
+  /**
+   * Clients divide a topic's queues among all pulling members, even those without that topic. A
+   * queue's owner proves nothing, because the last reader remains the owner after a rebalance.
+   */
   private Stream<String> partlyReadTopics(String group, long nowMs) {
     Set<Set<String>> topicSets =
         broker.operations().groups().consumers(group).stream()
@@ -39,7 +42,7 @@ record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection
             .collect(Collectors.toSet());
     return topicSets.size() < 2
         ? Stream.empty()
-        : lags.topicsWithUnreadQueues(group, nowMs)
+        : lags.topicsWithOldBacklog(group, nowMs)
             .filter(topic -> topicSets.stream().anyMatch(it -> it.contains(topic)))
             .filter(topic -> !topicSets.stream().allMatch(it -> it.contains(topic)));
   }

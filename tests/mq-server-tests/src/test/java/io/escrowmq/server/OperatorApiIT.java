@@ -232,8 +232,9 @@ final class OperatorApiIT {
   void membersWithDifferentTopicsAreReportedWhileMessagesWait() throws Exception {
     send("halved", 2);
     group("halves", "halved", 1);
-    try (SampleClient _ = SampleClient.consuming(broker, "half-1", "halves", "halved");
+    try (SampleClient formerOwner = SampleClient.consuming(broker, "half-1", "halves", "halved");
         SampleClient _ = SampleClient.consuming(broker, "half-2", "halves", "halved")) {
+      formerOwner.pull("halves", new QueueId("halved", 0), 1);
       try (SampleClient _ = SampleClient.consuming(broker, "half-3", "halves", "successor")) {
         assertThat(inDays(1).findings())
             .filteredOn(it -> it.code() == Code.GROUP_TOPICS_DIFFER)

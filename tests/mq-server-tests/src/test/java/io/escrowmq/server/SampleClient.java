@@ -4,11 +4,15 @@ import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.ClientSoftware;
 import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.storage.QueueId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -46,6 +50,16 @@ final class SampleClient implements ClientConnection, AutoCloseable {
     SampleClient client = new SampleClient(broker, id);
     boolean _ = broker.groups().heartbeat(client, new Heartbeat(id, Set.of(group), List.of()));
     return client;
+  }
+
+  /** Pulls one message, and commits nothing. */
+  void pull(String group, QueueId queue, long offset) {
+    Optional<Subscription> all =
+        Optional.of(new Subscription(queue.topic(), Subscription.TAG, Subscription.ALL, 1));
+    PullRequest request =
+        new PullRequest(
+            this, id, group, queue, offset, 1, Integer.MAX_VALUE, OptionalLong.empty(), 0, all, 1);
+    broker.consuming().pull(request).toCompletableFuture().join().close();
   }
 
   @Override
