@@ -2,12 +2,17 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.members.FilterConflictTracker;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Heartbeat.MessageModel;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** Consumers of one group with different filters. */
 final class FilterConflictTest {
@@ -73,6 +79,29 @@ final class FilterConflictTest {
       pop(type, expression);
     }
     assertThat(conflicts()).isEqualTo(reported ? Map.of("orders", firstMs) : Map.of());
+  }
+
+  @Test
+  void onlyTheLogKeepsTheTimeForTheResetAfterARestart() {
+    Instant first = Instant.ofEpochMilli(fixture.time.nowMs());
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    Logger log = (Logger) LoggerFactory.getLogger(FilterConflictTracker.class);
+    lines.start();
+    log.addAppender(lines);
+    try {
+      for (int round = 0; round < 3; round++) {
+        pop(Subscription.TAG, "green");
+        send("green");
+        fixture.pass(Duration.ofSeconds(1));
+        pop(Subscription.TAG, "red");
+      }
+    } finally {
+      log.detachAppender(lines);
+    }
+    fixture.restart();
+
+    assertThat(conflicts()).isEmpty();
+    assertThat(lines.list).singleElement().asString().contains("group g ", "orders", "to " + first);
   }
 
   @Test

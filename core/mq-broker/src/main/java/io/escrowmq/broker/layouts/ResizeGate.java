@@ -4,6 +4,7 @@ import io.escrowmq.broker.layouts.LayoutRow.Epoch;
 import io.escrowmq.broker.layouts.ResizeWait.Reason;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.broker.runtime.PeerPoller;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.storage.QueueId;
@@ -52,8 +53,6 @@ public final class ResizeGate implements BrokerFeature {
   public interface OffsetReader {
     Map<QueueId, Long> read(Tables tables, String group, String topic);
   }
-
-  private record GroupTopic(String group, String topic) {}
 
   /** A shard's oldest epoch that a group has not finished. */
   private record Unfinished(int epoch, int shard, Reason reason, long messages) {}

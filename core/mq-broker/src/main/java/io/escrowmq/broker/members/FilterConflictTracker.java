@@ -2,21 +2,27 @@ package io.escrowmq.broker.members;
 
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ObservedFilter;
+import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Detects that one consumer's filter skips a message that another filter of the same group matches.
  * The skip counts only when the other filter is used again, so that a group can replace its filter.
- * The state is in memory only. Thread-safe; never blocks.
+ * The state is in memory only, so conflicts are also logged. Thread-safe; never blocks.
  */
 public final class FilterConflictTracker {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FilterConflictTracker.class);
 
   private static final long FILTER_TIMEOUT_MS = Duration.ofMinutes(5).toMillis();
   private static final long CONFLICT_TIMEOUT_MS = Duration.ofDays(1).toMillis();
@@ -25,8 +31,6 @@ public final class FilterConflictTracker {
   private static final int MAX_FILTERS_PER_TOPIC = 4;
 
   private static final long NONE = Long.MAX_VALUE;
-
-  private record GroupTopic(String group, String topic) {}
 
   private record Expression(String type, String text) {}
 
@@ -62,10 +66,7 @@ public final class FilterConflictTracker {
       use.usedMs().set(nowMs);
       long missedMs = use.missedMs().getAndSet(NONE);
       if (missedMs != NONE) {
-        conflicts.merge(
-            key,
-            new Conflict(missedMs, nowMs),
-            (old, _) -> new Conflict(Math.min(old.oldestStoreMs(), missedMs), nowMs));
+        recordConflict(key, missedMs, nowMs);
       }
     } else if (filters.size() < MAX_FILTERS_PER_TOPIC) {
       filters.putIfAbsent(own, new FilterUse(filter, new AtomicLong(nowMs), new AtomicLong(NONE)));
@@ -73,6 +74,22 @@ public final class FilterConflictTracker {
     return filter.matchesAll()
         ? filter
         : new ObservedFilter(filter, message -> onSkipped(message, own, filters));
+  }
+
+  private void recordConflict(GroupTopic key, long missedMs, long nowMs) {
+    Conflict known = conflicts.get(key);
+    if (known == null || missedMs < known.oldestStoreMs()) {
+      LOG.warn(
+          "consumers of group {} with different filters skipped each other's messages of topic {};"
+              + " give them the same filter, then reset the group to {}",
+          key.group(),
+          key.topic(),
+          Instant.ofEpochMilli(missedMs));
+    }
+    conflicts.merge(
+        key,
+        new Conflict(missedMs, nowMs),
+        (old, _) -> new Conflict(Math.min(old.oldestStoreMs(), missedMs), nowMs));
   }
 
   private static void onSkipped(

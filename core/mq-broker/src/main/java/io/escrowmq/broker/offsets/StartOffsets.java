@@ -1,6 +1,7 @@
 package io.escrowmq.broker.offsets;
 
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.broker.topics.ReadChecks;
@@ -30,8 +31,6 @@ public final class StartOffsets {
 
   /** The time in which the members of a new group choose its start, one queue after another. */
   private static final long CHOICE_TIMEOUT_MS = Duration.ofMinutes(2).toMillis();
-
-  private record GroupTopic(String group, String topic) {}
 
   /** The queues in which the members of a new group choose its start. */
   private record Choice(Set<QueueId> queues, long untilMs) {}

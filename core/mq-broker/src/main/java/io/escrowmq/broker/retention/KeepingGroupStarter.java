@@ -2,6 +2,7 @@ package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -18,8 +19,6 @@ import java.util.stream.Collectors;
  * them as the member of a new group. Not thread-safe; blocks.
  */
 final class KeepingGroupStarter {
-
-  private record GroupTopic(String group, String topic) {}
 
   private final MessageLog log;
   private final TopicManager topics;
