@@ -3,9 +3,12 @@ package io.escrowmq.clienttests;
 import static io.escrowmq.clienttests.SendIT.message;
 import static io.escrowmq.clienttests.SendIT.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +21,11 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the 5.x client in POP mode, in which the server hands out single messages and each is
@@ -238,6 +244,42 @@ final class PopIT {
     assertThat(letter.getProperty("DLQ_ORIGIN_TOPIC")).isEqualTo(topic);
     assertThat(member.pop(1, 500, 0)).isEmpty();
     awaitProgress(group, topic, 1);
+  }
+
+  /** At its own limit, the client acknowledges a message older than twice its longest delay. */
+  @ParameterizedTest
+  @CsvSource({"3,false", "4,true"})
+  @Tag("campaign")
+  @Tag("escrowmq-only")
+  void aDeadLetterNeedsFewerRetriesInTheGroupThanInTheClient(int clientRetries, boolean kept)
+      throws Exception {
+    String topic = clients.topic(1);
+    String group = clients.name("pop");
+    RawPop.of(clients.producer(), group, topic).inPopMode(3);
+    DefaultMQPushConsumer consumer = clients.pushConsumer(group);
+    consumer.setClientRebalance(false);
+    consumer.setMaxReconsumeTimes(clientRetries);
+    Field delays =
+        consumer.getDefaultMQPushConsumerImpl().getClass().getDeclaredField("popDelayLevel");
+    delays.setAccessible(true);
+    int[] delaySeconds = (int[]) delays.get(consumer.getDefaultMQPushConsumerImpl());
+    assertThat(Arrays.stream(delaySeconds).sum()).isGreaterThan(2 * delaySeconds[15]);
+    Arrays.fill(delaySeconds, 1);
+    consumer.subscribe(topic, "*");
+    consumer.registerMessageListener(
+        (MessageListenerConcurrently)
+            (messages, context) -> ConsumeConcurrentlyStatus.RECONSUME_LATER);
+    clients.start(consumer);
+    MessageQueue queue = clients.producer().send(message(topic, "poison")).getMessageQueue();
+
+    awaitProgress(group, topic, 1);
+    MessageQueue letters = new MessageQueue("%DLQ%" + group, queue.getBrokerName(), 0);
+    if (kept) {
+      assertThat(consumer.maxOffset(letters)).isOne();
+    } else {
+      assertThatThrownBy(() -> consumer.maxOffset(letters))
+          .hasStackTraceContaining(letters.getTopic() + " does not exist");
+    }
   }
 
   @Test
