@@ -94,7 +94,7 @@ selected_tests() {
   # shellcheck disable=SC2086
   run_tests "-Dmaven.repo.local=$WORK/repository" -Dcyclonedx.skip=true '-Dtest.time-limit=4 h' -Dtest.module-seconds=14400 \
     ${modules:+-pl "$modules"} "$@" $options || return
-  [ "$selection" = rest ] || grep -q '^\[[A-Z]*\] Tests run: [1-9]' "$log" || die "no test has run; correct the row in parts.txt"
+  grep -q '^[1-9][0-9]* passed, ' "$WORK/$part.log" || die "no test has passed; correct the row in parts.txt, or MQ_MAVEN_ARGS"
 }
 
 integration_tests() {
@@ -149,6 +149,7 @@ run_part() {
   if wait "$runner"; then outcome=passed; else outcome=failed; tail -n 20 "$WORK/$part.log"; fi
   trap - INT TERM HUP
   seconds=$(($(date +%s) - begun))
+  git diff --quiet "$commit" -- . ":!$RESULTS" || die "test --parts: files changed during $part, so it gets no record; run it again"
   totals=$(grep -E '^left out: |^[0-9]+ passed, ' "$WORK/$part.log" | grep -vx '0 passed, 0 failed')
   [ ! -f target/mq-test.log ] || cat target/mq-test.log >>"$WORK/$part.log"
   record "$part" $outcome $seconds "$totals${MQ_MAVEN_ARGS:+ with $MQ_MAVEN_ARGS}"

@@ -28,7 +28,8 @@ final class TestPartsCommandIT {
         cat >bin/mvn <<'END'
         #!/bin/sh
         echo "$*" >>target/calls
-        echo "[INFO] Tests run: ${TESTS:-3}, Failures: ${FAILURES:-0}, Errors: 0, Skipped: 0"
+        echo "[INFO] Tests run: ${TESTS:-3}, Failures: ${FAILURES:-0}, Errors: 0, Skipped: ${SKIPPED:-0}"
+        echo changed >>"${CHANGED:-/dev/null}"
         echo "${OUTPUT:-}"
         END
         echo '#!/bin/sh' >bin/sleep
@@ -83,6 +84,17 @@ final class TestPartsCommandIT {
   @Test
   void aTimeoutThatMavenOnlyLogsFailsThePart() throws Exception {
     shell(1, "OUTPUT='[ERROR] There was a timeout in the fork' sh mq test --parts run class");
+  }
+
+  @Test
+  void aPartWhoseTestsAreAllSkippedFails() throws Exception {
+    assertThat(shell(1, "SKIPPED=3 sh mq test --parts run others")).contains("no test has passed");
+  }
+
+  @Test
+  void aPartWhoseFilesChangeGetsNoRecord() throws Exception {
+    assertThat(shell(1, "CHANGED=pom.xml sh mq test --parts run class")).contains("files changed");
+    assertThat(tree.resolve("tests/parts/results.tsv")).isEmptyFile();
   }
 
   @Test
