@@ -134,7 +134,7 @@ class DeadLettersIT {
         .allSatisfy(it ->
             assertThat(it.exceptionClass()).contains(MessageConversionException.class.getName()))
         .extracting(it -> it.exceptionMessage().orElseThrow())
-        .anyMatch(it -> it.contains("no @EscrowHandler method for the type Refunded"))
+        .anyMatch(it -> it.contains("no @EscrowHandler method for the type 'Refunded'"))
         .anyMatch(it -> it.contains("19.90, but would be read as 19"));
   }
 
