@@ -18,12 +18,16 @@ import java.util.stream.Stream;
 /** The program behind {@code ./mq test --simulate}. Exits with 1 after a failure. */
 public final class SimulationMain {
   private static final String USAGE =
-      "usage: ./mq test --simulate [--brokers] [--clusters] [--restores] [--seed N] [--minutes M]; N and M are whole numbers";
+      "usage: ./mq test --simulate [--brokers] [--clusters] [--restores] [--seed N] [--minutes M] [--seeds C]; N, M and C are whole numbers";
   private static final String SEED = "--seed";
   private static final String MINUTES = "--minutes";
+  private static final String SEEDS = "--seeds";
   private static final long DEFAULT_MINUTES = 1;
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
   private static final int LISTED_SEEDS = 8;
+
+  /** Fewer seeds miss the rarest kinds of steps by chance. */
+  private static final int MIN_SEEDS_FOR_COVERAGE = 300;
 
   private final PrintStream out;
   private final TimeSource time;
@@ -50,7 +54,7 @@ public final class SimulationMain {
     String[] arguments = rest.toArray(String[]::new);
     Map<String, Long> options = new HashMap<>();
     for (int i = 0; i < arguments.length; i += 2) {
-      if (!List.of(SEED, MINUTES).contains(arguments[i])
+      if (!List.of(SEED, MINUTES, SEEDS).contains(arguments[i])
           || i + 1 == arguments.length
           || !arguments[i + 1].matches("[0-9]{1,12}")) {
         out.println(USAGE);
@@ -60,11 +64,13 @@ public final class SimulationMain {
     }
     long seed =
         options.getOrDefault(SEED, RandomGenerator.getDefault().nextLong(Integer.MAX_VALUE));
+    long minutes =
+        options.getOrDefault(
+            MINUTES, options.containsKey(SEEDS) ? Long.MAX_VALUE : DEFAULT_MINUTES);
     boolean passed =
         options.keySet().equals(Set.of(SEED))
             ? targets.stream().allMatch(it -> repeat(it.scenario(seed)))
-            : search(
-                targets, seed, Duration.ofMinutes(options.getOrDefault(MINUTES, DEFAULT_MINUTES)));
+            : search(targets, seed, minutes, options.getOrDefault(SEEDS, Long.MAX_VALUE));
     return passed ? 0 : 1;
   }
 
@@ -82,14 +88,16 @@ public final class SimulationMain {
     return shrunk.isEmpty();
   }
 
-  private boolean search(List<Campaign.Target> targets, long firstSeed, Duration duration) {
-    out.printf("simulating for %d min, from seed %d%n", duration.toMinutes(), firstSeed);
+  private boolean search(
+      List<Campaign.Target> targets, long firstSeed, long maxMinutes, long maxSeeds) {
+    out.printf("simulating from seed %d%n", firstSeed);
     Campaign campaign = new Campaign(targets, this::print);
     long startMs = time.steadyMs();
     Duration elapsed = Duration.ZERO;
     Duration nextProgress = PROGRESS_INTERVAL;
-    for (long seed = firstSeed; elapsed.compareTo(duration) < 0; seed++) {
-      campaign.run(seed);
+    long seeds = 0;
+    while (seeds < maxSeeds && elapsed.toMinutes() < maxMinutes) {
+      campaign.run(firstSeed + seeds++);
       elapsed = Duration.ofMillis(time.steadyMs() - startMs);
       if (elapsed.compareTo(nextProgress) >= 0) {
         out.printf(
@@ -107,7 +115,9 @@ public final class SimulationMain {
       out.println("never took effect: " + campaign.uncovered());
     }
     out.println("finished: " + campaign.progress());
-    return campaign.failedSeeds().isEmpty() && campaign.uncovered().isEmpty();
+    return seeds > 0
+        && campaign.failedSeeds().isEmpty()
+        && (seeds < MIN_SEEDS_FOR_COVERAGE || campaign.uncovered().isEmpty());
   }
 
   private void print(Failure failure) {

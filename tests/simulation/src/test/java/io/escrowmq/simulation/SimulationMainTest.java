@@ -27,6 +27,12 @@ class SimulationMainTest {
     assertThat(output.toString(UTF_8)).contains("never took effect: [Send, ");
   }
 
+  @Test
+  void shortRunListsUncoveredStepsAndPasses() {
+    assertThat(main.run("--brokers", "--seed", "1", "--seeds", "1")).isZero();
+    assertThat(output.toString(UTF_8)).contains("never took effect: [", "finished: 1 seeds");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"--seed", "--seed x", "--minutes -1", "--hours 1"})
   void invalidArgumentsGetTheUsage(String arguments) {
