@@ -95,9 +95,9 @@ public final class SimulationMain {
     long startMs = time.steadyMs();
     Duration elapsed = Duration.ZERO;
     Duration nextProgress = PROGRESS_INTERVAL;
-    long seeds = 0;
-    while (seeds < maxSeeds && elapsed.toMinutes() < maxMinutes) {
-      campaign.run(firstSeed + seeds++);
+    long seedCount = 0;
+    while (seedCount < maxSeeds && elapsed.toMinutes() < maxMinutes) {
+      campaign.run(firstSeed + seedCount++);
       elapsed = Duration.ofMillis(time.steadyMs() - startMs);
       if (elapsed.compareTo(nextProgress) >= 0) {
         out.printf(
@@ -115,9 +115,9 @@ public final class SimulationMain {
       out.println("never took effect: " + campaign.uncovered());
     }
     out.println("finished: " + campaign.progress());
-    return seeds > 0
+    return seedCount > 0
         && campaign.failedSeeds().isEmpty()
-        && (seeds < MIN_SEEDS_FOR_COVERAGE || campaign.uncovered().isEmpty());
+        && (seedCount < MIN_SEEDS_FOR_COVERAGE || campaign.uncovered().isEmpty());
   }
 
   private void print(Failure failure) {
