@@ -211,6 +211,25 @@ final class ClusterCatalogTest {
   }
 
   @Test
+  void aDeletionKeepsMessagesOfAShardThatCreatesTheTopicDuringTheCheck() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS, Set.of(0, 1)));
+    cluster.unreadable.add(1);
+    cluster.after(
+        1_000,
+        () -> {
+          cluster.broker(2).topics().createOrUpdate(PAYMENTS);
+          send(2, "payments");
+          cluster.unreadable.clear();
+        });
+    assertThat(change(it -> it.removeTopic("payments", 0)).applied()).isTrue();
+    cluster.settle();
+    send(2, "payments");
+    assertThat(change(it -> it.removeTopic("payments", 1)).applied()).isFalse();
+    assertThat(change(it -> it.removeTopic("payments", 2)).applied()).isTrue();
+    assertThat(cluster.broker(2).topics().configured("payments")).isEmpty();
+  }
+
+  @Test
   void aCheckedTopicStaysClosedAcrossARestartUntilTheChangeFails() {
     change(it -> it.put(TOPIC, "payments", PAYMENTS));
     cluster.unreadable.add(2);

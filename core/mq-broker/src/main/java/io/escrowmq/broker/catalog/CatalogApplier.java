@@ -52,7 +52,7 @@ final class CatalogApplier {
     Predicate<CatalogEntry> replaces = it -> lost.contains(it.key()) || isDirected(it, applied);
     for (CatalogEntry entry : changed.reversed()) {
       if (applied > 0) {
-        erase(entry, applied);
+        erase(entry, status);
       }
       if (entry.rowOn(shard).isEmpty()
           && !entry.key().is(CatalogKind.TOPIC)
@@ -92,11 +92,17 @@ final class CatalogApplier {
         && (!entry.directive().ifAbsent() || entry.key().rowIn(own).isEmpty());
   }
 
-  private void erase(CatalogEntry entry, long applied) {
+  private void erase(CatalogEntry entry, ShardStatus status) {
     CatalogKey key = entry.key();
     long version = entry.directive().deletedVersion();
-    if (version > erased.getOrDefault(key, applied) && version > erasedVersion()) {
-      tables.of(key).erase(key.name(), entry.directive().withOffsets());
+    if (version > erased.getOrDefault(key, status.appliedVersion()) && version > erasedVersion()) {
+      if (key.is(CatalogKind.TOPIC)
+          && status.answers().stream()
+              .anyMatch(it -> it.topic().equals(key.name()) && it.row().isEmpty())) {
+        tables.topics().eraseChecked(key.name());
+      } else {
+        tables.of(key).erase(key.name(), entry.directive().withOffsets());
+      }
       erased.put(key, version);
     }
   }

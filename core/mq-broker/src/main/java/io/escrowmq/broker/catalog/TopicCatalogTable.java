@@ -105,7 +105,7 @@ final class TopicCatalogTable implements CatalogTable<TopicConfig> {
     }
   }
 
-  /** Stores a row. Only {@link #erase} deletes a topic. */
+  /** Stores a row, and never deletes a topic. */
   @Override
   public void apply(String name, Optional<Bytes> row) {
     row.ifPresent(it -> unlessRefused(name, () -> changes.store(decode(name, it), false)));
@@ -113,10 +113,18 @@ final class TopicCatalogTable implements CatalogTable<TopicConfig> {
 
   @Override
   public void erase(String name, boolean withOffsets) {
-    unlessRefused(name, () -> changes.erase(name));
+    unlessRefused(name, () -> changes.erase(name, false));
   }
 
-  /** A restored shard can have messages that the check did not see. The shard reports its row. */
+  /** Also deletes unread messages, which this shard's answer has counted. */
+  void eraseChecked(String name) {
+    unlessRefused(name, () -> changes.erase(name, true));
+  }
+
+  /**
+   * A shard has messages that the check did not see if it was restored, or has created the topic
+   * meanwhile. The shard reports its row.
+   */
   private static void unlessRefused(String name, Runnable change) {
     try {
       change.run();

@@ -74,6 +74,6 @@ final class GroupCatalogTable implements CatalogTable<GroupConfig> {
     apply(name, Optional.empty());
     groups.pauses().apply(name, Optional.empty());
     groups.bans().of(name).forEach(topic -> groups.bans().apply(name, topic, false));
-    directory.deleteData(name, withOffsets, topics.changes().ofCluster()::erase);
+    directory.deleteData(name, withOffsets, it -> topics.changes().ofCluster().erase(it, true));
   }
 }

@@ -93,8 +93,13 @@ public final class ClusterTopicChanges {
     }
   }
 
-  /** Deletes a topic, and reserves it, so that a repeated deletion cannot hit a new topic. */
-  public void erase(String name) {
+  /**
+   * Deletes a topic, and reserves it, so that a repeated deletion cannot hit a new topic.
+   *
+   * @param withUnread whether the operator has accepted the loss of the unread messages
+   * @throws BrokerException if open transactions or uncounted unread messages would be lost
+   */
+  public void erase(String name, boolean withUnread) {
     synchronized (service) {
       reserved.add(name);
       topics
@@ -103,12 +108,21 @@ public final class ClusterTopicChanges {
               service.reopening(
                   name,
                   () -> {
-                    TopicChangeService.requireNoTransactions(
-                        service.closeAndPlanDeletion(known).loss().inTransactions());
+                    requireAcceptedLoss(service.closeAndPlanDeletion(known).loss(), withUnread);
                     service.erase(name, List.of());
                     return known;
                   }));
       topics.layouts().delete(name);
+    }
+  }
+
+  private static void requireAcceptedLoss(TopicChanges.Loss loss, boolean withUnread) {
+    TopicChangeService.requireNoTransactions(loss.inTransactions());
+    if (!withUnread && loss.unread() > 0) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "the deletion did not count " + loss.unread() + " unread messages of this broker",
+          "Stop the topic's producers, and repeat the deletion.");
     }
   }
 
