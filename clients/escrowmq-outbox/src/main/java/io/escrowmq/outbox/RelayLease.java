@@ -4,6 +4,7 @@ import io.escrowmq.light.internal.outbox.OutboxBrokers.Lease;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -163,11 +164,29 @@ final class RelayLease {
 
   /** Returns the SQL condition that this epoch is current, and adds its parameters. */
   String heldCondition(List<@Nullable Object> values) throws SQLException {
+    return connection.dialect().existsLocked(table, heldRow(values));
+  }
+
+  /**
+   * Like {@link #heldCondition} without the lock, for an update of the lease's own table. MySQL
+   * lets an update read its table only through a materialized derived table, which the count
+   * enforces.
+   */
+  String heldConditionInOwnTable(List<@Nullable Object> values) {
+    return "(select n from (select count(*) n from %s where %s) held) = 1"
+        .formatted(table, heldRow(values));
+  }
+
+  /**
+   * Returns the SQL condition that selects the lease's row while this epoch is current, and adds
+   * its parameters.
+   */
+  String heldRow(List<@Nullable Object> values) {
     values.add(holder);
     values.add(epoch);
     values.add(heartbeat);
     // A database that went back within the epoch has an older heartbeat.
-    return connection.dialect().existsLocked(table, HELD + " and heartbeat = ?");
+    return HELD + " and heartbeat = ?";
   }
 
   /** Returns the broker that receives new rows without an assignment, or null. */
@@ -246,17 +265,21 @@ final class RelayLease {
       insertIfAbsent(name, source);
     }
 
-    requireHeld(
-        update(
-            "source_id = ?, epoch = ?, holder = ?, heartbeat = ?, inherited_batch = ? where name = ? and source_id = ? and epoch <= ?",
-            own ? source : newSource(),
-            epoch,
-            holder,
-            heartbeat,
-            last.fingerprint(),
-            name,
-            source,
-            epoch));
+    List<@Nullable Object> values =
+        new ArrayList<>(
+            List.of(
+                own ? source : newSource(),
+                epoch,
+                holder,
+                heartbeat,
+                last.fingerprint(),
+                name,
+                source,
+                epoch));
+    String clauses =
+        "source_id = ?, epoch = ?, holder = ?, heartbeat = ?, inherited_batch = ? where name = ? and source_id = ? and epoch <= ? and "
+            + heldConditionInOwnTable(values);
+    requireHeld(update(clauses, values.toArray()));
     registeredBrokers.add(broker);
     load();
   }
@@ -379,7 +402,7 @@ final class RelayLease {
         "update " + table + " set " + clauses, Arrays.<@Nullable Object>asList(values));
   }
 
-  private static void requireHeld(int updatedRows) throws SQLException {
+  static void requireHeld(int updatedRows) throws SQLException {
     if (updatedRows == 0) {
       throw new SQLException("another relay has taken the lease");
     }

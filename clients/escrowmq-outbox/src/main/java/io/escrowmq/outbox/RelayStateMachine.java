@@ -62,7 +62,7 @@ final class RelayStateMachine {
     this.sentLogs =
         broker ->
             logs.computeIfAbsent(
-                broker, name -> new SentBatchLog(name, connection, table, store, kept));
+                broker, name -> new SentBatchLog(name, connection, table, store, kept, lease));
     this.reporter = new BacklogReporter(brokers, admin, context);
     this.retrier = new RejectedRowRetrier(brokers, admin, context);
     this.context = context;

@@ -4,12 +4,14 @@ import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.SentBatch;
 import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The database's record of the batches that one broker has acknowledged: the kept batches, and the
@@ -22,6 +24,7 @@ final class SentBatchLog {
   private final String table;
   private final RowStore rows;
   private final KeptBatchStore kept;
+  private final RelayLease lease;
 
   /** See {@link BatchContent#layouts}. */
   private final Map<String, Integer> layouts = new TreeMap<>();
@@ -43,12 +46,14 @@ final class SentBatchLog {
       RelayConnection connection,
       OutboxTable table,
       RowStore rows,
-      KeptBatchStore kept) {
+      KeptBatchStore kept,
+      RelayLease lease) {
     this.broker = broker;
     this.connection = connection;
     this.table = table.relayTableName();
     this.rows = rows;
     this.kept = kept;
+    this.lease = lease;
   }
 
   String broker() {
@@ -98,38 +103,44 @@ final class SentBatchLog {
   }
 
   /**
-   * Fails if a later epoch has written the row. The time is negated, so that no relay takes it for
-   * a holder.
+   * Fails unless the lease is held, because the row of a restored database shows which batches that
+   * database knows. The time is negated, so that no relay takes it for a holder.
    */
   void writeLast(LastBatch next) throws SQLException {
     SentBatch batch = next.batch();
-    List<Object> values =
+    List<Object> columns =
         List.of(
             batch.source(),
             batch.sequence(),
             batch.fingerprint(),
             -next.sentAtMs(),
             next.epoch(),
-            OwnerRows.SENT + broker,
-            next.epoch());
+            OwnerRows.SENT + broker);
+    List<@Nullable Object> values = new ArrayList<>(columns);
+    values.add(next.epoch());
     String update =
         "update "
             + table
-            + " set source_id = ?, heartbeat = ?, inherited_batch = ?, holder = ?, epoch = ? where name = ? and epoch <= ?";
+            + " set source_id = ?, heartbeat = ?, inherited_batch = ?, holder = ?, epoch = ? where name = ? and epoch <= ? and "
+            + lease.heldConditionInOwnTable(values);
     if (connection.updateRows(update, values) == 0) {
       LastBatch stored = readLast();
       if (stored.equals(LastBatch.NONE)) {
-        connection.update(
-            "insert into "
-                + table
-                + " (source_id, heartbeat, inherited_batch, holder, epoch, name) values (?, ?, ?, ?, ?, ?)",
-            values.subList(0, values.size() - 1));
+        insertLast(columns);
       } else if (!stored.equals(next)) {
         throw new SQLException("another relay has taken the lease");
       }
     }
     last = next;
     unsaved = false;
+  }
+
+  private void insertLast(List<Object> columns) throws SQLException {
+    List<@Nullable Object> values = new ArrayList<>(columns);
+    String insert =
+        "insert into %1$s (source_id, heartbeat, inherited_batch, holder, epoch, name) select ?, ?, ?, ?, ?, ? from %1$s where %2$s"
+            .formatted(table, lease.heldRow(values));
+    RelayLease.requireHeld(connection.update(insert, values));
   }
 
   /** Writes the last batch if it has changed, unless the database has lost that batch. */

@@ -47,6 +47,7 @@ final class FakeBrokers implements OutboxBrokers {
   volatile Optional<Boolean> sourceInUse = Optional.of(false);
   final Map<String, String> formerNames = new HashMap<>();
   volatile boolean reconciles = true;
+  volatile Runnable beforeReconciliation = () -> {};
   final List<Loss> losses = Collections.synchronizedList(new ArrayList<>());
 
   private final Map<String, Position> positions = new HashMap<>();
@@ -245,6 +246,7 @@ final class FakeBrokers implements OutboxBrokers {
   @Override
   public CompletableFuture<Comparison> reconcile(
       String broker, Lease lease, Reconciliation request) {
+    beforeReconciliation.run();
     return request(
         broker,
         () -> {

@@ -10,8 +10,10 @@ import io.escrowmq.light.internal.outbox.OutboxBrokers.LossKind;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -354,6 +356,32 @@ abstract class RecoveryContract {
     assertThat(brokers.losses)
         .extracting(Loss::kind, Loss::sequence)
         .containsExactly(tuple(LossKind.SENDER, 2L));
+  }
+
+  @Test
+  void aRestoreDuringAReconciliationIsReported() throws Exception {
+    send("1");
+    backUpDatabase();
+    send("lost");
+    relay.machine.resign();
+    Queue<Runnable> inFlight = new ArrayDeque<>();
+    brokers.beforeReconciliation = () -> brokers.network = inFlight::add;
+    relay = new SteppedRelay(database.pool(Callable::call), KEEPING, brokers);
+    relay.run(300);
+    assertThat(inFlight).isNotEmpty();
+
+    restoreDatabase();
+    brokers.beforeReconciliation = () -> {};
+    brokers.network = Runnable::run;
+    while (!inFlight.isEmpty()) {
+      inFlight.remove().run();
+    }
+    relay.run(5_000);
+
+    assertDelivered("1", "lost");
+    assertThat(brokers.losses)
+        .extracting(Loss::kind, Loss::sequence)
+        .containsExactly(tuple(LossKind.SENDER, 1L));
   }
 
   @Test
