@@ -20,7 +20,7 @@ final class BrokerBindings {
 
   /** The shard is last, because it shows that a renaming is incomplete. */
   private static final List<String> ROW_PREFIXES =
-      List.of(OwnerRows.SENT, RowStates.ASSIGNED, SHARD);
+      List.of(OwnerRows.SENT, SenderLossLog.PREFIX, RowStates.ASSIGNED, SHARD);
 
   private final RelayConnection connection;
   private final OutboxTable table;

@@ -13,6 +13,7 @@ import io.escrowmq.light.internal.outbox.OutboxBrokers.SentBatch;
 import io.escrowmq.outbox.SentBatchLog.LastBatch;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -144,13 +145,30 @@ final class ClaimReconciler {
     if (!knowsLastBatch()) {
       return changeSource();
     }
-    List<Loss> losses = search.losses(stored, sent.kept().isEnabled(), context.wallClockMs());
+    List<Loss> losses =
+        new ArrayList<>(
+            search.brokerLosses(stored, sent.kept().isEnabled(), context.wallClockMs()));
+    losses.forEach(this::logBrokerLoss);
+    losses.addAll(senderLosses());
     if (losses.isEmpty()) {
       return adoptPosition();
     }
-    losses.stream().filter(it -> it.kind() != LossKind.SENDER).forEach(this::logBrokerLoss);
     phase = new Reporting(request(List.of(), losses));
     return Outcome.PENDING;
+  }
+
+  /** Only a batch of the new source proves that the broker still has the report. */
+  private List<Loss> senderLosses() throws SQLException {
+    SenderLossLog reported = new SenderLossLog(lease, sent.broker());
+    long nowMs = context.wallClockMs();
+    if (search.isNewSource(claimed.source())) {
+      reported.add(search.senderLoss(nowMs));
+    } else if (stored.batch().sequence() > 0) {
+      return List.of();
+    }
+    return reported.recent(nowMs).stream()
+        .filter(it -> !it.source().equals(claimed.source()))
+        .toList();
   }
 
   private Set<SentBatch> lostOf(List<SentBatch> batches, Comparison answer) {

@@ -136,11 +136,11 @@ final class LostBatchSearch {
   }
 
   /**
-   * Returns the findings of the ended search.
+   * Returns the broker's losses, after the search has ended.
    *
    * @param stored the broker's last batch of the claimed source
    */
-  List<Loss> losses(LastBatch stored, boolean keeping, long nowMs) {
+  List<Loss> brokerLosses(LastBatch stored, boolean keeping, long nowMs) {
     long fromMs = surviving == null ? stored.sentAtMs() : surviving.sentAtMs();
     Map<LossKind, Long> ends = new TreeMap<>();
     if (gapEndMs > 0) {
@@ -159,13 +159,16 @@ final class LostBatchSearch {
     List<Loss> losses = new ArrayList<>();
     ends.forEach((kind, toMs) ->
         losses.add(new Loss(kind, last.source(), last.sequence(), fromMs, toMs, lostMessages)));
-    if (hasRecord() && !recorded.batch().source().equals(last.source())) {
-      losses.add(senderLoss(nowMs));
-    }
     return losses;
   }
 
-  private Loss senderLoss(long nowMs) {
+  /** Whether the table has changed to this source since the last reconciliation. */
+  boolean isNewSource(String source) {
+    return hasRecord() && !recorded.batch().source().equals(source);
+  }
+
+  /** Returns the loss that has caused a {@linkplain #isNewSource new source}. */
+  Loss senderLoss(long nowMs) {
     LastBatch known = lastCommon().equals(LastBatch.NONE) ? beforeLostBatches() : lastCommon();
     return new Loss(
         LossKind.SENDER,

@@ -312,7 +312,7 @@ abstract class RecoveryContract {
     send("lost");
     restoreDatabase();
     takeOver(KEEPING);
-    assertThat(brokers.losses)
+    assertThat(brokers.losses.stream().distinct())
         .filteredOn(it -> it.kind() == LossKind.SENDER)
         .extracting(Loss::sequence)
         .containsExactly(0L);
@@ -399,6 +399,34 @@ abstract class RecoveryContract {
     restore.run();
     assertDelivered("1", "2", "3");
     assertReported(LossKind.SENDER, LossKind.BROKER_REPLAYED);
+  }
+
+  @Test
+  void repeatsTheReportsOfRestoresThatTheBrokerHasForgotten() throws Exception {
+    send("1", "2");
+    backUpDatabase();
+    send("lost");
+    Runnable restore = brokers.backup();
+    restoreDatabase();
+    takeOver(KEEPING);
+    send("3");
+    database.execute("drop table saved_relay");
+    database.execute("drop table saved_sent");
+    backUpDatabase();
+    send("lost twice");
+    restoreDatabase();
+    takeOver(KEEPING);
+    send("4");
+    brokers.losses.clear();
+    takeOver(KEEPING);
+    assertReported();
+
+    restore.run();
+    takeOver(KEEPING);
+    assertDelivered("1", "2", "lost", "3", "4");
+    assertThat(brokers.losses.stream().filter(it -> it.kind() == LossKind.SENDER).distinct())
+        .extracting(Loss::sequence)
+        .containsExactly(1L, 2L);
   }
 
   @Test

@@ -103,6 +103,21 @@ final class OutboxRecoveryTest {
   }
 
   @Test
+  void aStoreFromBeforeTwoRestoresOfASenderListsTheLossOfTheSourceThatItKnows() {
+    claim("bank", KEEP_MS);
+    send("survives");
+    send("lost");
+    claim("third", KEEP_MS);
+    reconcile(
+        KEEP_MS,
+        List.of(),
+        new Loss(Kind.SENDER, "second", 5, 3, 4, 0),
+        new Loss(Kind.SENDER, "bank", 1, 1, 2, 0));
+    pass(16);
+    assertThat(listed()).containsOnlyKeys("lost");
+  }
+
+  @Test
   void theListFollowsTheOnlyDatabaseThatRuns() {
     claim("bank", KEEP_MS);
     send("survives");

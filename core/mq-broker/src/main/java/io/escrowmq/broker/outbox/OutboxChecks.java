@@ -58,10 +58,12 @@ final class OutboxChecks {
         "sent batches may be kept for 0 to " + MAX_KEEP_SENT.toDays() + " days");
     require(
         request.batches().size() <= OutboxReconciliation.MAX_BATCHES
-            && request.losses().size() <= OutboxReconciliation.Kind.values().length,
+            && request.losses().size() <= OutboxReconciliation.MAX_LOSSES,
         "a reconciliation may have "
             + OutboxReconciliation.MAX_BATCHES
-            + " batches, and one loss of each kind");
+            + " batches and "
+            + OutboxReconciliation.MAX_LOSSES
+            + " losses");
     request.batches().forEach(batch -> checkSource(batch.source()));
     for (OutboxReconciliation.Loss loss : request.losses()) {
       checkSource(loss.source());

@@ -14,6 +14,7 @@ import io.escrowmq.spi.protocol.outbox.SourceUse;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,7 +100,11 @@ public final class OutboxReconciler {
     if (!position.isHeldBy(lease) || position.sequence() != request.sequence()) {
       return Optional.empty();
     }
-    request.losses().forEach(loss -> report(lease, request.origin(), loss));
+    // The first loss of the sender counts, and a store that went back may know only an older
+    // source.
+    request.losses().stream()
+        .sorted(Comparator.comparing(loss -> hasNoBatch(PositionRow.keyOf(loss.source(), lease))))
+        .forEach(loss -> report(lease, request.origin(), loss));
     Map<String, OutboxPosition> positions = new HashMap<>();
     positions.put(PositionRow.keyOf(lease.source(), lease), position);
     List<Boolean> lost = new ArrayList<>();
@@ -129,6 +134,10 @@ public final class OutboxReconciler {
                     ? differs(batch, row.fingerprint())
                     : row.previousSequence() < batch.sequence())
             .isPresent();
+  }
+
+  private boolean hasNoBatch(String key) {
+    return PositionRow.read(tables, key).position().lastBatchSequence() == 0;
   }
 
   private static boolean differs(SentBatch batch, long fingerprint) {

@@ -9,13 +9,16 @@ import java.util.List;
  * @param origin the table's first source, which is the same at all brokers and after a restore
  * @param keepSentMs the time for which the relay keeps sent batches; 0 if it keeps none
  * @param batches batches that the broker has acknowledged, and may have lost since
- * @param losses the results of earlier comparisons
+ * @param losses the results of earlier comparisons; several losses of the sender are newest first
  */
 public record OutboxReconciliation(
     long sequence, String origin, long keepSentMs, List<SentBatch> batches, List<Loss> losses) {
 
   /** The maximum number of batches. */
   public static final int MAX_BATCHES = 1_000;
+
+  /** The maximum number of losses. */
+  public static final int MAX_LOSSES = 8;
 
   /**
    * Names a batch.
