@@ -97,8 +97,10 @@ selected_tests() {
   grep -q '^[1-9][0-9]* passed, ' "$WORK/$part.log" || die "no test has passed; correct the row in parts.txt, or MQ_MAVEN_ARGS"
 }
 
+# The test's JVM mostly drives servers, so it has the flags of continuous integration: the optimizing compiler would only take their time.
 integration_tests() {
-  selected_tests failsafe it.test -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false "$@" integration-test failsafe:verify
+  # shellcheck disable=SC2016
+  selected_tests failsafe it.test '-Dtest.jvm-args=${test.base-jvm-args}' -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false "$@" integration-test failsafe:verify
 }
 
 # Unlike ./mq test --on, includes the campaigns that have the database's tag.
