@@ -171,7 +171,7 @@ public final class PopConsumer extends GroupConsumer {
       requireDone(outcome, receipt);
     }
     if (outcome == Delivery.Outcome.DONE) {
-      group().acknowledge(receipt.pending());
+      group().acknowledgeLate(receipt.pending());
     }
     return true;
   }

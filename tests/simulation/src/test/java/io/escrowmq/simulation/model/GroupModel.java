@@ -344,6 +344,12 @@ public final class GroupModel {
         && delivery.availableAtMs() <= nowMs;
   }
 
+  /** An undone delivery leaves the attempts before it, whose leases have ended. */
+  private boolean isExhaustedIfUndone(PendingDelivery delivery) {
+    return unsynced.contains(delivery)
+        && isExhausted(delivery.leased(delivery.attempts() - 1, 0), 0);
+  }
+
   /** Whether the broker must still accept an acknowledgement of this delivery. */
   public boolean isLeased(PendingDelivery delivery, long nowMs) {
     return pending.contains(delivery)
@@ -357,6 +363,17 @@ public final class GroupModel {
       deadLetters.endReplay(delivery.message());
     }
     end(delivery, MessageState.FINISHED);
+  }
+
+  /** Records an accepted late acknowledgement, which also counts if the redelivery was undone. */
+  public void acknowledgeLate(PendingDelivery delivery) {
+    acknowledge(
+        pending.contains(delivery)
+            ? delivery
+            : pending.stream()
+                .filter(it -> unsynced.contains(it) && it.isRedeliveryOf(delivery))
+                .findFirst()
+                .orElse(delivery));
   }
 
   public PendingDelivery changeLease(PendingDelivery delivery, long untilMs) {
@@ -448,6 +465,10 @@ public final class GroupModel {
           pending.stream()
               .filter(it -> it.message().id() == message.id() && isExhausted(it, storeMs))
               .findFirst()
+              .or(() ->
+                  pending.stream()
+                      .filter(it -> it.message().id() == message.id() && isExhaustedIfUndone(it))
+                      .findFirst())
               .orElseThrow(
                   () -> Invariant.DEAD_LETTERS.violation("%s has not given up %s", spec, message)));
     }

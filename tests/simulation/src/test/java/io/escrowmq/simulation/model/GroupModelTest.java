@@ -32,6 +32,19 @@ final class GroupModelTest {
         .hasMessageContaining("received the superseded");
   }
 
+  @Test
+  void aPowerCutDoesNotExcuseADeadLetterDuringTheLastAttempt() {
+    group.start();
+    group.setMaxRetries(1);
+    SentMessage sent = keepOnly(0, 0).sent();
+    group.deliver(sent, OptionalLong.of(0), 0, 0, 10);
+    group.deliver(sent, OptionalLong.of(0), 1, 10, 20);
+    group.onPowerCut();
+
+    assertThatThrownBy(() -> group.onDeadLetter(sent, 0, 11))
+        .hasMessageContaining("has not given up");
+  }
+
   private StoredMessage keepOnly(int id, long nowMs) {
     SentMessage sent =
         new SentMessage(id, new Draft("prices", "a", "X", Draft.Body.SMALL), "", 0, nowMs);

@@ -57,6 +57,13 @@ public record PendingDelivery(
     return retry() ? OptionalLong.empty() : OptionalLong.of(message.offset());
   }
 
+  boolean isRedeliveryOf(PendingDelivery earlier) {
+    return message.equals(earlier.message)
+        && kind == earlier.kind
+        && copiedAtMs == earlier.copiedAtMs
+        && attempts > earlier.attempts;
+  }
+
   boolean sharesQueueWith(PendingDelivery other) {
     return retry() == other.retry() && (retry() || message.queue() == other.message.queue());
   }
