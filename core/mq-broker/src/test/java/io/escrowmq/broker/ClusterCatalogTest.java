@@ -18,6 +18,7 @@ import io.escrowmq.broker.catalog.ClusterCatalog;
 import io.escrowmq.broker.encryption.KeyRing;
 import io.escrowmq.broker.encryption.KeyRingSource;
 import io.escrowmq.broker.retention.UnreadMessageTracker;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
@@ -37,8 +38,10 @@ import io.escrowmq.spi.protocol.security.PolicyEntry;
 import io.escrowmq.spi.protocol.security.ResourcePattern;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.tx.rules.CheckRulesCodec;
@@ -315,6 +318,26 @@ final class ClusterCatalogTest {
     cluster.restore(1, backup);
     assertThat(cluster.broker(1).authority().principal("ann")).isEmpty();
     assertThat(cluster.broker(1).topics().configured("payments")).isPresent();
+  }
+
+  @Test
+  void aRestoredShardKeepsADeletedTopicWithUnreadMessagesUntilTheDeletionIsRepeated() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    send(1, "payments");
+    Storage backup = cluster.backUp(1);
+    QueueId queue = new QueueId("payments", 0);
+    // The fixture's backup has only the tables.
+    try (var unread = cluster.storage(1).log().read(queue, 0, new ReadLimits(1, 1024))) {
+      StoreWrites.atomic(backup, new Mutation.Append(queue, unread.messages().getFirst()));
+    }
+    assertThat(change(it -> it.removeTopic("payments", 1)).applied()).isTrue();
+    cluster.restore(1, backup);
+    cluster.settle();
+    assertThat(cluster.storage(1).log().bounds(queue).size()).isOne();
+    assertThat(cluster.broker(0).topics().configured("payments")).isEmpty();
+    assertThat(change(it -> it.removeTopic("payments", 0)).applied()).isFalse();
+    assertThat(change(it -> it.removeTopic("payments", 1)).applied()).isTrue();
+    assertThat(cluster.broker(1).topics().configured("payments")).isEmpty();
   }
 
   @Test

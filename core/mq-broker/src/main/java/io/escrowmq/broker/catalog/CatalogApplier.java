@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Applies the changes of a catalog version to this shard's rows. Blocking; not thread-safe. */
 final class CatalogApplier {
@@ -66,8 +65,6 @@ final class CatalogApplier {
 
   private void storePresent(
       List<CatalogEntry> changed, Predicate<CatalogEntry> replaces, ShardStatus status) {
-    Set<String> checked =
-        status.answers().stream().map(TopicCheck.Answer::topic).collect(Collectors.toSet());
     for (CatalogEntry entry : changed) {
       if (entry.key().is(CatalogKind.TOPIC)) {
         tables
@@ -75,7 +72,7 @@ final class CatalogApplier {
             .follow(
                 entry,
                 entry.rowOn(shard).filter(_ -> replaces.test(entry)),
-                checked.contains(entry.key().name()));
+                status.answerFor(entry.key()).isPresent());
       } else if (entry.rowOn(shard).isPresent() && replaces.test(entry)) {
         store(entry);
       }
@@ -96,9 +93,7 @@ final class CatalogApplier {
     CatalogKey key = entry.key();
     long version = entry.directive().deletedVersion();
     if (version > erased.getOrDefault(key, status.appliedVersion()) && version > erasedVersion()) {
-      if (key.is(CatalogKind.TOPIC)
-          && status.answers().stream()
-              .anyMatch(it -> it.topic().equals(key.name()) && it.row().isEmpty())) {
+      if (status.answerFor(key).filter(it -> it.row().isEmpty()).isPresent()) {
         tables.topics().eraseChecked(key.name());
       } else {
         tables.of(key).erase(key.name(), entry.directive().withOffsets());

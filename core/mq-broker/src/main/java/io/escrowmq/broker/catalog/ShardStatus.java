@@ -64,6 +64,13 @@ record ShardStatus(
     return tables.scan(table, Bytes.EMPTY, Optional.empty(), 1).isEmpty();
   }
 
+  /** Returns the answer to the check of an object. Only topics are checked. */
+  Optional<TopicCheck.Answer> answerFor(CatalogKey key) {
+    return answers.stream()
+        .filter(it -> key.is(CatalogKind.TOPIC) && it.topic().equals(key.name()))
+        .findFirst();
+  }
+
   Mutation put() {
     return new Mutation.Put(CatalogStore.STATE_TABLE, KEY, CatalogCodec.encode(this));
   }
