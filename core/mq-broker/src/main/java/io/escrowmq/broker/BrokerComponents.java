@@ -480,5 +480,6 @@ final class BrokerComponents {
     reading.pullService.expire();
     reading.resentMessageMover.run();
     resetter.resolveReplays();
+    core.registry().consumers().filterConflicts().syncWithStore();
   }
 }

@@ -98,7 +98,7 @@ public record BrokerCore(
     GroupTable table = new GroupTable(storage, time, settings.topics(), audit);
     TopicManager topicManager = loadTopics(storage, runtime, writes, settings, table, audit);
     var producers = producers(settings, storage, runtime, idGenerator, authority, topicManager);
-    var registry = registry(settings, table, runtime, producers);
+    var registry = registry(settings, table, runtime, producers, audit);
     var rescheduler = new DelayRescheduler(storage, runtime, DeliveryTimes.by(settings), table);
     ExternalCheckChannel checks = new ExternalCheckChannel(rules.external().get(), producers, time);
     Consumer<TransactionEvent> events = it -> onEvent(it, counters, rescheduler);
@@ -158,12 +158,16 @@ public record BrokerCore(
   }
 
   private static MembershipService.Registry registry(
-      BrokerSettings settings, GroupTable table, BrokerRuntime runtime, ProducerGroups producers) {
+      BrokerSettings settings,
+      GroupTable table,
+      BrokerRuntime runtime,
+      ProducerGroups producers,
+      StoredAuditLog audit) {
     TimeSource time = runtime.time();
     return new MembershipService.Registry(
         table,
         new ClientRegistry(time, settings.timings().memberTimeout()),
-        new ConsumerGroups(table::notifies, runtime),
+        new ConsumerGroups(table::notifies, runtime, audit),
         producers);
   }
 

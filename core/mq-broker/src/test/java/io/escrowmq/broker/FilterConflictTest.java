@@ -2,17 +2,14 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.escrowmq.broker.admin.BrokerAdmin;
-import io.escrowmq.broker.members.FilterConflictTracker;
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Heartbeat.MessageModel;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,7 +18,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** Consumers of one group with different filters. */
 final class FilterConflictTest {
@@ -82,26 +78,45 @@ final class FilterConflictTest {
   }
 
   @Test
-  void onlyTheLogKeepsTheTimeForTheResetAfterARestart() {
-    Instant first = Instant.ofEpochMilli(fixture.time.nowMs());
-    ListAppender<ILoggingEvent> lines = new ListAppender<>();
-    Logger log = (Logger) LoggerFactory.getLogger(FilterConflictTracker.class);
-    lines.start();
-    log.addAppender(lines);
-    try {
-      for (int round = 0; round < 3; round++) {
-        pop(Subscription.TAG, "green");
-        send("green");
-        fixture.pass(Duration.ofSeconds(1));
-        pop(Subscription.TAG, "red");
-      }
-    } finally {
-      log.detachAppender(lines);
+  void aConflictSurvivesRestartsUntilItsDayEnds() {
+    long firstMs = fixture.time.nowMs();
+    causeConflict();
+    for (int restarts = 0; restarts < 2; restarts++) {
+      skip(Duration.ofHours(11));
+      restart();
+      assertThat(conflicts()).isEqualTo(Map.of("orders", firstMs));
     }
-    fixture.restart();
+    skip(Duration.ofHours(2));
+    assertThat(conflicts()).isEmpty();
+    restart();
+    assertThat(conflicts()).isEmpty();
+  }
+
+  @Test
+  void aContinuingConflictIsStoredOnceAnHour() {
+    long firstMs = fixture.time.nowMs();
+    causeConflict();
+    causeConflict();
+    skip(Duration.ofHours(2));
+    causeConflict();
+    skip(Duration.ofHours(23));
+    restart();
+
+    assertThat(conflicts()).isEqualTo(Map.of("orders", firstMs));
+    assertThat(TableScan.all(fixture.storage.tables(), StoredAuditLog.TABLE))
+        .filteredOn(row -> row.value().asUtf8().contains("offsets.filter-conflict"))
+        .hasSize(2);
+  }
+
+  @Test
+  void aRecreatedGroupInheritsNoConflict() {
+    causeConflict();
+    skip(Duration.ofHours(1));
+    fixture.broker.operations().groups().delete("g", true);
+    pop(Subscription.TAG, "red");
+    restart();
 
     assertThat(conflicts()).isEmpty();
-    assertThat(lines.list).singleElement().asString().contains("group g ", "orders", "to " + first);
   }
 
   @Test
@@ -114,6 +129,19 @@ final class FilterConflictTest {
     skip(Duration.ofMinutes(5));
     pop(Subscription.TAG, "green");
     assertThat(conflicts()).isEmpty();
+  }
+
+  private void causeConflict() {
+    pop(Subscription.TAG, "green");
+    send("green");
+    pop(Subscription.TAG, "red");
+    pop(Subscription.TAG, "green");
+    skip(Duration.ZERO);
+  }
+
+  private void restart() {
+    fixture.restart();
+    skip(Duration.ZERO);
   }
 
   /** Advances the clock, and then lets the periodic tasks run. */

@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,12 +77,12 @@ public final class ConsumerGroups {
   private final TimeSource time;
   private final RebalanceNotifier rebalanceNotifier;
 
-  public ConsumerGroups(Predicate<String> notifies, BrokerRuntime runtime) {
+  public ConsumerGroups(Predicate<String> notifies, BrokerRuntime runtime, AuditLog audit) {
     this.notifies = notifies;
     this.handover = new QueueHandovers(runtime);
     this.time = runtime.time();
     this.modes = new ConsumeModeTracker(time);
-    this.filterConflicts = new FilterConflictTracker(time);
+    this.filterConflicts = new FilterConflictTracker(time, audit);
     this.rebalanceNotifier = new RebalanceNotifier(runtime, new GroupNotifier());
   }
 

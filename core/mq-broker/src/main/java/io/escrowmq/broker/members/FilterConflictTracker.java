@@ -4,6 +4,7 @@ import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ObservedFilter;
 import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects that one consumer's filter skips a message that another filter of the same group matches.
  * The skip counts only when the other filter is used again, so that a group can replace its filter.
- * The state is in memory only, so conflicts are also logged. Thread-safe; never blocks.
+ * Thread-safe; only {@link #syncWithStore} blocks.
  */
 public final class FilterConflictTracker {
 
@@ -26,6 +27,9 @@ public final class FilterConflictTracker {
 
   private static final long FILTER_TIMEOUT_MS = Duration.ofMinutes(5).toMillis();
   private static final long CONFLICT_TIMEOUT_MS = Duration.ofDays(1).toMillis();
+
+  /** Limits the audit records of a conflict that continues. */
+  private static final long REWRITE_INTERVAL_MS = Duration.ofHours(1).toMillis();
 
   /** Bounds the work for each skipped message. */
   private static final int MAX_FILTERS_PER_TOPIC = 4;
@@ -42,13 +46,22 @@ public final class FilterConflictTracker {
    */
   private record FilterUse(MessageFilter filter, AtomicLong usedMs, AtomicLong missedMs) {}
 
-  private record Conflict(long oldestStoreMs, long detectedMs) {}
+  private record Conflict(long oldestStoreMs, long detectedMs) {
+    Conflict merge(Conflict other) {
+      return new Conflict(
+          Math.min(oldestStoreMs, other.oldestStoreMs), Math.max(detectedMs, other.detectedMs));
+    }
+  }
 
   private final TimeSource time;
   private final Map<GroupTopic, Map<Expression, FilterUse>> uses = new ConcurrentHashMap<>();
   private final Map<GroupTopic, Conflict> conflicts = new ConcurrentHashMap<>();
+  private final Map<GroupTopic, Conflict> stored = new ConcurrentHashMap<>();
+  private final FilterConflictStore store;
+  private boolean loaded;
 
-  FilterConflictTracker(TimeSource time) {
+  FilterConflictTracker(TimeSource time, AuditLog audit) {
+    this.store = new FilterConflictStore(audit);
     this.time = time;
   }
 
@@ -86,10 +99,29 @@ public final class FilterConflictTracker {
           key.topic(),
           Instant.ofEpochMilli(missedMs));
     }
-    conflicts.merge(
-        key,
-        new Conflict(missedMs, nowMs),
-        (old, _) -> new Conflict(Math.min(old.oldestStoreMs(), missedMs), nowMs));
+    conflicts.merge(key, new Conflict(missedMs, nowMs), Conflict::merge);
+  }
+
+  /** Loads the conflicts from before the broker's start once, and writes the new ones. */
+  public synchronized void syncWithStore() {
+    if (!loaded) {
+      for (var it : store.readSince(time.nowMs() - CONFLICT_TIMEOUT_MS)) {
+        long ageMs = Math.max(0, time.nowMs() - it.writtenMs());
+        stored.merge(
+            it.key(), new Conflict(it.oldestStoreMs(), time.steadyMs() - ageMs), Conflict::merge);
+      }
+      stored.forEach((key, conflict) -> conflicts.merge(key, conflict, Conflict::merge));
+      loaded = true;
+    }
+    conflicts.forEach((key, conflict) -> {
+      Conflict known = stored.get(key);
+      if (known == null
+          || conflict.oldestStoreMs() < known.oldestStoreMs()
+          || conflict.detectedMs() - known.detectedMs() >= REWRITE_INTERVAL_MS) {
+        store.write(key, conflict.oldestStoreMs());
+        stored.put(key, conflict);
+      }
+    });
   }
 
   private static void onSkipped(
@@ -121,6 +153,7 @@ public final class FilterConflictTracker {
   public void remove(String group) {
     uses.keySet().removeIf(it -> it.group().equals(group));
     conflicts.keySet().removeIf(it -> it.group().equals(group));
+    stored.keySet().retainAll(conflicts.keySet());
   }
 
   /** Forgets unused filters and old conflicts. */
@@ -131,5 +164,6 @@ public final class FilterConflictTracker {
     }
     uses.values().removeIf(Map::isEmpty);
     conflicts.values().removeIf(it -> nowMs - it.detectedMs() >= CONFLICT_TIMEOUT_MS);
+    stored.keySet().retainAll(conflicts.keySet());
   }
 }
