@@ -2,6 +2,7 @@ package io.escrowmq.broker;
 
 import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RepairKind;
@@ -37,6 +38,7 @@ final class OutboxRecoveryTest {
   private final BrokerFixture fixture = BrokerFixture.withDefaults();
   private OutboxLease lease = new OutboxLease("bank", 1, "a");
   private long sequence;
+  private String user = "";
   private Supplier<MessageBroker> broker = () -> fixture.broker;
 
   @AfterEach
@@ -246,6 +248,49 @@ final class OutboxRecoveryTest {
   }
 
   @Test
+  void aCopyThatRepeatsItsReportWhileTheOriginalIsStoppedStaysACopy() {
+    claim("bank", KEEP_MS);
+    send("committed");
+    restoreSender("copy", 0);
+    runRelays("bank", "copy");
+    fixture.restart();
+    restoreSender("copy", 0);
+    pass(16);
+    assertThat(fixture.broker.recovery().events().list()).isEmpty();
+
+    send("lost");
+    restoreAgain("copy", 0);
+    assertThat(listed()).containsOnlyKeys("lost");
+  }
+
+  @Test
+  void aRestoredCopyWhoseBatchesTheStoreHasLostListsNothingOfTheOriginal() {
+    claim("bank", KEEP_MS);
+    send("committed");
+    restoreSender("copy", 0);
+    runRelays("bank", "copy");
+    restoreAgain("copy", 5);
+    assertThat(fixture.broker.recovery().events().list()).isEmpty();
+  }
+
+  @Test
+  void aRepeatedReportNeedsNoRightToTheFormerSource() {
+    user = "old";
+    claim("bank", KEEP_MS);
+    send("lost");
+    restoreSender("second", 0);
+    pass(16);
+    user = "new";
+    fixture.broker.outboxes().admin().assign("second", user);
+    restoreSender("second", 0);
+    send("lost later");
+    restoreAgain("second", 0);
+    assertThat(listed()).containsOnlyKeys("lost", "lost later");
+    assertThatThrownBy(() -> restoreSender("foreign", 0))
+        .hasMessageContaining("belongs to another user");
+  }
+
+  @Test
   void aReportToAnotherBrokerNameIsNoSignOfAnOriginal() {
     claim("bank", KEEP_MS);
     send("lost");
@@ -315,7 +360,7 @@ final class OutboxRecoveryTest {
   }
 
   private void claim(String source, long keepMs) {
-    lease = new OutboxLease(source, lease.epoch() + 1, "a");
+    lease = new OutboxLease(source, lease.epoch() + 1, "a").withUser(user);
     sequence = get(broker.get().outboxes().claim(lease)).sequence();
     reconcile(keepMs, List.of());
   }
@@ -323,6 +368,16 @@ final class OutboxRecoveryTest {
   private void restoreSender(String newSource, long knownSequence) {
     claim(newSource, KEEP_MS);
     reconcile(KEEP_MS, List.of(), new Loss(Kind.SENDER, "bank", knownSequence, 1, 2, 0));
+  }
+
+  private void restoreAgain(String formerSource, long knownSequence) {
+    claim("third", KEEP_MS);
+    reconcile(
+        KEEP_MS,
+        List.of(),
+        new Loss(Kind.SENDER, formerSource, knownSequence, 3, 4, 0),
+        new Loss(Kind.SENDER, "bank", 0, 1, 2, 0));
+    pass(16);
   }
 
   private Optional<List<Boolean>> reconcile(long keepMs, List<SentBatch> batches, Loss... losses) {

@@ -103,7 +103,7 @@ public final class OutboxReconciler {
     // The first loss of the sender counts, and a store that went back may know only an older
     // source.
     request.losses().stream()
-        .sorted(Comparator.comparing(loss -> hasNoBatch(PositionRow.keyOf(loss.source(), lease))))
+        .sorted(Comparator.comparing(loss -> isUnknown(PositionRow.keyOf(loss.source(), lease))))
         .forEach(loss -> report(lease, request.origin(), loss));
     Map<String, OutboxPosition> positions = new HashMap<>();
     positions.put(PositionRow.keyOf(lease.source(), lease), position);
@@ -136,8 +136,9 @@ public final class OutboxReconciler {
             .isPresent();
   }
 
-  private boolean hasNoBatch(String key) {
-    return PositionRow.read(tables, key).position().lastBatchSequence() == 0;
+  private boolean isUnknown(String key) {
+    return !senderRewinds.isSuccessor(key)
+        && PositionRow.read(tables, key).position().lastBatchSequence() == 0;
   }
 
   private static boolean differs(SentBatch batch, long fingerprint) {
@@ -145,6 +146,11 @@ public final class OutboxReconciler {
   }
 
   private void report(OutboxLease lease, String origin, Loss loss) {
+    String claimedKey = PositionRow.keyOf(lease.source(), lease);
+    // A source has one predecessor, so this is a repetition, perhaps after a change of the user.
+    if (loss.kind() == OutboxReconciliation.Kind.SENDER && senderRewinds.isSuccessor(claimedKey)) {
+      return;
+    }
     String key = PositionRow.keyOf(loss.source(), lease);
     OutboxChecks.checkOwner(loss.source(), PositionRow.read(tables, key).owner(), lease.user());
     String occurrence = key + "/" + loss.sequence();
@@ -162,7 +168,7 @@ public final class OutboxReconciler {
           senderRewinds.add(
               new SenderRewindRow(
                   key,
-                  PositionRow.keyOf(lease.source(), lease),
+                  claimedKey,
                   origin,
                   lease.user(),
                   loss.sequence(),

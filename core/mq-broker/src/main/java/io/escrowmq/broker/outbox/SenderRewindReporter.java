@@ -72,14 +72,12 @@ public final class SenderRewindReporter {
         .forEach(row -> rewinds.put(row, runtime.time().steadyMs()));
   }
 
-  /** Stores a relay's notice. A source has one predecessor, so a further notice is a repetition. */
+  /** Stores a relay's notice. */
   void add(SenderRewindRow rewind) {
-    if (!isSuccessor(rewind.successorKey())) {
-      StoreWrites.atomic(
-          storage,
-          WriteBatch.builder().durability(Durability.DURABLE).add(rewind.put()).build(),
-          () -> rewinds.put(rewind, time.steadyMs()));
-    }
+    StoreWrites.atomic(
+        storage,
+        WriteBatch.builder().durability(Durability.DURABLE).add(rewind.put()).build(),
+        () -> rewinds.put(rewind, time.steadyMs()));
   }
 
   boolean isSuccessor(String positionKey) {
@@ -175,7 +173,7 @@ public final class SenderRewindReporter {
           "outbox {} is a copy of outbox {}, which is still in use",
           PositionRow.sourceOf(rewind.successorKey()),
           rewind.origin());
-      replace(rewind, List.of());
+      replace(rewind, List.of(rewind.asCopy()));
     } else {
       List<SenderRewindRow> listings = new ArrayList<>();
       lostAfter.forEach((key, sequence) -> listings.add(rewind.listing(key, sequence)));

@@ -65,6 +65,12 @@ record SenderRewindRow(
         positionKey, positionKey, origin, user, Long.MAX_VALUE, fromMs, nowMs, false);
   }
 
+  /** Returns the record that the new source is a copy: its own successor, with all its batches. */
+  SenderRewindRow asCopy() {
+    return new SenderRewindRow(
+        successorKey, successorKey, origin, user, Long.MAX_VALUE, noticedAtMs, noticedAtMs, true);
+  }
+
   boolean isReversal() {
     return positionKey.equals(successorKey);
   }
