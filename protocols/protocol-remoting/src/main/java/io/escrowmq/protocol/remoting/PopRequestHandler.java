@@ -49,9 +49,6 @@ final class PopRequestHandler {
    */
   private static final String NOT_A_RETRY = "0";
 
-  /** The default {@code maxReconsumeTimes} of the official push consumer, which a pop omits. */
-  private static final int DEFAULT_CLIENT_RETRIES = 16;
-
   private final BrokerServices services;
   private final QueueAssignmentHandler queueAssignmentHandler;
 
@@ -121,39 +118,9 @@ final class PopRequestHandler {
             header.longNumber("pollTime"),
             WireEnum.INIT_MODE.read(header).equals("MAX"),
             from);
-    return from.runConcurrently(() ->
-            mayDropLastRetry(request)
-                ? popServices().pop(request).thenApply(PopRequestHandler::belowClientLimit)
-                : popServices().pop(request))
+    return from.runConcurrently(() -> popServices().pop(request))
         .thenCompose(waiting -> waiting)
         .thenApply(found -> answer(found, request.ordered()));
-  }
-
-  /**
-   * Whether the consumer could reach its default limit at the group's last retry. At that limit,
-   * the official push consumer acknowledges a failed message that is older than four hours, so
-   * there would be no dead letter (source: {@code ConsumeMessagePopConcurrentlyService} of Apache
-   * RocketMQ 5.x). Its pops always wait, and those of the light client never do. With more retries
-   * in the group, a listener may depend on the higher counts.
-   */
-  private boolean mayDropLastRetry(PopRequest request) {
-    return request.waitMs() > 0
-        && !request.ordered()
-        && services
-            .operations()
-            .groups()
-            .find(request.consumerGroup())
-            .filter(group -> group.maxRetries() == DEFAULT_CLIENT_RETRIES)
-            .isPresent();
-  }
-
-  private static PopAnswer belowClientLimit(PopAnswer found) {
-    int max = DEFAULT_CLIENT_RETRIES - 1;
-    List<Message> messages =
-        found.messages().stream()
-            .map(it -> it.reconsumeTimes() > max ? it.withReconsumeTimes(max) : it)
-            .toList();
-    return new PopAnswer(found.status(), messages, found.lease(), found.rest(), found.sources());
   }
 
   /**

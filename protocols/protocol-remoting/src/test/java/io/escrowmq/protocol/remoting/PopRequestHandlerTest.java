@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.escrowmq.protocol.remoting.WireClient.Received;
 import io.escrowmq.protocol.remoting.wire.HeaderEncoding;
 import io.escrowmq.spi.protocol.Delivery;
-import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.RequestModes.Mode;
@@ -17,7 +16,6 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -27,7 +25,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -107,22 +104,6 @@ final class PopRequestHandlerTest {
     assertThat(popping.pops.getLast().ordered()).isTrue();
     assertThat(popping.pops.getLast().attemptId()).isEqualTo("x");
     assertThat(popping.pops.getLast().queue()).isEqualTo(1);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "16,15000,false,16,15",
-    "16,15000,false,14,14",
-    "16,0,false,16,16",
-    "16,15000,true,16,16",
-    "20,15000,false,16,16"
-  })
-  void onlyAPushConsumersLastDefaultRetryHasALowerCount(
-      int groupRetries, String pollMs, String ordered, int retry, int reported) throws IOException {
-    fixture.broker.operations.configs.put("cg", GroupConfig.of("cg", groupRetries));
-    popping.next = List.of(message(1, 7, retry));
-    Received answer = client.call(200_050, pop("pollTime", pollMs, "order", ordered));
-    assertThat(Message.wrap(ByteBuffer.wrap(answer.body())).reconsumeTimes()).isEqualTo(reported);
   }
 
   @Test

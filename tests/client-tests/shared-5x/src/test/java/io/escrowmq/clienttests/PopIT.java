@@ -3,6 +3,7 @@ package io.escrowmq.clienttests;
 import static io.escrowmq.clienttests.SendIT.message;
 import static io.escrowmq.clienttests.SendIT.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.lang.reflect.Field;
@@ -23,6 +24,8 @@ import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the 5.x client in POP mode, in which the server hands out single messages and each is
@@ -244,36 +247,39 @@ final class PopIT {
   }
 
   /** At its own limit, the client acknowledges a message older than twice its longest delay. */
-  @Test
+  @ParameterizedTest
+  @CsvSource({"3,false", "4,true"})
   @Tag("campaign")
   @Tag("escrowmq-only")
-  void aMessageThatAlwaysFailsBecomesADeadLetterWithTheDefaultLimits() throws Exception {
+  void aDeadLetterNeedsFewerRetriesInTheGroupThanInTheClient(int clientRetries, boolean kept)
+      throws Exception {
     String topic = clients.topic(1);
     String group = clients.name("pop");
-    RawPop.of(clients.producer(), group, topic).inPopMode(16);
+    RawPop.of(clients.producer(), group, topic).inPopMode(3);
     DefaultMQPushConsumer consumer = clients.pushConsumer(group);
     consumer.setClientRebalance(false);
+    consumer.setMaxReconsumeTimes(clientRetries);
     Field delays =
         consumer.getDefaultMQPushConsumerImpl().getClass().getDeclaredField("popDelayLevel");
     delays.setAccessible(true);
     int[] delaySeconds = (int[]) delays.get(consumer.getDefaultMQPushConsumerImpl());
     assertThat(Arrays.stream(delaySeconds).sum()).isGreaterThan(2 * delaySeconds[15]);
-    Arrays.fill(delaySeconds, 0);
-    Collection<Integer> counts = new ConcurrentLinkedQueue<>();
+    Arrays.fill(delaySeconds, 1);
     consumer.subscribe(topic, "*");
     consumer.registerMessageListener(
         (MessageListenerConcurrently)
-            (messages, context) -> {
-              counts.add(messages.get(0).getReconsumeTimes());
-              return ConsumeConcurrentlyStatus.RECONSUME_LATER;
-            });
+            (messages, context) -> ConsumeConcurrentlyStatus.RECONSUME_LATER);
     clients.start(consumer);
     MessageQueue queue = clients.producer().send(message(topic, "poison")).getMessageQueue();
 
     awaitProgress(group, topic, 1);
     MessageQueue letters = new MessageQueue("%DLQ%" + group, queue.getBrokerName(), 0);
-    assertThat(consumer.maxOffset(letters)).isOne();
-    assertThat(List.copyOf(counts)).hasSize(17).endsWith(14, 15, 15);
+    if (kept) {
+      assertThat(consumer.maxOffset(letters)).isOne();
+    } else {
+      assertThatThrownBy(() -> consumer.maxOffset(letters))
+          .hasStackTraceContaining(letters.getTopic() + " does not exist");
+    }
   }
 
   @Test
