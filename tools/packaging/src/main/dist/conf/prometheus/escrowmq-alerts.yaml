@@ -257,6 +257,14 @@ groups:
         annotations:
           summary: "group {{ $labels.consumer_group }} keeps an old backlog of {{ $value }} messages"
           runbook: docs/operating/alerts.md#escrowmqkeptbacklog
+      - alert: EscrowMQPossibleDrops
+        expr: increase(escrowmq_broker_pop_possible_drops_total[15m]) > 0
+        for: 0m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "POP consumers of {{ $labels.instance }} may have dropped failed messages"
+          runbook: docs/operating/alerts.md#escrowmqpossibledrops
       - alert: EscrowMQUnreadDeleted
         expr: increase(escrowmq_broker_unread_deleted_messages_total[15m]) > 0
         for: 0m

@@ -481,5 +481,6 @@ final class BrokerComponents {
     reading.resentMessageMover.run();
     resetter.resolveReplays();
     core.registry().consumers().filterConflicts().syncWithStore();
+    core.registry().consumers().popDrops().refresh();
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.broker;
 
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GrouplessProducer;
+import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.security.Caller;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ public final class FakeConnection implements ClientConnection {
   private final List<ServerPush> pushes = new CopyOnWriteArrayList<>();
   private volatile boolean open = true;
   private volatile boolean full;
+  private volatile boolean dropsAtRetryLimit;
   private volatile Optional<Caller> caller = Optional.empty();
   private volatile Optional<GrouplessProducer> producer = Optional.empty();
 
@@ -88,5 +90,14 @@ public final class FakeConnection implements ClientConnection {
 
   public <T extends ServerPush> List<T> pushes(Class<T> kind) {
     return pushes.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  public void setDropsAtRetryLimit(boolean drops) {
+    dropsAtRetryLimit = drops;
+  }
+
+  @Override
+  public boolean mayDropAtRetryLimit(PopRequest pop) {
+    return dropsAtRetryLimit;
   }
 }

@@ -31,6 +31,7 @@ public final class Requests {
   private final Map<String, String> properties = new LinkedHashMap<>();
   private String body = "";
   private int reconsumeTimes;
+  private long bornMs = BORN_MS;
   private OptionalInt maxReconsumeTimes = OptionalInt.empty();
 
   private Requests(String topic) {
@@ -91,6 +92,11 @@ public final class Requests {
     return this;
   }
 
+  Requests bornAt(long timeMs) {
+    bornMs = timeMs;
+    return this;
+  }
+
   Requests reconsumed(int times, int max) {
     reconsumeTimes = times;
     maxReconsumeTimes = OptionalInt.of(max);
@@ -99,7 +105,7 @@ public final class Requests {
 
   public SendRequest build() {
     return new SendRequestBuilder(topic)
-        .sender(group, clientId, PRODUCER_HOST, BORN_MS)
+        .sender(group, clientId, PRODUCER_HOST, bornMs)
         .newTopic(template, queuesOfNewTopic)
         .queue(queue)
         .flags(7, systemFlag)

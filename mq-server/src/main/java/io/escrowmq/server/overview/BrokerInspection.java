@@ -335,6 +335,7 @@ public final class BrokerInspection {
     new GroupRetentionInspection(broker, this).inspect(groups, lags, nowMs);
     new GroupStartInspection(this).inspect(groups, lags);
     new SubscriptionInspection(broker, this, lags).inspect(groups, nowMs);
+    new DataLossInspection(broker, this).possibleDrops(groups, lags);
     return laggingGroups.size();
   }
 

@@ -4,6 +4,7 @@ import static io.escrowmq.server.overview.BrokerInspection.countOf;
 import static io.escrowmq.server.overview.BrokerInspection.worst;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.members.PopDropTracker;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.BrokerStatistics;
@@ -11,6 +12,7 @@ import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.links.LinkStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** The part of a {@link BrokerInspection} that reports messages that were lost, or soon will be. */
@@ -39,6 +41,25 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
           null,
           new DetailsLink("transactions?state=CONFLICT", "tx conflicts --from 1d"));
     }
+  }
+
+  void possibleDrops(List<String> groups, GroupLags lags) {
+    worst(groups.stream().filter(it -> lags.status(it).mayHaveDropped()), _ -> 1)
+        .forEach(this::possibleDrop);
+  }
+
+  private void possibleDrop(String group) {
+    inspection.add(
+        Code.GROUP_POSSIBLE_DROPS,
+        null,
+        group,
+        null,
+        "POP consumers of "
+            + group
+            + " may have dropped failed messages without a dead letter in the last 24 hours. The"
+            + " audit log and the server's log have the message ids. Lower the group's retries with"
+            + " --max-retries 15 (mqadmin: -r 15)",
+        DetailsLink.audit(PopDropTracker.ACTION, group));
   }
 
   /** Reports a forward jump of the clock for as long as the jump extends the retention. */

@@ -28,6 +28,12 @@ record DetailsLink(String page, String command) {
     return new DetailsLink("groups/" + urlEncode(name), "group show " + shellQuote(name));
   }
 
+  static DetailsLink audit(String action, String subject) {
+    return new DetailsLink(
+        "audit?action=" + action + "&subject=" + urlEncode(subject),
+        "audit --action " + action + " --subject " + shellQuote(subject) + " --json");
+  }
+
   static DetailsLink deadLetters(String group) {
     return new DetailsLink(
         "dead-letters/" + urlEncode(group), "dead-letter show " + shellQuote(group));

@@ -227,6 +227,11 @@ public record Finding(
     GROUP_FILTERS_DIFFER(Severity.LOOK),
     /** Queues are not read, because only some members of a group subscribe to their topic. */
     GROUP_TOPICS_DIFFER(Severity.ACT),
+    /**
+     * The official push consumer in POP mode may have dropped failed messages without a dead letter
+     * in the last 24 hours.
+     */
+    GROUP_POSSIBLE_DROPS(Severity.LOOK),
     /** A compacted topic has a key in more than one queue, and keeps the key's old value. */
     COMPACTION_KEYS_SPLIT(Severity.ACT),
     /**

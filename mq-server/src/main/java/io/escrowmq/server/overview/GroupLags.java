@@ -63,7 +63,15 @@ public final class GroupLags {
         broker,
         group ->
             new GroupStatus(
-                group, Optional.empty(), false, 0, List.of(), List.of(), Map.of(), Map.of()));
+                group,
+                Optional.empty(),
+                false,
+                0,
+                List.of(),
+                List.of(),
+                Map.of(),
+                Map.of(),
+                false));
     all.forEach(status -> statuses.put(status.group(), status));
   }
 

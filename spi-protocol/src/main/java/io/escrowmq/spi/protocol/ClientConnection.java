@@ -53,4 +53,13 @@ public interface ClientConnection {
   default Optional<GrouplessProducer> grouplessProducer() {
     return Optional.empty();
   }
+
+  /**
+   * Whether the pop comes from a consumer that acknowledges a failed message at its own retry
+   * limit, as RocketMQ's push consumer does. The broker reports deliveries at that limit to
+   * operators.
+   */
+  default boolean mayDropAtRetryLimit(PopRequest pop) {
+    return false;
+  }
 }

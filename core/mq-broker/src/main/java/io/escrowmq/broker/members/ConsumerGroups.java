@@ -74,6 +74,7 @@ public final class ConsumerGroups {
   private final QueueHandovers handover;
   private final ConsumeModeTracker modes;
   private final FilterConflictTracker filterConflicts;
+  private final PopDropTracker popDrops;
   private final TimeSource time;
   private final RebalanceNotifier rebalanceNotifier;
 
@@ -83,12 +84,18 @@ public final class ConsumerGroups {
     this.time = runtime.time();
     this.modes = new ConsumeModeTracker(time);
     this.filterConflicts = new FilterConflictTracker(time, audit);
+    this.popDrops = new PopDropTracker(runtime, audit);
     this.rebalanceNotifier = new RebalanceNotifier(runtime, new GroupNotifier());
   }
 
   /** Returns the component that coordinates the handover of queues between members. */
   public QueueHandovers handover() {
     return handover;
+  }
+
+  /** Returns the component that reports the messages that POP consumers may drop. */
+  public PopDropTracker popDrops() {
+    return popDrops;
   }
 
   /** Returns the component that detects groups that both pop and pull. */

@@ -227,7 +227,8 @@ final class BrokerGroupAdmin implements GroupAdmin {
               queues,
               pulls.resizeGate().waitsOf(group),
               skippedAtStart(group, queues),
-              registry.consumers().filterConflicts().of(group)));
+              registry.consumers().filterConflicts().of(group),
+              registry.consumers().popDrops().isReported(group)));
     });
     return statuses;
   }

@@ -22,6 +22,8 @@ import java.util.TreeMap;
  *     had no start position
  * @param filterConflicts by topic, the store time in milliseconds of the oldest message that one
  *     consumer's filter skipped although another's matched; kept for 24 hours after the last skip
+ * @param mayHaveDropped whether a POP consumer received a message in the last 24 hours that the
+ *     client acknowledges even after a failure
  */
 public record GroupStatus(
     String group,
@@ -31,7 +33,8 @@ public record GroupStatus(
     List<QueueStatus> queues,
     List<ResizeWait> resizeWaits,
     Map<String, Long> skippedAtStart,
-    Map<String, Long> filterConflicts) {
+    Map<String, Long> filterConflicts,
+    boolean mayHaveDropped) {
 
   public GroupStatus {
     queues = List.copyOf(queues);
@@ -61,7 +64,8 @@ public record GroupStatus(
         others,
         waits,
         inTopicsOf(others, skippedAtStart),
-        inTopicsOf(others, filterConflicts));
+        inTopicsOf(others, filterConflicts),
+        mayHaveDropped);
   }
 
   private static Map<String, Long> inTopicsOf(List<QueueStatus> queues, Map<String, Long> byTopic) {

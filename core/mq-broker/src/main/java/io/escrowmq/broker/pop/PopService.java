@@ -169,6 +169,7 @@ public final class PopService implements PopServices, PopLeases {
 
   public void addTo(Map<String, Long> statistics) {
     counters.addTo(statistics);
+    statistics.put("pop-possible-drops-total", consumers.popDrops().deliveries());
     statistics.put("waiting-pops", (long) waiters.count());
   }
 
@@ -181,7 +182,8 @@ public final class PopService implements PopServices, PopLeases {
   public CompletionStage<PopAnswer> pop(PopRequest request) {
     return translated(() -> {
       checks.throttle().admit(request.consumerGroup(), checks.groups());
-      return consumers.modes().track(request, start(request, Kind.POP));
+      var answer = consumers.popDrops().track(request, start(request, Kind.POP));
+      return consumers.modes().track(request, answer);
     });
   }
 

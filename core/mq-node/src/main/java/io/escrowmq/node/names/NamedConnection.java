@@ -2,6 +2,7 @@ package io.escrowmq.node.names;
 
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GrouplessProducer;
+import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.security.Caller;
 import java.net.InetSocketAddress;
@@ -71,5 +72,10 @@ record NamedConnection(ClientConnection connection, QueueNumberMapping queueNumb
   @Override
   public Optional<GrouplessProducer> grouplessProducer() {
     return connection.grouplessProducer();
+  }
+
+  @Override
+  public boolean mayDropAtRetryLimit(PopRequest pop) {
+    return connection.mayDropAtRetryLimit(pop);
   }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -104,6 +105,15 @@ final class PopRequestHandlerTest {
     assertThat(popping.pops.getLast().ordered()).isTrue();
     assertThat(popping.pops.getLast().attemptId()).isEqualTo("x");
     assertThat(popping.pops.getLast().queue()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15000,false,true", "0,false,false", "15000,true,false"})
+  void onlyAWaitingUnorderedPopMayDropMessages(String pollMs, String ordered, boolean drops)
+      throws IOException {
+    client.call(200_050, pop("pollTime", pollMs, "order", ordered));
+    PopRequest pop = popping.pops.getLast();
+    assertThat(pop.connection().mayDropAtRetryLimit(pop)).isEqualTo(drops);
   }
 
   @Test

@@ -3,12 +3,9 @@ package io.escrowmq.clienttests;
 import static io.escrowmq.clienttests.SendIT.message;
 import static io.escrowmq.clienttests.SendIT.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +18,8 @@ import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the 5.x client in POP mode, in which the server hands out single messages and each is
@@ -56,7 +50,7 @@ final class PopIT {
         .isEmpty();
   }
 
-  private void awaitProgress(String group, String topic, int messages) {
+  static void awaitProgress(TestClients clients, String group, String topic, int messages) {
     await()
         .atMost(Inbox.AWAIT_TIMEOUT)
         .untilAsserted(() -> {
@@ -100,7 +94,7 @@ final class PopIT {
     for (String body : expected) {
       clients.producer().send(message(topic, body));
     }
-    awaitProgress(group, topic, 200);
+    awaitProgress(clients, group, topic, 200);
     assertThat(once).containsExactlyInAnyOrderElementsOf(expected);
   }
 
@@ -117,7 +111,7 @@ final class PopIT {
       clients.producer().send(message);
     }
     inbox.awaitExactly(List.of("red", "green", "red"));
-    awaitProgress(group, topic, 5);
+    awaitProgress(clients, group, topic, 5);
   }
 
   @Test
@@ -144,7 +138,7 @@ final class PopIT {
     assertThat(deliveries).extracting(MessageExt::getReconsumeTimes).containsExactly(0, 1);
     assertThat(deliveries).extracting(MessageExt::getTopic).containsOnly(topic);
     assertThat(deliveries.get(1).getMsgId()).isEqualTo(deliveries.get(0).getMsgId());
-    awaitProgress(group, topic, 1);
+    awaitProgress(clients, group, topic, 1);
   }
 
   @Test
@@ -161,7 +155,7 @@ final class PopIT {
     consumer(group, topic, "*", inbox);
     inbox.awaitExactly(expected);
     assertThat(inbox.messages()).extracting(MessageExt::getReconsumeTimes).containsOnly(1);
-    awaitProgress(group, topic, 10);
+    awaitProgress(clients, group, topic, 10);
   }
 
   @Test
@@ -193,7 +187,7 @@ final class PopIT {
     List<MessageExt> got = member.pop(32, MINUTE, 0);
     assertThat(got).hasSize(9);
     assertThat(member.ackTogether(got)).isTrue();
-    awaitProgress(group, topic, 9);
+    awaitProgress(clients, group, topic, 9);
   }
 
   @Test
@@ -243,43 +237,7 @@ final class PopIT {
     assertThat(Inbox.body(letter)).isEqualTo("poison");
     assertThat(letter.getProperty("DLQ_ORIGIN_TOPIC")).isEqualTo(topic);
     assertThat(member.pop(1, 500, 0)).isEmpty();
-    awaitProgress(group, topic, 1);
-  }
-
-  /** At its own limit, the client acknowledges a message older than twice its longest delay. */
-  @ParameterizedTest
-  @CsvSource({"3,false", "4,true"})
-  @Tag("campaign")
-  @Tag("escrowmq-only")
-  void aDeadLetterNeedsFewerRetriesInTheGroupThanInTheClient(int clientRetries, boolean kept)
-      throws Exception {
-    String topic = clients.topic(1);
-    String group = clients.name("pop");
-    RawPop.of(clients.producer(), group, topic).inPopMode(3);
-    DefaultMQPushConsumer consumer = clients.pushConsumer(group);
-    consumer.setClientRebalance(false);
-    consumer.setMaxReconsumeTimes(clientRetries);
-    Field delays =
-        consumer.getDefaultMQPushConsumerImpl().getClass().getDeclaredField("popDelayLevel");
-    delays.setAccessible(true);
-    int[] delaySeconds = (int[]) delays.get(consumer.getDefaultMQPushConsumerImpl());
-    assertThat(Arrays.stream(delaySeconds).sum()).isGreaterThan(2 * delaySeconds[15]);
-    Arrays.fill(delaySeconds, 1);
-    consumer.subscribe(topic, "*");
-    consumer.registerMessageListener(
-        (MessageListenerConcurrently)
-            (messages, context) -> ConsumeConcurrentlyStatus.RECONSUME_LATER);
-    clients.start(consumer);
-    MessageQueue queue = clients.producer().send(message(topic, "poison")).getMessageQueue();
-
-    awaitProgress(group, topic, 1);
-    MessageQueue letters = new MessageQueue("%DLQ%" + group, queue.getBrokerName(), 0);
-    if (kept) {
-      assertThat(consumer.maxOffset(letters)).isOne();
-    } else {
-      assertThatThrownBy(() -> consumer.maxOffset(letters))
-          .hasStackTraceContaining(letters.getTopic() + " does not exist");
-    }
+    awaitProgress(clients, group, topic, 1);
   }
 
   @Test

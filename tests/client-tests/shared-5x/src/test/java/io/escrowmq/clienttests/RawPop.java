@@ -10,15 +10,21 @@ import org.apache.rocketmq.client.consumer.AckResult;
 import org.apache.rocketmq.client.consumer.AckStatus;
 import org.apache.rocketmq.client.consumer.PopCallback;
 import org.apache.rocketmq.client.consumer.PopResult;
+import org.apache.rocketmq.client.impl.CommunicationMode;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
+import org.apache.rocketmq.client.producer.SendResult;
+import org.apache.rocketmq.common.message.Message;
+import org.apache.rocketmq.common.message.MessageClientIDSetter;
 import org.apache.rocketmq.common.message.MessageConst;
+import org.apache.rocketmq.common.message.MessageDecoder;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageRequestMode;
 import org.apache.rocketmq.remoting.protocol.header.AckMessageRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.ChangeInvisibleTimeRequestHeader;
 import org.apache.rocketmq.remoting.protocol.header.ExtraInfoUtil;
 import org.apache.rocketmq.remoting.protocol.header.PopMessageRequestHeader;
+import org.apache.rocketmq.remoting.protocol.header.SendMessageRequestHeader;
 import org.apache.rocketmq.remoting.protocol.subscription.SubscriptionGroupConfig;
 
 /**
@@ -61,6 +67,23 @@ final class RawPop {
     api.createSubscriptionGroup(address, config, TIMEOUT_MS);
     api.setMessageRequestMode(address, topic, group, MessageRequestMode.POP, 0, TIMEOUT_MS);
     return this;
+  }
+
+  /** Sends a message to the first queue, with a born time in the past. */
+  SendResult sendWithAge(Message message, long ageMs) throws Exception {
+    MessageClientIDSetter.setUniqID(message);
+    SendMessageRequestHeader header = new SendMessageRequestHeader();
+    header.setProducerGroup(group);
+    header.setTopic(topic);
+    header.setDefaultTopic("TBW102");
+    header.setDefaultTopicQueueNums(1);
+    header.setQueueId(0);
+    header.setSysFlag(0);
+    header.setFlag(0);
+    header.setBornTimestamp(System.currentTimeMillis() - ageMs);
+    header.setProperties(MessageDecoder.messageProperties2String(message.getProperties()));
+    return api.sendMessage(
+        address, broker, message, header, TIMEOUT_MS, CommunicationMode.SYNC, null, null);
   }
 
   List<MessageExt> pop(int max, long invisibleMs, long pollMs) throws Exception {

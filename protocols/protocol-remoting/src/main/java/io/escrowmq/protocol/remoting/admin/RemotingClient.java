@@ -3,6 +3,7 @@ package io.escrowmq.protocol.remoting.admin;
 import io.escrowmq.protocol.remoting.wire.ClientLanguage;
 import io.escrowmq.protocol.remoting.wire.RemotingCommand;
 import io.escrowmq.spi.protocol.ClientConnection;
+import io.escrowmq.spi.protocol.PopRequest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -31,4 +32,10 @@ public interface RemotingClient extends ClientConnection {
    */
   CompletableFuture<Reply> sendRequest(
       int code, Map<String, String> fields, List<ByteBuffer> body, Duration timeout);
+
+  /** The pops of the official push consumer always wait, and those of the light client never do. */
+  @Override
+  default boolean mayDropAtRetryLimit(PopRequest pop) {
+    return pop.waitMs() > 0 && !pop.ordered();
+  }
 }

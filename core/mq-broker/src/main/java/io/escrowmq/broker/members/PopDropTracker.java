@@ -1,0 +1,156 @@
+package io.escrowmq.broker.members;
+
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.spi.protocol.PopAnswer;
+import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.audit.AuditLog;
+import io.escrowmq.spi.storage.Message;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the deliveries that the official push consumer in POP mode acknowledges even if its
+ * listener fails, so that the broker cannot tell a success from a drop (source: {@code
+ * ConsumeMessagePopConcurrentlyService.checkNeedAckOrDelay} of Apache RocketMQ 5.x). Thread-safe;
+ * only {@link #refresh} blocks.
+ */
+public final class PopDropTracker {
+
+  /** The action of the audit records. */
+  public static final String ACTION = "group.possible-drop";
+
+  private static final Logger LOG = LoggerFactory.getLogger(PopDropTracker.class);
+
+  /** The client's default {@code maxReconsumeTimes}. A pop does not carry the actual limit. */
+  private static final int DEFAULT_CLIENT_RETRIES = 16;
+
+  /** Twice the client's longest retry delay. */
+  private static final long MIN_AGE_MS = Duration.ofHours(4).toMillis();
+
+  private static final long REPORT_TIMEOUT_MS = Duration.ofDays(1).toMillis();
+  private static final long WINDOW_MS = Duration.ofHours(1).toMillis();
+  private static final int MAX_AUDIT_RECORDS_PER_WINDOW = 100;
+  private static final int MAX_LOG_LINES_PER_WINDOW = 10_000;
+
+  /** A group's affected responses in one hour. The times are steady. */
+  private record Window(long firstMs, long lastMs, long responses) {
+    Window plus(Window next) {
+      return next.lastMs - firstMs >= WINDOW_MS
+          ? next
+          : new Window(firstMs, next.lastMs, responses + next.responses);
+    }
+  }
+
+  private final BrokerRuntime runtime;
+  private final AuditLog audit;
+  private final Map<String, Window> windows = new ConcurrentHashMap<>();
+  private final LongAdder deliveries = new LongAdder();
+  private boolean loaded;
+
+  PopDropTracker(BrokerRuntime runtime, AuditLog audit) {
+    this.runtime = runtime;
+    this.audit = audit;
+  }
+
+  /** Returns the same answer, after any audit record, so that no crash hides a drop. */
+  public CompletionStage<PopAnswer> track(PopRequest pop, CompletionStage<PopAnswer> answer) {
+    return pop.connection().mayDropAtRetryLimit(pop)
+        ? answer.thenCompose(found -> report(pop, found))
+        : answer;
+  }
+
+  private CompletionStage<PopAnswer> report(PopRequest pop, PopAnswer found) {
+    // The client tests the age after the listener has failed, at any time during the lease.
+    long bornBeforeMs = runtime.time().nowMs() + found.lease().invisibleMs() - MIN_AGE_MS;
+    List<String> ids =
+        found.messages().stream()
+            .filter(it ->
+                it.reconsumeTimes() >= DEFAULT_CLIENT_RETRIES && it.bornTimeMs() < bornBeforeMs)
+            .map(PopDropTracker::idOf)
+            .toList();
+    CompletionStage<PopAnswer> ready = CompletableFuture.completedFuture(found);
+    if (ids.isEmpty()) {
+      return ready;
+    }
+    deliveries.add(ids.size());
+    String group = pop.consumerGroup();
+    long nowMs = runtime.time().steadyMs();
+    long responses = windows.merge(group, new Window(nowMs, nowMs, 1), Window::plus).responses();
+    if (responses <= MAX_LOG_LINES_PER_WINDOW) {
+      LOG.warn(
+          "a POP consumer of group {} may drop the messages {} of topic {} without a dead letter if"
+              + " they fail again; lower the group's retries to 15",
+          group,
+          ids,
+          pop.topic());
+    }
+    if (responses > MAX_AUDIT_RECORDS_PER_WINDOW) {
+      return ready;
+    }
+    Map<String, ?> details = new TreeMap<>(Map.of("topic", pop.topic(), "ids", ids));
+    return ready
+        .thenRunAsync(() -> audit.note(ACTION, group, details), runtime.workers())
+        .handle((_, failure) -> {
+          if (failure != null) {
+            // The messages are leased already, so an error would cost their last attempt.
+            LOG.warn("the audit log lacks a record {} of group {}", ACTION, group, failure);
+          }
+          return found;
+        });
+  }
+
+  private static String idOf(Message message) {
+    return message.uniqueKey().orElseGet(() -> message.queue() + ":" + message.queueOffset());
+  }
+
+  /** Whether the group had such a delivery in the last 24 hours. */
+  public boolean isReported(String group) {
+    return windows.containsKey(group);
+  }
+
+  /** Returns the number of such deliveries since the broker's start. */
+  public long deliveries() {
+    return deliveries.sum();
+  }
+
+  /** Loads the reports from before the broker's start once, and forgets old reports. */
+  public synchronized void refresh() {
+    if (!loaded) {
+      load();
+      loaded = true;
+    }
+    long nowMs = runtime.time().steadyMs();
+    windows.values().removeIf(it -> nowMs - it.lastMs() >= REPORT_TIMEOUT_MS);
+  }
+
+  private void load() {
+    long nowMs = runtime.time().nowMs();
+    Optional<String> cursor = Optional.empty();
+    do {
+      AuditLog.Page newestFirst =
+          audit.entries(
+              new AuditLog.Query(
+                  nowMs - REPORT_TIMEOUT_MS,
+                  Long.MAX_VALUE,
+                  "",
+                  ACTION,
+                  "",
+                  AuditLog.MAX_LIMIT,
+                  cursor));
+      for (var entry : newestFirst.entries()) {
+        long atMs = runtime.time().steadyMs() - Math.max(0, nowMs - entry.atMs());
+        windows.putIfAbsent(entry.subject(), new Window(atMs, atMs, 1));
+      }
+      cursor = newestFirst.cursor();
+    } while (cursor.isPresent());
+  }
+}

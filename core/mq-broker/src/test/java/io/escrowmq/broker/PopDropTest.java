@@ -1,0 +1,87 @@
+package io.escrowmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.members.PopDropTracker;
+import io.escrowmq.broker.runtime.TableScan;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Deliveries that a POP consumer acknowledges even if they fail. */
+final class PopDropTest {
+  private final BrokerFixture fixture = BrokerFixture.withDefaults();
+  private final PopFixture member = new PopFixture(fixture, "g", "orders");
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,16,241,1", "true,16,240,1", "true,16,238,0", "true,15,241,0", "false,16,241,0"})
+  void onlyAnOldMessageAtTheLimitOfADroppingClientIsReported(
+      boolean drops, int retries, int ageMinutes, long reports) {
+    fixture.topic("orders", 1);
+    member.connection.setDropsAtRetryLimit(drops);
+    deliver(retries, Duration.ofMinutes(ageMinutes));
+
+    assertThat(isReported()).isEqualTo(reports > 0);
+    assertThat(auditRecords()).isEqualTo(reports);
+    assertThat(fixture.broker.statistics()).containsEntry("pop-possible-drops-total", reports);
+  }
+
+  @Test
+  void aReportSurvivesARestartUntilItsDayEnds() {
+    fixture.topic("orders", 1);
+    member.connection.setDropsAtRetryLimit(true);
+    deliver(16, Duration.ofHours(5));
+    fixture.restart();
+    skip(Duration.ofHours(23));
+    assertThat(isReported()).isTrue();
+    skip(Duration.ofHours(1));
+    assertThat(isReported()).isFalse();
+  }
+
+  @Test
+  void aGroupGetsAHundredAuditRecordsAnHour() {
+    fixture.topic("orders", 1);
+    member.connection.setDropsAtRetryLimit(true);
+    for (int i = 0; i < 101; i++) {
+      deliver(16, Duration.ofHours(5));
+    }
+    assertThat(auditRecords()).isEqualTo(100);
+    skip(Duration.ofHours(1));
+    deliver(16, Duration.ofHours(5));
+    assertThat(auditRecords()).isEqualTo(101);
+  }
+
+  private void deliver(int retries, Duration age) {
+    fixture.send(Requests.to("orders").bornAt(fixture.time.nowMs() - age.toMillis()));
+    for (int i = 0; i < retries; i++) {
+      member.change(member.pop(1, 60_000).getFirst(), 0);
+    }
+    PopFixture.Got last = member.pop(1, 60_000).getFirst();
+    assertThat(last.reconsumeTimes()).isEqualTo(retries);
+    member.ack(last);
+  }
+
+  private boolean isReported() {
+    return BrokerAdmin.of(fixture.broker).groups().status("g").mayHaveDropped();
+  }
+
+  private long auditRecords() {
+    return TableScan.all(fixture.storage.tables(), StoredAuditLog.TABLE).stream()
+        .filter(row -> row.value().asUtf8().contains(PopDropTracker.ACTION))
+        .count();
+  }
+
+  private void skip(Duration duration) {
+    fixture.time.advance(duration);
+    fixture.pass(Duration.ofMinutes(1));
+  }
+}
