@@ -15,7 +15,7 @@
   <description>The RocketMQ remoting protocol (clients 4.x and 5.x) as an adapter over the protocol SPI.</description>
 
   <properties>
-    <test.jvm-args>${test.base-jvm-args} -Dio.netty.leakDetection.level=paranoid</test.jvm-args>
+    <test.leak-jvm-args>${test.base-jvm-args} -Dio.netty.leakDetection.level=paranoid</test.leak-jvm-args>
   </properties>
 
   <dependencies>
