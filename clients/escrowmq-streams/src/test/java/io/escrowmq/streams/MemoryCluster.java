@@ -153,6 +153,14 @@ final class MemoryCluster {
     return worker.step();
   }
 
+  /**
+   * Advances the clock past the newest messages. With several brokers, a topology in arrival order
+   * waits for this, because another broker could still store a message that precedes them.
+   */
+  void endMillisecond() {
+    nowMs++;
+  }
+
   /** Runs all task runners until none has any work left, even after its backoff has elapsed. */
   void settle() {
     int steps = 0;

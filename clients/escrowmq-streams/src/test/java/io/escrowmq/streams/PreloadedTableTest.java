@@ -44,6 +44,7 @@ final class PreloadedTableTest {
           .broker(key % cluster.brokers.size())
           .append(topic, key / 2, "k" + key, ++cluster.nowMs, TEXT.encode("k" + key + suffix));
     }
+    cluster.endMillisecond();
   }
 
   static IntStream seeds() {

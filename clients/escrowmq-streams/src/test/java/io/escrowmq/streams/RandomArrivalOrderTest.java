@@ -35,7 +35,27 @@ final class RandomArrivalOrderTest {
 
   @Test
   void someDoNotDependOnHowTheyAreRun() {
-    LongStream.range(0, 5).forEach(seed -> new RandomArrivalOrderTest().run(seed));
+    // With the last seed, the final input has a result, and arrives while another shard is idle.
+    LongStream.of(0, 1, 2, 3, -590_014_092).forEach(seed -> new RandomArrivalOrderTest().run(seed));
+  }
+
+  @Test
+  void anEventWaitsUntilAnIdleShardCanStoreNoEarlierRow() {
+    topology.stream("one", TEXT)
+        .keyBy("by-text", it -> it, TEXT)
+        .leftJoin(topology.table("rows", TEXT, TEXT), (event, row) -> event + " " + row, TEXT)
+        .to("out");
+    MemoryCluster cluster = cluster(3, 1);
+    cluster.start(topology, OnPoison.STOP);
+    cluster.broker(0).append("one", 0, "", cluster.nowMs, TEXT.encode("a"));
+    cluster.settle();
+    cluster.broker(1).append("rows", 0, "a", cluster.nowMs, TEXT.encode("Ann"));
+    cluster.settle();
+    assertThat(cluster.texts("out")).isEmpty();
+
+    cluster.endMillisecond();
+    cluster.settle();
+    assertThat(cluster.texts("out")).containsExactly("a Ann");
   }
 
   @Test
@@ -59,6 +79,7 @@ final class RandomArrivalOrderTest {
       send(first, input);
       IntStream.range(0, 3).forEach(it -> first.step(worker));
     }
+    first.endMillisecond();
     first.settle();
     Map<String, List<String>> expected = results(first);
 
@@ -71,6 +92,7 @@ final class RandomArrivalOrderTest {
       send(live, input);
       live.runWithRandomFailures(topology, faults, random);
     }
+    live.endMillisecond();
     live.settle(faults);
     assertThat(results(live)).as("live" + run).isEqualTo(expected);
 
@@ -80,6 +102,7 @@ final class RandomArrivalOrderTest {
 
     MemoryCluster backlog = cluster(1, 2 + random.nextInt(5));
     inputs.forEach(it -> send(backlog, it));
+    backlog.endMillisecond();
     backlog.start(topology, OnPoison.STOP);
     backlog.settle();
     assertThat(results(backlog)).as("as a backlog" + run).isEqualTo(expected);
