@@ -47,9 +47,6 @@ final class RandomTopology {
   private int names;
   private int tableSteps;
 
-  /** Whether a step has no grace period. */
-  boolean withoutGrace;
-
   /**
    * An event. A source step takes the event time from {@code timeMs}; in an expected result, {@code
    * timeMs} is the expected event time.
@@ -180,7 +177,6 @@ final class RandomTopology {
 
   /** Sums the last 6 s for each event, and then those sums in sessions without a grace period. */
   private void addOrderedSteps(Random more) {
-    withoutGrace = true;
     List<Flow> timed = flows.stream().filter(Flow::timed).toList();
     Flow input = timed.get(more.nextInt(timed.size()));
     List<Event> sums = new ArrayList<>();

@@ -97,7 +97,10 @@ final class RandomTopologyTest {
           .forEach(step -> graph.storeHints().changelogStores().add(step.name()));
     }
     cluster.start(drawn.topology, OnPoison.STOP);
-    sendLive(sends, cluster, drawn, faults, random);
+    for (Input input : sends) {
+      input.sendTo(cluster, random);
+      cluster.runWithRandomFailures(drawn.topology, faults, random);
+    }
     cluster.settle(faults);
     String run =
         "seed " + seed + "\n" + drawn.topology.describe().replaceAll("(?s)flowchart.*", "");
@@ -107,27 +110,6 @@ final class RandomTopologyTest {
     }
     if (lateEvents) {
       new LateEventComparison(drawn, random).compare(run);
-    }
-  }
-
-  /**
-   * Unlike a server, a memory broker reports its current millisecond as complete. A further message
-   * in that millisecond would make instances disagree about the watermark, which only a grace
-   * period hides.
-   */
-  private static void sendLive(
-      List<Input> sends,
-      MemoryCluster cluster,
-      RandomTopology drawn,
-      FaultyBrokerConnection.Faults faults,
-      Random random) {
-    for (int i = 0; i < sends.size(); i++) {
-      sends.get(i).sendTo(cluster, random);
-      if (!drawn.withoutGrace
-          || i + 1 == sends.size()
-          || sends.get(i + 1).arrivesMs() > cluster.nowMs) {
-        cluster.runWithRandomFailures(drawn.topology, faults, random);
-      }
     }
   }
 
