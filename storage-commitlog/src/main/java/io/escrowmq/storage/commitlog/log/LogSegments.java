@@ -269,6 +269,15 @@ public final class LogSegments implements AutoCloseable {
     deleteUnregistered();
   }
 
+  /** Deletes the segments that start at or after the position, the last one first. */
+  void deleteFrom(long base) throws IOException {
+    // A power cut must not bring back a discarded file without its predecessor.
+    disk.forceDirectory(directory);
+    for (LogSegment segment : byBase.tailMap(base).descendingMap().values()) {
+      delete(segment);
+    }
+  }
+
   /** Removes an expired segment, and keeps its file for recycling if that is possible. */
   public void expire(LogSegment segment, long steadyMs) throws IOException {
     unregister(segment);

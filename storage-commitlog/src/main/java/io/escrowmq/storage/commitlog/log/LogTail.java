@@ -54,7 +54,7 @@ public final class LogTail {
     LogSegment following = segments.at(active.end()).orElse(null);
     if (following != null
         && following.end() - following.base() < SegmentHeader.BYTES + (long) frameBytes) {
-      segments.delete(following);
+      preallocator.deleteFrom(following.base());
       following = null;
     }
     if (following == null) {

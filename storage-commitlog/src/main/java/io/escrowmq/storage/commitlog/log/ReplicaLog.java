@@ -61,7 +61,7 @@ public final class ReplicaLog implements AutoCloseable {
    */
   public long begin(long storeId, long base, long capacity) throws IOException {
     if (device.written() == 0 && storeId != segments.storeId()) {
-      deleteFrom(0);
+      preallocator.deleteFrom(0);
       segments.adopt(storeId);
     }
     Optional<LogSegment> existing = segments.at(base).filter(found -> found.base() == base);
@@ -73,7 +73,7 @@ public final class ReplicaLog implements AutoCloseable {
     }
     // Delete any local segments from this position on. They were preallocated with this member's
     // own size settings, or were started by this member and never replicated.
-    deleteFrom(base);
+    preallocator.deleteFrom(base);
     LogSegment begun = preallocator.await(base, capacity);
     segments.add(begun);
     pacer.begin(begun.firstFrame());
@@ -189,14 +189,6 @@ public final class ReplicaLog implements AutoCloseable {
       end += length;
     }
     return end;
-  }
-
-  private void deleteFrom(long base) throws IOException {
-    for (LogSegment segment : List.copyOf(segments.all()).reversed()) {
-      if (segment.base() >= base) {
-        segments.delete(segment);
-      }
-    }
   }
 
   private StorageException.Corrupt mismatch(String problem, long position) {

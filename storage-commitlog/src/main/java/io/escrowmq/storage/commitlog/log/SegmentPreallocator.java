@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ public final class SegmentPreallocator implements AutoCloseable {
   private @Nullable LogSegment ready;
   private @Nullable StorageException failure;
   private boolean busy;
+  private boolean cancelled;
   private boolean closed;
 
   /** Creates an idle preallocator; {@code onChange} runs after each success or failure. */
@@ -117,15 +119,54 @@ public final class SegmentPreallocator implements AutoCloseable {
       if (failure != null) {
         throw failure;
       }
-      if (closed) {
-        throw new StorageException.Closed();
-      }
+      awaitWorker(() -> !busy || failure != null);
+    }
+  }
+
+  /**
+   * Deletes the unused segments that start at or after the position. The segment that is prepared
+   * to follow them is deleted first, because a crash would otherwise leave a gap before its file.
+   * Only the thread that appends to the log may call this method.
+   */
+  void deleteFrom(long base) throws IOException {
+    if (segments.at(base).isPresent()) {
+      cancelPreparation();
+      segments.deleteFrom(base);
+    }
+  }
+
+  private void cancelPreparation() throws IOException {
+    synchronized (this) {
+      cancelled = true;
+    }
+    paced.raise();
+    LogSegment unused;
+    synchronized (this) {
       try {
-        wait();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new StorageException.Closed();
+        awaitWorker(() -> !busy);
+      } finally {
+        cancelled = false;
       }
+      failure = null;
+      unused = ready;
+      ready = null;
+    }
+    if (unused != null) {
+      segments.discard(unused);
+    }
+  }
+
+  private synchronized void awaitWorker(BooleanSupplier done) {
+    try {
+      while (!closed && !done.getAsBoolean()) {
+        wait();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StorageException.Closed();
+    }
+    if (closed) {
+      throw new StorageException.Closed();
     }
   }
 
@@ -189,9 +230,9 @@ public final class SegmentPreallocator implements AutoCloseable {
     create(base, capacity);
   }
 
-  /** Retries until the segment is created or the preallocator is closed. */
+  /** Retries until the segment is created or no longer wanted. */
   private void create(long base, long capacity) {
-    while (!isClosed()) {
+    while (!isUnwanted()) {
       StorageException problem;
       try {
         finished(recycleOrCreate(base, capacity));
@@ -202,6 +243,10 @@ public final class SegmentPreallocator implements AutoCloseable {
         problem = pressure.toStorageException(e, capacity);
       }
       failed(problem);
+    }
+    synchronized (this) {
+      busy = false;
+      notifyAll();
     }
   }
 
@@ -216,9 +261,9 @@ public final class SegmentPreallocator implements AutoCloseable {
 
   /** Waits until the log has requested that this fraction of the segment be allocated. */
   private Pace awaitDemand(double fraction) throws InterruptedIOException {
-    paced.await(() -> isDue(fraction) || isClosed());
-    if (isClosed()) {
-      throw new InterruptedIOException("the log was closed");
+    paced.await(() -> isDue(fraction) || isUnwanted());
+    if (isUnwanted()) {
+      throw new InterruptedIOException("the segment is no longer wanted");
     }
     return paceAt(fraction);
   }
@@ -239,8 +284,8 @@ public final class SegmentPreallocator implements AutoCloseable {
     return demand.fraction() >= fraction || failure != null;
   }
 
-  private synchronized boolean isClosed() {
-    return closed;
+  private synchronized boolean isUnwanted() {
+    return closed || cancelled;
   }
 
   private void finished(LogSegment segment) {
@@ -262,7 +307,7 @@ public final class SegmentPreallocator implements AutoCloseable {
 
   private void failed(StorageException problem) {
     synchronized (this) {
-      if (closed) {
+      if (isUnwanted()) {
         return;
       }
       if (failure == null) {

@@ -13,13 +13,17 @@ import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that a replica writes replicated frames and segments at their assigned positions. */
 class ReplicaLogTest {
@@ -35,22 +39,16 @@ class ReplicaLogTest {
   private final FaultyDisk disk = new FaultyDisk(1);
   private final List<AutoCloseable> opened = new ArrayList<>();
   private LogSegments segments;
+  private SegmentPreallocator supply;
   private LogDevice device;
   private ReplicaLog log;
 
   @BeforeEach
   void open() throws IOException {
-    segments =
-        LogSegments.open(
-            disk,
-            directory.resolve("log"),
-            LogKind.REPLICATED,
-            new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
-            new StallLog(() -> 0));
+    segments = openSegments();
     DiskPressure pressure =
         new DiskPressure(disk, directory, new DiskPressure.Limits(101, 101, 101), null);
-    SegmentPreallocator supply =
-        new SegmentPreallocator(segments, TimeSource.system(), pressure, () -> {});
+    supply = new SegmentPreallocator(segments, TimeSource.system(), pressure, () -> {});
     DurableMark mark = new DurableMark(disk, directory.resolve("mark"), segments::storeId);
     opened.addAll(List.of(segments, mark, supply));
     segments.add(supply.createNow(0, OWN_SEGMENT_BYTES));
@@ -63,6 +61,7 @@ class ReplicaLogTest {
     for (AutoCloseable resource : opened.reversed()) {
       resource.close();
     }
+    opened.clear();
   }
 
   @Test
@@ -100,6 +99,77 @@ class ReplicaLogTest {
     device.force();
     assertThat(device.failure()).isEmpty();
     assertThat(device.durable()).isEqualTo(end);
+  }
+
+  /** A deposed leader has started and prepared segments for frames that were never committed. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aCrashWhileSegmentsAreReplacedLeavesNoGap(int failingSync) throws Exception {
+    addSegment();
+    prepareSegment();
+    disk.fail(FaultyDisk.Call.FORCE, failingSync, FaultyDisk.Repeat.FOREVER);
+    assertThatThrownBy(() -> log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES))
+        .isInstanceOf(IOException.class);
+    close();
+    disk.crash();
+    disk.heal();
+
+    try (LogSegments reopened = openSegments()) {
+      assertThat(reopened.firstPosition()).isZero();
+    }
+  }
+
+  @Test
+  void aHalfPreparedSegmentIsDeletedBeforeItsPredecessor() {
+    Path next = segments.last().path().resolveSibling("00000000000000065536.seg");
+    supply.prepare(OWN_SEGMENT_BYTES, 1 << 20, 0, false);
+    // The first zeros are written, and the rest waits for the log to fill.
+    Awaitility.await().until(() -> Files.exists(next) && Files.size(next) > 0);
+    disk.cutPower();
+    assertThatThrownBy(() -> log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES))
+        .isInstanceOf(IOException.class);
+    assertThat(next).doesNotExist();
+  }
+
+  @Test
+  void aFailingPreparationEndsWithItsPredecessor() throws IOException {
+    disk.report(1L << 30, 1L << 31);
+    supply.prepare(OWN_SEGMENT_BYTES, 1L << 31, 0, false);
+    Awaitility.await().until(() -> supply.failure().isPresent());
+    assertThat(log.begin(STORE_ID, 0, AGREED_SEGMENT_BYTES)).isEqualTo(SegmentHeader.BYTES);
+  }
+
+  @Test
+  void aLargeFrameReplacesAllUnusedSegments() throws Exception {
+    addSegment();
+    addSegment();
+    prepareSegment();
+    LogTail tail = new LogTail(segments, supply, 0, OWN_SEGMENT_BYTES);
+    Awaitility.await().until(() -> tail.roll(100_000, 0, (_, _, _) -> {}));
+    assertThat(tail.hasRoom(100_000)).isTrue();
+    close();
+
+    try (LogSegments reopened = openSegments()) {
+      assertThat(reopened.all()).map(LogSegment::base).containsExactly(0L, OWN_SEGMENT_BYTES);
+    }
+  }
+
+  private void addSegment() {
+    segments.add(supply.await(segments.last().end(), OWN_SEGMENT_BYTES));
+  }
+
+  private void prepareSegment() {
+    supply.prepare(segments.last().end(), OWN_SEGMENT_BYTES, 1, false);
+    Awaitility.await().until(supply::isReady);
+  }
+
+  private LogSegments openSegments() throws IOException {
+    return LogSegments.open(
+        disk,
+        directory.resolve("log"),
+        LogKind.REPLICATED,
+        new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
+        new StallLog(() -> 0));
   }
 
   private static ByteBuffer frame(long position, int bodyBytes) {
