@@ -36,8 +36,8 @@ public final class LogSegments implements AutoCloseable {
   private final SpareFiles spares;
 
   /**
-   * The file of a segment that was removed from the log, until the file is deleted or renamed;
-   * otherwise null.
+   * The file of an expired segment, until the file is deleted or renamed; otherwise null. Only
+   * retention may use this field, because a second thread would overwrite it.
    */
   private volatile @Nullable Path unregistered;
 
@@ -263,10 +263,15 @@ public final class LogSegments implements AutoCloseable {
     byBase.put(segment.base(), segment);
   }
 
-  /** Deletes a segment; reads in progress finish first. */
+  /**
+   * Deletes a segment; reads in progress finish first. Retention may run at the same time. After a
+   * failure, the log must be reopened.
+   */
   public void delete(LogSegment segment) throws IOException {
-    unregister(segment);
-    deleteUnregistered();
+    byBase.remove(segment.base());
+    segment.detach();
+    Files.deleteIfExists(segment.path());
+    disk.forceDirectory(directory);
   }
 
   /** Deletes the segments that start at or after the position, the last one first. */

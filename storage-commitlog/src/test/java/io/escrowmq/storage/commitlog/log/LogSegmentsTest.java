@@ -1,19 +1,27 @@
 package io.escrowmq.storage.commitlog.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.DiskFile;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.stalls.StallLog;
 import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,14 +101,68 @@ class LogSegmentsTest {
     }
   }
 
+  /** Retention ends its sync just when the appending thread closes the last segment. */
+  @Test
+  void retentionDuringTheDeletionOfUnusedSegmentsLeavesNoGap() throws Exception {
+    Map<String, Runnable> hooks = new ConcurrentHashMap<>();
+    CompletableFuture<Void> syncing = new CompletableFuture<>();
+    CompletableFuture<Void> closing = new CompletableFuture<>();
+    try (LogSegments segments = open(withHooks(Disk.class, new FaultyDisk(1), hooks))) {
+      for (long i = 2; i <= 4; i++) {
+        segments.add(segments.create(i * CAPACITY, CAPACITY, 0, _ -> SegmentFactory.Pace.URGENT));
+      }
+      hooks.put(
+          "forceDirectory",
+          () -> {
+            syncing.complete(null);
+            closing.join();
+          });
+      var retention =
+          CompletableFuture.runAsync(() ->
+              assertThatCode(() -> segments.expire(segments.first(), 0))
+                  .doesNotThrowAnyException());
+      syncing.get(1, TimeUnit.MINUTES);
+      hooks.put(
+          "close",
+          () -> {
+            closing.complete(null);
+            retention.join();
+          });
+      segments.deleteFrom(3L * CAPACITY);
+      assertThat(retention).isCompleted();
+    }
+
+    try (LogSegments reopened = openExisting(Disk.real())) {
+      assertThat(reopened.all()).map(LogSegment::base).containsExactly(2L * CAPACITY);
+    }
+  }
+
+  /** Runs each hook once, before the next call of the disk's or a file's method of that name. */
+  private static <T> T withHooks(Class<T> type, T target, Map<String, Runnable> hooks) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, arguments) -> {
+              Optional.ofNullable(hooks.remove(method.getName())).ifPresent(Runnable::run);
+              Object result = method.invoke(target, arguments);
+              return result instanceof DiskFile file
+                  ? withHooks(DiskFile.class, file, hooks)
+                  : result;
+            }));
+  }
+
+  private LogSegments openExisting(Disk disk) throws IOException {
+    return LogSegments.open(
+        disk,
+        directory,
+        LogKind.SINGLE,
+        new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
+        new StallLog(() -> 0));
+  }
+
   private LogSegments open(Disk disk) throws IOException {
-    LogSegments segments =
-        LogSegments.open(
-            disk,
-            directory,
-            LogKind.SINGLE,
-            new SegmentOptions(0, 0, DirectIoMode.OFF, 0),
-            new StallLog(() -> 0));
+    LogSegments segments = openExisting(disk);
     segments.add(segments.create(CAPACITY, CAPACITY, 0, _ -> SegmentFactory.Pace.URGENT));
     segments.first().write(ByteBuffer.wrap(DATA), POSITION);
     return segments;
