@@ -167,7 +167,7 @@ public final class Received {
 
   /** Whether the sender expects a {@link #reply}. */
   public boolean isRequest() {
-    return property(PropertyCodec.REPLY_TO).isPresent();
+    return message.isRequest();
   }
 
   /**

@@ -36,7 +36,6 @@ public record ListenerOptions(
   }
 
   public boolean needsOwnCall(MessageView message) {
-    return separatesRequests
-        && PropertyCodec.find(message.properties(), PropertyCodec.REPLY_TO).isPresent();
+    return separatesRequests && message.isRequest();
   }
 }

@@ -20,6 +20,11 @@ public interface MessageView {
   /** Returns the properties in the wire format. */
   String properties();
 
+  /** Whether the sender expects a reply. */
+  default boolean isRequest() {
+    return PropertyCodec.find(properties(), PropertyCodec.REPLY_TO).isPresent();
+  }
+
   /**
    * Returns a copy of the body, decompressed if necessary.
    *
