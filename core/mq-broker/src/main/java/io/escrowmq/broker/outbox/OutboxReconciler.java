@@ -14,12 +14,12 @@ import io.escrowmq.spi.protocol.outbox.SourceUse;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -102,8 +102,13 @@ public final class OutboxReconciler {
     }
     // The first loss of the sender counts, and a store that went back may know only an older
     // source.
-    request.losses().stream()
-        .sorted(Comparator.comparing(loss -> isUnknown(PositionRow.keyOf(loss.source(), lease))))
+    Map<Boolean, List<Loss>> byUnknown =
+        request.losses().stream()
+            .collect(
+                Collectors.partitioningBy(
+                    loss -> isUnknown(PositionRow.keyOf(loss.source(), lease))));
+    Stream.of(false, true)
+        .flatMap(unknown -> byUnknown.getOrDefault(unknown, List.of()).stream())
         .forEach(loss -> report(lease, request.origin(), loss));
     Map<String, OutboxPosition> positions = new HashMap<>();
     positions.put(PositionRow.keyOf(lease.source(), lease), position);
