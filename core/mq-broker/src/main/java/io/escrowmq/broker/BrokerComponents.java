@@ -478,9 +478,10 @@ final class BrokerComponents {
   private void scanClients() {
     reading.membershipService.expire();
     reading.pullService.expire();
-    reading.resentMessageMover.run();
-    resetter.resolveReplays();
     core.registry().consumers().filterConflicts().syncWithStore();
     core.registry().consumers().popDrops().refresh();
+    // These steps come last, because a full store or an unreadable queue makes them fail.
+    reading.resentMessageMover.run();
+    resetter.resolveReplays();
   }
 }

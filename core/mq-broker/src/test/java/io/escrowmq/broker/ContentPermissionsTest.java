@@ -278,6 +278,27 @@ final class ContentPermissionsTest {
   }
 
   @Test
+  void aPossibleDropOfADeadLetterIsReportedAfterTheCheckOfItsOrigin() {
+    Caller consumer = userWith("consumer", "SUB Topic:*", "SUB Group:*");
+    fixture.send(Requests.to("payments").bornAt(1));
+    PopFixture member = new PopFixture(fixture, "g", "payments");
+    for (int i = 0; i < 16; i++) {
+      member.change(member.pop(1, 1_000).getFirst(), 0);
+    }
+    BrokerFixture.get(
+        member.door().leases().giveUp("g", member.pop(1, 1_000).getFirst().delivery()));
+    PopFixture repair = new PopFixture(fixture, "repair", "%DLQ%g");
+    repair.connection.setDropsAtRetryLimit(true);
+
+    var answer = as(consumer).consuming().popping().pop(repair.request(1, 60_000, 15_000));
+
+    assertThat(PopFixture.got(BrokerFixture.get(answer)))
+        .singleElement()
+        .matches(it -> it.reconsumeTimes() >= 16);
+    assertThat(fixture.broker.statistics()).containsEntry("pop-possible-drops-total", 1L);
+  }
+
+  @Test
   void aConsumerCanSendBackTheCopyOfAResentLetterWhoseOriginalHasExpired() {
     Caller consumer = userWith("consumer", "SUB Topic:payments", "SUB Group:g");
     fixture.send(Requests.to("payments").key("ID").body("stored"));

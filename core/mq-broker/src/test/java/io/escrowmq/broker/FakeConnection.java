@@ -98,6 +98,6 @@ public final class FakeConnection implements ClientConnection {
 
   @Override
   public boolean mayDropAtRetryLimit(PopRequest pop) {
-    return dropsAtRetryLimit;
+    return dropsAtRetryLimit && pop.waitMs() > 0;
   }
 }

@@ -6,6 +6,8 @@ import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.members.PopDropTracker;
 import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.storage.StorageException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,6 +50,21 @@ final class PopDropTest {
   }
 
   @Test
+  void aReportIsLoadedWhileRetriesCannotBeMoved() {
+    fixture.topic("orders", 1);
+    fixture.topic("%RETRY%g", 1);
+    member.connection.setDropsAtRetryLimit(true);
+    deliver(16, Duration.ofHours(5));
+    fixture.restart();
+    assertThat(member.pop(1, 60_000)).isEmpty();
+    fixture.storage.failLogWith(new StorageException.Full("the disk is full"));
+    fixture.pass(BrokerSettings.DEFAULT.timings().memberScan());
+    fixture.storage.failLogWith(null);
+
+    assertThat(isReported()).isTrue();
+  }
+
+  @Test
   void aGroupGetsAHundredAuditRecordsAnHour() {
     fixture.topic("orders", 1);
     member.connection.setDropsAtRetryLimit(true);
@@ -65,7 +82,7 @@ final class PopDropTest {
     for (int i = 0; i < retries; i++) {
       member.change(member.pop(1, 60_000).getFirst(), 0);
     }
-    PopFixture.Got last = member.pop(1, 60_000).getFirst();
+    PopFixture.Got last = BrokerFixture.get(member.wait(1, 60_000, 15_000)).getFirst();
     assertThat(last.reconsumeTimes()).isEqualTo(retries);
     member.ack(last);
   }

@@ -151,6 +151,23 @@ final class QuotaTest {
   }
 
   @Test
+  void aPossibleDropIsReportedAfterADelayThatUsesUpTheWait() {
+    fixture.send(Requests.to("orders").bornAt(1));
+    PopFixture member = new PopFixture(fixture, "g", "orders");
+    member.connection.setDropsAtRetryLimit(true);
+    IntStream.range(0, 16).forEach(_ -> member.change(member.pop(1, 60_000).getFirst(), 0));
+    limit(ORDERS, QuotaKind.MESSAGES_OUT, 1);
+    for (String group : List.of("a", "b")) {
+      var _ = new PopFixture(fixture, group, "orders").wait(1, 60_000, 1_000);
+    }
+    var delayed = member.wait(1, 60_000, 1_000);
+    fixture.pass(Duration.ofSeconds(3));
+
+    assertThat(BrokerFixture.get(delayed)).hasSize(1);
+    assertThat(fixture.broker.statistics()).containsEntry("pop-possible-drops-total", 1L);
+  }
+
+  @Test
   void popsAreSlowedToTheQuotaOfTheTopic() {
     IntStream.range(0, 900).forEach(_ -> fixture.send("orders", "m"));
     int size = fixture.messages(QUEUE).getFirst().size();

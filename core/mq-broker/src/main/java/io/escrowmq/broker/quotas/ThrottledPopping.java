@@ -48,7 +48,8 @@ record ThrottledPopping(PopServices popping, QuotaScope scope, RequestThrottler 
         request.stride(),
         quota.maxPopMessages(request.maxMessages()),
         request.invisibleMs(),
-        waitMs,
+        // The connection recognizes a dropping consumer by its wait.
+        request.connection().mayDropAtRetryLimit(request) ? Math.max(1, waitMs) : waitMs,
         request.fromEnd(),
         request.subscription(),
         request.ordered(),

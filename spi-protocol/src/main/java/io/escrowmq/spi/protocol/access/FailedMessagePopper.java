@@ -48,7 +48,8 @@ record FailedMessagePopper(PopServices popping, PermissionChecker permissionChec
         request.stride(),
         Math.max(1, messages),
         request.invisibleMs(),
-        0,
+        // The connection recognizes a dropping consumer by its wait.
+        request.connection().mayDropAtRetryLimit(request) ? 1 : 0,
         request.fromEnd(),
         request.subscription(),
         request.ordered(),
