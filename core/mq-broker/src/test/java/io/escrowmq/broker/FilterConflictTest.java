@@ -2,14 +2,19 @@ package io.escrowmq.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.members.FilterConflictTracker;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Heartbeat.MessageModel;
 import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Consumers of one group with different filters. */
 final class FilterConflictTest {
@@ -109,7 +116,30 @@ final class FilterConflictTest {
   }
 
   @Test
-  void aRecreatedGroupInheritsNoConflict() {
+  void aContinuingConflictIsLoggedOnceWithTheTimeForTheReset() {
+    Instant first = Instant.ofEpochMilli(fixture.time.nowMs());
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    Logger log = (Logger) LoggerFactory.getLogger(FilterConflictTracker.class);
+    lines.start();
+    log.addAppender(lines);
+    try {
+      causeConflict();
+      causeConflict();
+    } finally {
+      log.detachAppender(lines);
+    }
+
+    assertThat(lines.list).singleElement().asString().contains("group g ", "orders", "to " + first);
+  }
+
+  /** The audit record of a large deletion does not list the queues. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 1_000})
+  void aRecreatedGroupInheritsNoConflict(int otherQueues) {
+    String other = fixture.topic("t".repeat(100), otherQueues).name();
+    for (int queue = 0; queue < otherQueues; queue++) {
+      fixture.broker.offsets().commit("g", new QueueId(other, queue), 0);
+    }
     causeConflict();
     skip(Duration.ofHours(1));
     fixture.broker.operations().groups().delete("g", true);

@@ -170,6 +170,25 @@ public final class StoredAuditLog implements AuditLog {
     return BrokerExceptions.translate(() -> page(query, start));
   }
 
+  /**
+   * Returns all entries from a time on, newest first. Blocks.
+   *
+   * @param action as in {@link Query}
+   */
+  public List<AuditEntry> entriesSince(long fromMs, String action) {
+    return rowsAfter(justBefore(Long.MAX_VALUE))
+        .map(StoredAuditLog::decode)
+        .takeWhile(entry -> entry.atMs() >= fromMs)
+        .filter(entry -> hasAction(entry, action))
+        .toList();
+  }
+
+  private static boolean hasAction(AuditEntry entry, String action) {
+    return action.endsWith(".")
+        ? entry.action().startsWith(action)
+        : action.isEmpty() || entry.action().equals(action);
+  }
+
   private Page page(Query query, Bytes start) {
     List<AuditEntry> found = new ArrayList<>();
     int scanned = 0;
@@ -192,9 +211,7 @@ public final class StoredAuditLog implements AuditLog {
 
   private static boolean matches(AuditEntry entry, Query query) {
     return (query.user().isEmpty() || entry.user().equals(query.user()))
-        && (query.action().endsWith(".")
-            ? entry.action().startsWith(query.action())
-            : query.action().isEmpty() || entry.action().equals(query.action()))
+        && hasAction(entry, query.action())
         && entry
             .subject()
             .toLowerCase(Locale.ROOT)

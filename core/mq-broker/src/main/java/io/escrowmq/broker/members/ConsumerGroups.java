@@ -1,12 +1,12 @@
 package io.escrowmq.broker.members;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,7 +78,7 @@ public final class ConsumerGroups {
   private final TimeSource time;
   private final RebalanceNotifier rebalanceNotifier;
 
-  public ConsumerGroups(Predicate<String> notifies, BrokerRuntime runtime, AuditLog audit) {
+  public ConsumerGroups(Predicate<String> notifies, BrokerRuntime runtime, StoredAuditLog audit) {
     this.notifies = notifies;
     this.handover = new QueueHandovers(runtime);
     this.time = runtime.time();

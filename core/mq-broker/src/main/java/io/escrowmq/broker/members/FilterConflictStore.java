@@ -1,14 +1,13 @@
 package io.escrowmq.broker.members;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.spi.protocol.audit.AuditEntry;
-import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.tx.audit.AuditJson;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /** Keeps filter conflicts in the audit log, for the broker's next start. Blocks; thread-safe. */
@@ -18,9 +17,9 @@ final class FilterConflictStore {
 
   record StoredConflict(GroupTopic key, long oldestStoreMs, long writtenMs) {}
 
-  private final AuditLog audit;
+  private final StoredAuditLog audit;
 
-  FilterConflictStore(AuditLog audit) {
+  FilterConflictStore(StoredAuditLog audit) {
     this.audit = audit;
   }
 
@@ -28,19 +27,21 @@ final class FilterConflictStore {
     audit.note(ACTION, key.group(), Map.of("topic", key.topic(), "oldestStoreMs", oldestStoreMs));
   }
 
-  /** Returns the conflicts from a time on, except those whose offsets were deleted afterwards. */
+  /**
+   * Returns the conflicts from a time on, except those of groups whose offsets were deleted
+   * afterwards.
+   */
   List<StoredConflict> readSince(long fromMs) {
     List<StoredConflict> conflicts = new ArrayList<>();
-    Set<GroupTopic> deleted = new HashSet<>();
-    for (AuditEntry entry : newestFirst(fromMs)) {
+    Set<String> deleted = new HashSet<>();
+    for (AuditEntry entry : audit.entriesSince(fromMs, "offsets.")) {
       if (entry.action().equals("offsets.delete")) {
-        details(entry, "before").keySet().stream()
-            .map(queue -> queue.toString().replaceFirst("-\\d+$", ""))
-            .forEach(topic -> deleted.add(new GroupTopic(entry.subject(), topic)));
+        deleted.add(entry.subject());
       } else if (entry.action().equals(ACTION)) {
-        Map<?, ?> details = details(entry, "after");
+        Map<?, ?> details = details(entry);
         GroupTopic key = new GroupTopic(entry.subject(), String.valueOf(details.get("topic")));
-        if (!deleted.contains(key) && details.get("oldestStoreMs") instanceof Number oldest) {
+        if (!deleted.contains(key.group())
+            && details.get("oldestStoreMs") instanceof Number oldest) {
           conflicts.add(new StoredConflict(key, oldest.longValue(), entry.atMs()));
         }
       }
@@ -48,21 +49,7 @@ final class FilterConflictStore {
     return conflicts;
   }
 
-  private List<AuditEntry> newestFirst(long fromMs) {
-    List<AuditEntry> entries = new ArrayList<>();
-    Optional<String> cursor = Optional.empty();
-    do {
-      AuditLog.Page page =
-          audit.entries(
-              new AuditLog.Query(
-                  fromMs, Long.MAX_VALUE, "", "offsets.", "", AuditLog.MAX_LIMIT, cursor));
-      entries.addAll(page.entries());
-      cursor = page.cursor();
-    } while (cursor.isPresent());
-    return entries;
-  }
-
-  private static Map<?, ?> details(AuditEntry entry, String field) {
-    return AuditJson.read(entry.json()).get(field) instanceof Map<?, ?> map ? map : Map.of();
+  private static Map<?, ?> details(AuditEntry entry) {
+    return AuditJson.read(entry.json()).get("after") instanceof Map<?, ?> map ? map : Map.of();
   }
 }

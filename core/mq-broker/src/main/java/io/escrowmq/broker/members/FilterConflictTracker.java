@@ -1,10 +1,10 @@
 package io.escrowmq.broker.members;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ObservedFilter;
 import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
@@ -60,7 +60,7 @@ public final class FilterConflictTracker {
   private final FilterConflictStore store;
   private boolean loaded;
 
-  FilterConflictTracker(TimeSource time, AuditLog audit) {
+  FilterConflictTracker(TimeSource time, StoredAuditLog audit) {
     this.store = new FilterConflictStore(audit);
     this.time = time;
   }

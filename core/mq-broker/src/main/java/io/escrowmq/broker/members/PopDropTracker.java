@@ -1,14 +1,13 @@
 package io.escrowmq.broker.members;
 
+import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopRequest;
-import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.storage.Message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,12 +50,12 @@ public final class PopDropTracker {
   }
 
   private final BrokerRuntime runtime;
-  private final AuditLog audit;
+  private final StoredAuditLog audit;
   private final Map<String, Window> windows = new ConcurrentHashMap<>();
   private final LongAdder deliveries = new LongAdder();
   private boolean loaded;
 
-  PopDropTracker(BrokerRuntime runtime, AuditLog audit) {
+  PopDropTracker(BrokerRuntime runtime, StoredAuditLog audit) {
     this.runtime = runtime;
     this.audit = audit;
   }
@@ -112,7 +111,10 @@ public final class PopDropTracker {
     return message.uniqueKey().orElseGet(() -> message.queue() + ":" + message.queueOffset());
   }
 
-  /** Whether the group had such a delivery in the last 24 hours. */
+  /**
+   * Whether the group had such a delivery in the last 24 hours. A recreated group keeps the report,
+   * because a deletion does not recover the messages.
+   */
   public boolean isReported(String group) {
     return windows.containsKey(group);
   }
@@ -134,23 +136,9 @@ public final class PopDropTracker {
 
   private void load() {
     long nowMs = runtime.time().nowMs();
-    Optional<String> cursor = Optional.empty();
-    do {
-      AuditLog.Page newestFirst =
-          audit.entries(
-              new AuditLog.Query(
-                  nowMs - REPORT_TIMEOUT_MS,
-                  Long.MAX_VALUE,
-                  "",
-                  ACTION,
-                  "",
-                  AuditLog.MAX_LIMIT,
-                  cursor));
-      for (var entry : newestFirst.entries()) {
-        long atMs = runtime.time().steadyMs() - Math.max(0, nowMs - entry.atMs());
-        windows.putIfAbsent(entry.subject(), new Window(atMs, atMs, 1));
-      }
-      cursor = newestFirst.cursor();
-    } while (cursor.isPresent());
+    for (var entry : audit.entriesSince(nowMs - REPORT_TIMEOUT_MS, ACTION)) {
+      long atMs = runtime.time().steadyMs() - Math.max(0, nowMs - entry.atMs());
+      windows.putIfAbsent(entry.subject(), new Window(atMs, atMs, 1));
+    }
   }
 }
