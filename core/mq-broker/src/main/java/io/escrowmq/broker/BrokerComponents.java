@@ -386,8 +386,9 @@ final class BrokerComponents {
     core.coordinator().recordSpansWith(runtime.spans());
     features.forEach(BrokerFeature::start);
     BrokerSettings settings = core.settings();
-    periodicTaskRunner.every(
-        settings.timings().memberScan().toMillis(), "scanning the clients", this::scanClients);
+    long scanMs = settings.timings().memberScan().toMillis();
+    periodicTaskRunner.every(scanMs, "scanning the clients", this::scanClients);
+    periodicTaskRunner.every(scanMs, "refreshing the groups' findings", this::refreshFindings);
     periodicTaskRunner.every(CounterRates.SAMPLE_MS, "sampling the counters", this::sample);
     periodicTaskRunner.every(
         settings.timings().retention().toMillis(),
@@ -478,10 +479,13 @@ final class BrokerComponents {
   private void scanClients() {
     reading.membershipService.expire();
     reading.pullService.expire();
-    core.registry().consumers().filterConflicts().syncWithStore();
-    core.registry().consumers().popDrops().refresh();
-    // These steps come last, because a full store or an unreadable queue makes them fail.
     reading.resentMessageMover.run();
     resetter.resolveReplays();
+  }
+
+  /** A separate task, so that neither findings nor resent messages wait for the other's failure. */
+  private void refreshFindings() {
+    core.registry().consumers().popDrops().refresh();
+    core.registry().consumers().filterConflicts().syncWithStore();
   }
 }
