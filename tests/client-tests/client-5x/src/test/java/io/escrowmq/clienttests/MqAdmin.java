@@ -87,6 +87,11 @@ final class MqAdmin implements AutoCloseable {
     return alone(line -> enough.matcher(line).find() || line.equals(MqAdminLoop.DONE), command);
   }
 
+  /** Like {@link #until}, for a command that returns at once and prints from other threads. */
+  String inBackgroundUntil(Pattern enough, String... command) {
+    return alone(enough.asPredicate(), command);
+  }
+
   /** Runs a command that works only once in a process. */
   String once(String... command) {
     return alone(MqAdminLoop.DONE::equals, command);

@@ -60,7 +60,7 @@ final class MqAdminMonitorIT {
     Files.writeString(conf.resolve("rmq.tools.logback.xml"), LOG_TO_CONSOLE);
     try (MqAdmin admin = new MqAdmin(SERVER.nameServer(), home)) {
       assertThat(
-              admin.until(
+              admin.inBackgroundUntil(
                   Pattern.compile("consumerGroup=" + group + ", topic=" + topic + ","),
                   "startMonitoring"))
           .containsPattern("topic=" + topic + ", undoneMsgsTotal=3, undoneMsgsSingleMQ=3");

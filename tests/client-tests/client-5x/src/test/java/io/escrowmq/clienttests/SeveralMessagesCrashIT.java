@@ -34,7 +34,6 @@ final class SeveralMessagesCrashIT {
   @Tag("every-database")
   void aKillBetweenAddingAndDecidingLosesNothing() throws Exception {
     String topic = clients.topic(2);
-    Inbox inbox = clients.inbox(topic);
     try (EscrowTransactions transactions = transactions(Map.of())) {
       EscrowTransaction committed = transactions.open(clients.name("key"));
       EscrowTransaction rolledBack = transactions.open(clients.name("key"));
@@ -51,7 +50,8 @@ final class SeveralMessagesCrashIT {
       committed.commit();
       rolledBack.rollback();
     }
-    inbox.awaitExactly(List.of("one", "two"));
+    // A consumer that ran during the kill could receive a message again.
+    clients.inbox(topic).awaitExactly(List.of("one", "two"));
   }
 
   @Test

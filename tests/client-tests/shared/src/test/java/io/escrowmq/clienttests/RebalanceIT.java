@@ -27,6 +27,8 @@ import org.apache.rocketmq.common.message.MessageExt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /**
  * Members of a group come and go while messages flow: each message arrives, orderly consumers see
@@ -48,8 +50,10 @@ final class RebalanceIT {
     run(3, 50);
   }
 
+  /** Runs alone, because its load takes all of the shared server's time. */
   @Test
   @Tag("campaign")
+  @ResourceLock(Resources.GLOBAL)
   void twentyTimesMembersComeAndGo() throws Exception {
     for (Ledger ledger : run(20, 500)) {
       assertThat(ledger.duplicates() * 1_000L)
@@ -74,12 +78,12 @@ final class RebalanceIT {
       group.join();
     }
     try (Load load = new Load(clients.start(new DefaultMQProducer(clients.name("load"))), topic)) {
-      awaitProgress(ledgers, messages);
+      awaitProgress(load, ledgers, messages);
       for (int round = 0; round < rounds; round++) {
         for (Group group : List.of(concurrent, orderly)) {
           group.change(random.nextBoolean());
         }
-        awaitProgress(ledgers, messages);
+        awaitProgress(load, ledgers, messages);
       }
       load.stop();
       for (Ledger ledger : ledgers) {
@@ -96,12 +100,15 @@ final class RebalanceIT {
   }
 
   /** Waits until every group has consumed the given number of further messages from every queue. */
-  private static void awaitProgress(List<Ledger> ledgers, int messages) {
-    for (Ledger ledger : ledgers) {
-      int[] before = ledger.counts();
+  private static void awaitProgress(Load load, List<Ledger> ledgers, int messages) {
+    List<int[]> counts = ledgers.stream().map(Ledger::counts).toList();
+    for (int group = 0; group < ledgers.size(); group++) {
+      Ledger ledger = ledgers.get(group);
+      int[] before = counts.get(group);
       await()
           .atMost(Inbox.AWAIT_TIMEOUT)
           .until(() -> {
+            load.rethrowFailure();
             int[] now = ledger.counts();
             for (int queue = 0; queue < QUEUES; queue++) {
               if (now[queue] < before[queue] + messages) {
@@ -196,6 +203,10 @@ final class RebalanceIT {
     private void stop() throws Exception {
       stopped.set(true);
       ended.await();
+      rethrowFailure();
+    }
+
+    private void rethrowFailure() throws Exception {
       if (failure.get() != null) {
         throw failure.get();
       }

@@ -96,7 +96,7 @@ final class ApplicationKillsIT {
   @Tag("campaign")
   void killsAtEachStepOnPostgres(EscrowServer server) throws Exception {
     try (DevPostgres database = DevPostgres.start()) {
-      kill(server, "postgres", database::url, List.of(new Setup(true, false)), STEPS.size());
+      kill(server, "pg_steps", database::url, List.of(new Setup(true, false)), STEPS.size());
     }
   }
 
@@ -104,7 +104,7 @@ final class ApplicationKillsIT {
   @Tag("mariadb")
   void killsAtEachStepOnMariaDb(EscrowServer server) throws Exception {
     try (DevMariaDb database = DevMariaDb.start()) {
-      kill(server, "maria", database::url, List.of(new Setup(true, false)), STEPS.size());
+      kill(server, "maria_steps", database::url, List.of(new Setup(true, false)), STEPS.size());
     }
   }
 
