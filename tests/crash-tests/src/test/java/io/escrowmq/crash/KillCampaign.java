@@ -69,6 +69,8 @@ final class KillCampaign {
     settings.add("--escrowmq.transactions.check-first=2s");
     settings.add("--escrowmq.transactions.check-interval=2s");
     settings.add("--escrowmq.transactions.check-max=100000");
+    // Lets a restarted gRPC sender roll back the half messages of its predecessor.
+    settings.add("--escrowmq.transactions.one-service-per-user=" + MixedLoad.TRANSACTIONAL);
     try (ServerProcess server =
             ServerProcess.start(directory.resolve("data"), settings.toArray(String[]::new));
         Load load = load(server)) {

@@ -55,8 +55,8 @@ enum ServiceDefect {
   NO_JOURNAL {
     @Override
     String rewrite(String sql) {
-      return sql.startsWith(NOTE)
-          ? sql.replace("values (?, ?)", "values (?, translate(?, 'C', 'N'))")
+      return sql.startsWith("insert into escrow_tx")
+          ? sql.replace("values (?, 'C')", "values (?, 'N')")
           : sql;
     }
   },
@@ -90,9 +90,6 @@ enum ServiceDefect {
   /** Called after each statement. If this method throws, the statement fails. */
   void executed(String sql) throws SQLException {}
 
-  /**
-   * The statement with which a check-back writes to the journal. The local transaction's insert
-   * begins with the same text.
-   */
+  /** The statement with which a check-back writes to the journal. */
   private static final String NOTE = "insert into escrow_tx (tx_id, state) values (?, ?)";
 }
