@@ -79,16 +79,12 @@ final class GrpcLoad implements Load {
     Role role = roles.get(client);
     String name = "c" + client;
     try {
-      return new ProcessBuilder(
-              Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-              "-Xmx128m",
-              "-XX:TieredStopAtLevel=1",
-              "-XX:+UseSerialGC",
-              "-Drocketmq.log.root=" + directory.resolve(name),
-              "-Drocketmq.log.level=warn",
-              "-cp",
-              System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-              GrpcClientMain.class.getName(),
+      return ClientJvm.command(
+              List.of(
+                  "-Xmx128m",
+                  "-Drocketmq.log.root=" + directory.resolve(name),
+                  "-Drocketmq.log.level=warn"),
+              GrpcClientMain.class,
               role.name(),
               name,
               server.grpc(),

@@ -11,7 +11,6 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Sent;
 import io.escrowmq.light.Transaction;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -175,13 +174,9 @@ final class LightCampaign {
   }
 
   private Process startProcess() throws IOException {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-cp",
-            System.getProperty("java.class.path"),
-            LightSenderMain.class.getName(),
+    return ClientJvm.command(
+            List.of(),
+            LightSenderMain.class,
             nameServers,
             // Resend the last messages, like an application whose saved progress is behind.
             Integer.toString(Math.max(0, storedByProcess.get() - 8)))

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The process of an {@link OutboxInstanceMain}, with its last status. */
 final class OutboxInstance implements AutoCloseable {
-  private final ProcessBuilder command;
+  private final String[] arguments;
   private final Path log;
   private final List<String> failures = new CopyOnWriteArrayList<>();
   private volatile Status status;
@@ -27,26 +27,17 @@ final class OutboxInstance implements AutoCloseable {
 
   OutboxInstance(Path directory, String nameServers, String url, int number) {
     log = directory.resolve("instance-" + number + ".log");
-    command =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                OutboxInstanceMain.class.getName(),
-                nameServers,
-                url,
-                Integer.toString(number))
-            .redirectErrorStream(true);
+    arguments = new String[] {nameServers, url, Integer.toString(number)};
     start();
   }
 
   void start() {
     status = new Status(0, 0, false);
     try {
-      process = command.start();
+      process =
+          ClientJvm.command(List.of("-Xmx64m"), OutboxInstanceMain.class, arguments)
+              .redirectErrorStream(true)
+              .start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

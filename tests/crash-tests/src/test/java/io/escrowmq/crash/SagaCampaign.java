@@ -138,16 +138,7 @@ final class SagaCampaign {
     }
     running.put(
         application,
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                SagaServiceMain.class.getName(),
-                nameServers,
-                url,
-                application)
+        ClientJvm.command(List.of(), SagaServiceMain.class, nameServers, url, application)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start());

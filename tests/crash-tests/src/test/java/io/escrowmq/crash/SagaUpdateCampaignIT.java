@@ -119,16 +119,12 @@ final class SagaUpdateCampaignIT {
   /** Logging is off, because configuring it would take a third of the time to start. */
   private void launch(int slot, int version) throws IOException {
     Process instance =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xmx64m",
-                "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
-                "-Dslf4j.internal.verbosity=WARN",
-                "-cp",
-                System.getProperty("java.class.path"),
-                SagaUpdateServiceMain.class.getName(),
+        ClientJvm.command(
+                List.of(
+                    "-Xmx64m",
+                    "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
+                    "-Dslf4j.internal.verbosity=WARN"),
+                SagaUpdateServiceMain.class,
                 nameServer,
                 url,
                 Integer.toString(version))

@@ -143,14 +143,7 @@ final class StreamsCampaign {
 
   private void start() throws IOException {
     instances.add(
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                StreamsMain.class.getName(),
-                nameServers)
+        ClientJvm.command(List.of(), StreamsMain.class, nameServers)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start());

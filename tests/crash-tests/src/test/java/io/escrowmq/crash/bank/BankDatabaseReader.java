@@ -68,6 +68,9 @@ final class BankDatabaseReader {
 
   /** Returns those of the given transactions that the journals record as committed. */
   Set<String> committed(Set<String> txIds) throws SQLException {
+    if (txIds.isEmpty()) {
+      return Set.of();
+    }
     return inSnapshot(snapshot -> {
       Set<String> found = new HashSet<>();
       for (Side side : Side.values()) {

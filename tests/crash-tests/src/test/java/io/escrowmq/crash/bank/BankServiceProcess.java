@@ -2,13 +2,12 @@ package io.escrowmq.crash.bank;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.escrowmq.crash.ClientJvm;
 import io.escrowmq.server.process.ProcessSignals;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -82,16 +81,12 @@ final class BankServiceProcess implements AutoCloseable {
   }
 
   private static Process launch(BankServiceSettings settings) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-Xmx96m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-    String classPath =
-        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-    command.addAll(List.of("-cp", classPath, BankServiceMain.class.getName()));
-    command.addAll(settings.toArguments());
     File log = settings.files().resolve(settings.name() + ".log").toFile();
     try {
-      return new ProcessBuilder(command)
+      return ClientJvm.command(
+              List.of("-Xmx96m"),
+              BankServiceMain.class,
+              settings.toArguments().toArray(String[]::new))
           .redirectErrorStream(true)
           .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
           .start();
