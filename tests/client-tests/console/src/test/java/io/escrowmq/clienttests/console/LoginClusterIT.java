@@ -119,11 +119,18 @@ final class LoginClusterIT {
 
   @Test
   void forwardedRequestsKeepThePerson() throws Exception {
+    // One of the servers does not own the catalog, and forwards.
+    assertKeepsThePerson(first, "first");
+    assertKeepsThePerson(second, "second");
+  }
+
+  private static void assertKeepsThePerson(ServerProcess server, String prefix) throws Exception {
     Map<String, RestUser> people =
         Map.of(
-            "by-basic", RestUser.basic(first.http(), "ANN", password("ann")),
-            "by-session", RestUser.session(first.http(), "ann", password("ann")),
-            "by-token", RestUser.bearer(first.http(), provider.token("Ann", "operator")));
+            prefix + "-by-basic", RestUser.basic(server.http(), "ANN", password("ann")),
+            prefix + "-by-session", RestUser.session(server.http(), "ann", password("ann")),
+            prefix + "-by-token",
+                RestUser.bearer(server.http(), provider.token("Ann", "operator")));
     for (var person : people.entrySet()) {
       person.getValue().send(201, "POST", "/topics", "{'name':'" + person.getKey() + "'}");
       assertCreatedOnBothBrokers(person.getKey(), "sso/ann");
@@ -292,9 +299,10 @@ final class LoginClusterIT {
   private static void assertCreatedOnBothBrokers(String topic, String person) throws Exception {
     RestUser admin = RestUser.basic(second.http(), "admin", "admin-secret");
     for (String broker : List.of("escrowmq-0", "escrowmq-1")) {
-      assertThat(admin.get(200, "/audit?action=topic.create&limit=1&broker=" + broker))
-          .contains("\"" + topic + "\"", "\"" + person + "\"");
+      admin.get(200, "/topics/" + topic + "?broker=" + broker);
     }
+    assertThat(admin.get(200, "/audit?action=topic.create&limit=1&subject=" + topic))
+        .contains("\"" + topic + "\"", "\"" + person + "\"");
   }
 
   private static String run(int exitCode, Map<String, String> environment, String... words)

@@ -89,11 +89,11 @@ final class PaymentTaskIT {
             201,
             "POST",
             "/topics",
-            "{'name':'standing-orders','queues':1,'retention':{'compact':true}}");
-    Listening scheduler = Listening.to("standing-orders", "order-scheduler").attempts(1);
+            "{'name':'recurring-rents','queues':1,'retention':{'compact':true}}");
+    Listening scheduler = Listening.to("recurring-rents", "order-scheduler").attempts(1);
     search(browser, "rent-7");
     try (EscrowClient client = fixture.client()) {
-      client.send(Outgoing.to("standing-orders", "700").key("rent-7").orderedBy("rent-7"));
+      client.send(Outgoing.to("recurring-rents", "700").key("rent-7").orderedBy("rent-7"));
       client.listen(
           scheduler,
           _ -> {
@@ -104,7 +104,7 @@ final class PaymentTaskIT {
     fixture.rest().send(200, "PUT", "/groups/order-scheduler/paused", "{'paused':true}");
     fixture.rest().send(200, "POST", "/dead-letters/order-scheduler/resends", "{'all':{}}");
     try (EscrowClient client = fixture.client()) {
-      client.send(Outgoing.to("standing-orders", "750").key("rent-7").orderedBy("rent-7"));
+      client.send(Outgoing.to("recurring-rents", "750").key("rent-7").orderedBy("rent-7"));
       fixture.rest().send(200, "PUT", "/groups/order-scheduler/paused", "{'paused':false}");
       client.listen(scheduler, _ -> {});
       finds(browser, "superseded", "order-scheduler superseded", "order-scheduler consumed");

@@ -60,6 +60,10 @@ final class JournalFile implements AutoCloseable {
     if (torn) {
       file.write(ByteBuffer.allocate(all.length - at), at);
     }
+    if (at > 0) {
+      // After a failed sync, these frames may exist only in the page cache.
+      file.write(ByteBuffer.wrap(all, 0, at), 0);
+    }
     end = at;
     file.force();
     synced = end;
