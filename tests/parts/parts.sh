@@ -77,7 +77,7 @@ named() { all_parts | awk -v tier="$tier" '$3 == tier { print $4 }' | tr , '\n' 
 
 # selected_tests surefire|failsafe PROPERTY MAVEN-ARGUMENTS...: runs the selection, except the tests that a narrower row names.
 selected_tests() {
-  plugin=$1 property=$2; shift 2
+  plugin=$1 property=$2 classes=''; shift 2
   case $selection in
     [[:upper:]]*)
       classes=$(echo "$selection" | tr , '\n' | sed 's/#.*//')
@@ -95,6 +95,10 @@ selected_tests() {
   run_tests "-Dmaven.repo.local=$WORK/repository" -Dcyclonedx.skip=true '-Dtest.time-limit=4 h' -Dtest.module-seconds=14400 \
     ${modules:+-pl "$modules"} "$@" $options || return
   grep -q '^[1-9][0-9]* passed, ' "$WORK/$part.log" || die "no test has passed; correct the row in parts.txt, or MQ_MAVEN_ARGS"
+  # Maven succeeds if any one of the selected classes has run.
+  for class in $classes; do
+    grep -qw "Running .*\.$class" "$log" || die "$class has not run; correct its tags, or the row in parts.txt"
+  done
 }
 
 # The test's JVM mostly drives servers, so it has the flags of continuous integration: the optimizing compiler would only take their time.

@@ -28,6 +28,7 @@ final class TestPartsCommandIT {
         cat >bin/mvn <<'END'
         #!/bin/sh
         echo "$*" >>target/calls
+        echo "[INFO] Running io.escrowmq.${CLASS:-SlowIT}"
         echo "[INFO] Tests run: ${TESTS:-3}, Failures: ${FAILURES:-0}, Errors: 0, Skipped: ${SKIPPED:-0}"
         echo changed >>"${CHANGED:-/dev/null}"
         echo "${OUTPUT:-}"
@@ -89,6 +90,12 @@ final class TestPartsCommandIT {
   @Test
   void aPartWhoseTestsAreAllSkippedFails() throws Exception {
     assertThat(shell(1, "SKIPPED=3 sh mq test --parts run others")).contains("no test has passed");
+  }
+
+  @Test
+  void aNamedClassThatDoesNotRunFailsThePart() throws Exception {
+    assertThat(shell(1, "CLASS=NotSlowIT sh mq test --parts run class"))
+        .contains("SlowIT has not run");
   }
 
   @Test
