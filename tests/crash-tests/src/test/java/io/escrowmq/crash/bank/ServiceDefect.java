@@ -17,7 +17,8 @@ enum ServiceDefect {
 
   /**
    * A check-back answers "rollback" if it finds no journal row, without inserting a row that blocks
-   * a late commit.
+   * a late commit. The row gets another key, because an insert of no row means a read-only
+   * database.
    */
   NO_TOMBSTONE {
     @Override
@@ -26,8 +27,9 @@ enum ServiceDefect {
           ? sql.replace(
               "values (?, ?)",
               """
-              select a, b from (select ?::varchar as a, ?::char(1) as b) as given
-              where b = 'C' or exists (select 1 from escrow_tx where tx_id = a)\
+              select case when b <> 'R' or exists (select 1 from escrow_tx where tx_id = a)
+                then a else md5(random()::text) end, b
+              from (select ?::varchar as a, ?::char(1) as b) as given\
               """)
           : sql;
     }
