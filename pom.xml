@@ -1242,7 +1242,7 @@
         <test.seed />
         <test.fuzz-hooks>true</test.fuzz-hooks>
         <test.crash-rounds>8</test.crash-rounds>
-        <test.torn-samples>25</test.torn-samples>
+        <test.torn-samples />
         <test.kit-queues>100000</test.kit-queues>
         <test.jvm-args>-da:org.h2... --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xmx1g</test.jvm-args>
         <test.time-limit>4 h</test.time-limit>

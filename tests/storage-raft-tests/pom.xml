@@ -17,6 +17,8 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- Each damaged store costs an election, so trying every bit would take hours. -->
+    <test.torn-samples>25</test.torn-samples>
   </properties>
 
   <dependencyManagement>

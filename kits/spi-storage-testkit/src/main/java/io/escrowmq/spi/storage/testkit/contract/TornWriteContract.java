@@ -24,11 +24,17 @@ import org.junit.jupiter.api.Test;
  * Damage to acknowledged data either causes {@link StorageException.Corrupt} (on opening, reading
  * or verification) or has no effect: it never yields wrong data or a silent gap. {@code
  * escrowmq.torn.samples} sets the number of positions tried for each kind of damage (25 by
- * default). With {@code -Descrowmq.campaign=true}, every position and every bit is tried.
+ * default). Without that property, {@code -Descrowmq.campaign=true} tries every position and every
+ * bit, which opens the store about 40 times for each byte of a record. {@code
+ * -Descrowmq.torn.slice=2/3} tries the second of every three positions, so that three runs can
+ * share the work.
  */
 public abstract class TornWriteContract extends StorageContract {
 
-  private static final boolean CAMPAIGN = Boolean.getBoolean("escrowmq.campaign");
+  private static final boolean EXHAUSTIVE =
+      Boolean.getBoolean("escrowmq.campaign")
+          && Integer.getInteger("escrowmq.torn.samples") == null;
+  private static final String SLICE = System.getProperty("escrowmq.torn.slice", "1/1");
   private static final int SAMPLES = Integer.getInteger("escrowmq.torn.samples", 25);
   private static final int RECORDS = 8;
   private static final int EDGE = 6;
@@ -170,7 +176,7 @@ public abstract class TornWriteContract extends StorageContract {
 
   private void flip(StoreImage image, Change record, int position, Expectation expected)
       throws IOException {
-    List<Integer> bits = CAMPAIGN ? numbers(8) : List.of(random.nextInt(8));
+    List<Integer> bits = EXHAUSTIVE ? numbers(8) : List.of(random.nextInt(8));
     for (int bit : bits) {
       Path damaged = image.restoreTo(scratch("damaged"));
       byte flipped = (byte) (record.content().toArray()[position] ^ (1 << bit));
@@ -237,7 +243,7 @@ public abstract class TornWriteContract extends StorageContract {
   private List<Integer> positions(Change record) {
     TreeSet<Integer> positions = new TreeSet<>();
     int length = record.length();
-    if (CAMPAIGN || length <= SAMPLES) {
+    if (EXHAUSTIVE || length <= SAMPLES) {
       positions.addAll(numbers(length));
     } else {
       positions.addAll(numbers(EDGE));
@@ -248,7 +254,20 @@ public abstract class TornWriteContract extends StorageContract {
         positions.add(random.nextInt(length));
       }
     }
-    return List.copyOf(positions);
+    return slice(List.copyOf(positions), SLICE);
+  }
+
+  static List<Integer> slice(List<Integer> positions, String slice) {
+    String rule = "escrowmq.torn.slice must be N/COUNT, with N from 1 to COUNT";
+    assertThat(slice).as(rule).matches("\\d{1,9}/\\d{1,9}");
+    String[] terms = slice.split("/", -1);
+    int number = Integer.parseInt(terms[0]);
+    int count = Integer.parseInt(terms[1]);
+    assertThat(number).as(rule).isPositive().isLessThanOrEqualTo(count);
+    return numbers(positions.size()).stream()
+        .filter(index -> index % count == number - 1)
+        .map(positions::get)
+        .toList();
   }
 
   private static List<Integer> numbers(int count) {

@@ -43,7 +43,7 @@
  * <p><b>Randomized suites</b> print their seed, and {@code -Descrowmq.seed=} replays it. For longer
  * runs, set {@code -Descrowmq.model.steps=}, {@code -Descrowmq.crash.rounds=}, {@code
  * -Descrowmq.disk.rounds=}, {@code -Descrowmq.torn.samples=} or {@code -Descrowmq.kit.queues=}.
- * {@code -Descrowmq.campaign=true} damages every byte and bit.
+ * {@code -Descrowmq.campaign=true} damages every byte and bit, unless the samples are set.
  */
 @NullMarked
 package io.escrowmq.spi.storage.testkit.contract;
