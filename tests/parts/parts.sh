@@ -73,7 +73,7 @@ build_parts() {
 }
 
 # named REGEX: prints the matching modules, classes or methods that the rows of the current tier name.
-named() { all_parts | awk -v tier="$tier" '$3 == tier { print $4 }' | tr , '\n' | grep -E "$1" | sort -u; }
+named() { all_parts | awk -v tier="$tier" '$3 == tier { sub(/@.*/, "", $4); print $4 }' | tr , '\n' | grep -E "$1" | sort -u; }
 
 # selected_tests surefire|failsafe PROPERTY MAVEN-ARGUMENTS...: runs the selection, except the tests that a narrower row names.
 selected_tests() {
@@ -103,8 +103,14 @@ selected_tests() {
 
 # The test's JVM mostly drives servers, so it has the flags of continuous integration: the optimizing compiler would only take their time.
 integration_tests() {
-  # shellcheck disable=SC2016
-  selected_tests failsafe it.test '-Dtest.jvm-args=${test.base-jvm-args}' -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false "$@" integration-test failsafe:verify
+  # A row that names executions of Failsafe runs only those.
+  goals=integration-test
+  case $selection in *@*)
+    goals="pre-integration-test $(echo "@${selection#*@}" | sed 's/[@+]/ failsafe:integration-test@/g')"
+    selection=${selection%%@*} ;;
+  esac
+  # shellcheck disable=SC2016,SC2086
+  selected_tests failsafe it.test '-Dtest.jvm-args=${test.base-jvm-args}' -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false "$@" $goals failsafe:verify
 }
 
 # Unlike ./mq test --on, includes the campaigns that have the database's tag.

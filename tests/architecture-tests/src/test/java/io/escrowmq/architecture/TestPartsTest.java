@@ -75,6 +75,19 @@ final class TestPartsTest {
   }
 
   @Test
+  void aModuleThatIsDividedByExecutionsRunsEachOnce() throws IOException {
+    String table = read("tests/parts/parts.txt");
+    assertThat(find("(?m)^[^#\n]* :(\\S+)@", table)).containsOnly("client-tests-5x");
+    String pom =
+        read("tests/client-tests/client-5x/pom.xml")
+            .replaceAll("(?s)<profile>((?!<id>campaign<).)*?</profile>", "");
+    String failsafe = String.join("", find("(?s)maven-failsafe-plugin(.*?)</plugin>", pom));
+
+    assertThat(String.join("+", find(":client-tests-5x@(\\S+)", table)).split("\\+"))
+        .containsExactlyInAnyOrderElementsOf(find("<id>(.*?)<", failsafe));
+  }
+
+  @Test
   void namedModulesAndTestsExist() throws IOException {
     List<String> artifacts = new ArrayList<>();
     for (String module : Repository.modules()) {
@@ -83,7 +96,7 @@ final class TestPartsTest {
     for (Part part : parts) {
       for (String name : part.selection()) {
         if (name.startsWith(":")) {
-          assertThat(artifacts).contains(name.substring(1));
+          assertThat(artifacts).contains(name.substring(1).replaceFirst("@.*", ""));
         } else if (Character.isUpperCase(name.charAt(0))) {
           checkClass(part, List.of(name.split("[#+]")));
         }

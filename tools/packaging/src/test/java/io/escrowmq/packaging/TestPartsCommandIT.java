@@ -70,6 +70,17 @@ final class TestPartsCommandIT {
   }
 
   @Test
+  void aRowRunsOnlyTheExecutionsThatItNames() throws Exception {
+    shell(0, "echo 'two 5 integration :n@a+b' >>tests/parts/parts.txt && git commit -qam row");
+    shell(0, "sh mq test --parts run two others");
+
+    assertThat(tree.resolve("target/calls"))
+        .content()
+        .containsPattern("-pl :n .* pre-integration-test \\S+-test@a \\S+-test@b failsafe:verify")
+        .containsPattern("-pl !:m,!:n .* integration-test failsafe:verify");
+  }
+
+  @Test
   void aFailureAMissingProgramOrAnEmptySelectionFailsThePart() throws Exception {
     shell(1, "FAILURES=1 sh mq test --parts run class");
     shell(1, "OUTPUT='left out: SlowIT needs weed' sh mq test --parts run module");
