@@ -1,7 +1,8 @@
 <configuration>
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>
-      <pattern>%d %-5level [%thread] %logger{0} %msg%n</pattern>
+      <!-- The demo sets the pattern of the applications that it starts. -->
+      <pattern>${CONSOLE_LOG_PATTERN:-%d %-5level [%thread] %logger{0} %msg%n}</pattern>
     </encoder>
   </appender>
   <root level="WARN">
