@@ -2,6 +2,7 @@ package io.escrowmq.crash;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.awaitility.Awaitility;
 
 /**
  * Producers that send plain, delayed and transactional messages from several threads, each key at
@@ -75,6 +77,16 @@ final class MixedLoad implements Load {
       run("transactional-" + lane, random -> sendTransactional());
     }
     run("delayed", this::sendDelayed);
+  }
+
+  /** Waits until the clients have reconnected, because killing an idle server tests nothing. */
+  @Override
+  public void beforeKill(Random random) {
+    int before = ledger.plainAcknowledged.size();
+    Awaitility.await("a send to be acknowledged")
+        .atMost(Duration.ofMinutes(2))
+        .pollInterval(Duration.ofMillis(20))
+        .until(() -> ledger.plainAcknowledged.size() > before);
   }
 
   @Override
