@@ -122,6 +122,8 @@ database_tests() { integration_tests "-P$tier,applications" "-Dtest.excluded-gro
 run_tier() {
   # A test that is skipped for a missing program fails its part.
   export CI=true
+  # .ci/install-campaigns installs this interpreter.
+  export MQ_PYTHON="${MQ_PYTHON:-/opt/escrowmq-python/bin/python}"
   for earlier in $(echo "$options" | grep -o 'target/releases/[0-9a-f]*'); do
     sh tests/frozen-programs/build-release.sh "${earlier##*/}" || return
   done
