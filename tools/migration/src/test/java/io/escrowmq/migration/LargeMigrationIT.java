@@ -8,8 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
 import org.apache.rocketmq.acl.common.SessionCredentials;
 import org.apache.rocketmq.common.message.Message;
@@ -50,9 +53,11 @@ final class LargeMigrationIT {
       assertThat(run.out()).contains(MESSAGES + " messages in this run");
       System.out.println("LargeMigrationIT: " + run.out().lines().toList());
       try (NewServer server = new NewServer(data, "commitlog")) {
-        List<MessageExt> got = server.consume("reader", "many");
+        Queue<String> got = new LinkedBlockingQueue<>();
+        server.consume("reader", "many", message -> got.add(message.getKeys()));
         await().atMost(Duration.ofMinutes(3)).until(() -> got.size() >= MESSAGES);
         assertThat(got).hasSize(MESSAGES);
+        assertThat(new HashSet<>(got)).hasSize(MESSAGES);
       }
     }
   }

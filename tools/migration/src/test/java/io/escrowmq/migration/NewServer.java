@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.apache.rocketmq.client.QueryResult;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
@@ -42,6 +43,12 @@ final class NewServer implements AutoCloseable {
   /** Starts a consumer, and returns the list to which it adds the messages that it receives. */
   List<MessageExt> consume(String group, String topic) throws Exception {
     List<MessageExt> got = new CopyOnWriteArrayList<>();
+    consume(group, topic, got::add);
+    return got;
+  }
+
+  /** Starts a consumer, which calls the listener from several threads. */
+  void consume(String group, String topic, Consumer<MessageExt> listener) throws Exception {
     DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group);
     consumer.setNamesrvAddr(nameServer());
     // Clients with the same instance name would share connections, even those to another server.
@@ -54,12 +61,11 @@ final class NewServer implements AutoCloseable {
     consumer.registerMessageListener(
         (MessageListenerConcurrently)
             (messages, context) -> {
-              got.addAll(messages);
+              messages.forEach(listener);
               return ConsumeConcurrentlyStatus.CONSUME_SUCCESS;
             });
     consumer.start();
     consumers.add(consumer);
-    return got;
   }
 
   static List<String> bodies(List<MessageExt> messages) {
