@@ -189,8 +189,11 @@ public abstract class RetentionContract extends StorageContract {
     assumeTrue(engine().persistent(), "the engine is not persistent");
     openWith(MAX_AGE, Long.MAX_VALUE);
     appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
-    time().advance(MAX_AGE.dividedBy(2));
-    storage().maintenance().retain();
+    // Another replica may lead after the restart, and cannot date writes between the last two runs.
+    for (int run = 0; run < 2; run++) {
+      time().advance(MAX_AGE.dividedBy(4));
+      storage().maintenance().retain();
+    }
     fixture().close();
     time().advance(Duration.ofDays(7));
     fixture().open();

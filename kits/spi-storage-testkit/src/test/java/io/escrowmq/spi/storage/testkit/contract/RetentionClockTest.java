@@ -99,6 +99,25 @@ final class RetentionClockTest {
   }
 
   @Test
+  void aTakeoverDelaysOnlyWritesBetweenTheLastTwoRunsByAtMostOneInterval() {
+    RetentionClock follower = open();
+    long earlierMs = write();
+    pass(DAY);
+    long laterMs = write();
+    time.advance(Duration.ofMinutes(1));
+    clock.persist();
+    clock = follower;
+    clock.pause();
+
+    pass(KEPT.minus(DAY).minusSeconds(59));
+    assertThat(isOld(earlierMs)).as("one second beyond the retention").isTrue();
+    pass(DAY);
+    assertThat(isOld(laterMs)).as("one second beyond the retention").isFalse();
+    pass(Duration.ofMinutes(1));
+    assertThat(isOld(laterMs)).isTrue();
+  }
+
+  @Test
   void manyRestartsAreRememberedInLittleRoom() {
     long writtenMs = write();
     for (int i = 0; i < 1_000; i++) {
