@@ -3,9 +3,10 @@
 RESULTS=tests/parts/results.tsv
 WORK=$ROOT/target/parts
 
-# Prints the rows of the table, with NAME*3 expanded to NAME-1, NAME-2 and NAME-3.
+# Prints the rows of the table, with NAME*3 expanded to NAME-1, NAME-2 and NAME-3, and SLICE to 1/3, 2/3 and 3/3.
 all_parts() {
-  awk '/^[^#]/ { if (split($1, name, "*") == 1) print; else for (i = 1; i <= name[2]; i++) { $1 = name[1] "-" i; print } }' \
+  awk '/^[^#]/ { if (split($1, name, "*") == 1) print
+    else for (i = 1; i <= name[2]; i++) { $1 = name[1] "-" i; row = $0; sub(/SLICE/, i "/" name[2], row); print row } }' \
     "$ROOT/tests/parts/parts.txt"
 }
 
@@ -122,8 +123,7 @@ database_tests() { integration_tests "-P$tier,applications" "-Dtest.excluded-gro
 run_tier() {
   # A test that is skipped for a missing program fails its part.
   export CI=true
-  # .ci/install-campaigns installs this interpreter.
-  export MQ_PYTHON="${MQ_PYTHON:-/opt/escrowmq-python/bin/python}"
+  find_python
   for earlier in $(echo "$options" | grep -o 'target/releases/[0-9a-f]*'); do
     sh tests/frozen-programs/build-release.sh "${earlier##*/}" || return
   done

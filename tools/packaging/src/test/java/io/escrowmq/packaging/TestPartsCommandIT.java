@@ -36,7 +36,7 @@ final class TestPartsCommandIT {
         echo '#!/bin/sh' >bin/sleep
         chmod +x bin/*
         cat >tests/parts/parts.txt <<'END'
-        method*2 5 integration SlowIT#long* -Drounds=50
+        method*2 5 integration SlowIT#long* -Dslice=SLICE
         class    5 integration SlowIT
         module   5 integration :m
         others   5 integration rest
@@ -58,8 +58,8 @@ final class TestPartsCommandIT {
             List.of(
                 "-DskipTests install$",
                 "-pl m .*it.test=SlowIT,!SlowIT#long\\*$",
-                "-pl m .*it.test=SlowIT#long\\* -Drounds=50$",
-                "-pl m .*it.test=SlowIT#long\\* -Drounds=50$",
+                "-pl m .*it.test=SlowIT#long\\* -Dslice=1/2$",
+                "-pl m .*it.test=SlowIT#long\\* -Dslice=2/2$",
                 "-pl :m .*failsafe.excludesFile",
                 "-pl !:m .*failsafe.excludesFile"),
             (call, pattern) -> assertThat(call).containsPattern(pattern));
@@ -129,6 +129,7 @@ final class TestPartsCommandIT {
             "HOME", tree.toString(),
             "SOURCES", Commands.tree().toString(),
             "MQ_JAVA_HOME", System.getProperty("java.home"),
+            "MQ_PYTHON", "unused",
             "PATH", tree + "/bin:" + System.getenv("PATH"));
     Run run = Commands.run(variables, "sh", "-ec", "cd; " + script);
     assertThat(run.code()).as(run.printed()).isEqualTo(exitCode);
