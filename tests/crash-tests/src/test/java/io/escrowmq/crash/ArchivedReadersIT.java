@@ -98,7 +98,7 @@ final class ArchivedReadersIT {
       awaitBlockMessages(server, 0);
       poll("the local copies to go")
           .untilAsserted(() ->
-              assertThat(server.get("/api/v1/messages?topic=meters&key=k59"))
+              assertThat(server.get("/api/v1/messages?topic=meters&key=k59&archive=false"))
                   .contains("\"messages\":[]"));
       assertThat(Files.readAllLines(classes)).anyMatch(it -> it.contains(" software.amazon."));
       proxy.set(Fault.STATUS_503);

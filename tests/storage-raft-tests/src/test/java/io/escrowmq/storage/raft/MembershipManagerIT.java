@@ -291,9 +291,9 @@ final class MembershipManagerIT {
         TestServers raised = new TestServers(folder, SHARDS + 1);
         TestServers former = new TestServers(folder, SHARDS - 1)) {
       running.start(a, List.of(a));
-      assertThatThrownBy(() -> raised.start(b, List.of(a, b)))
+      assertThatThrownBy(() -> raised.start(b, List.of(a, b, c)))
           .hasMessageContaining("cluster.shards is 3");
-      assertThat(former.start(b, List.of(a, b)).leases().shards()).hasSize(SHARDS);
+      assertThat(former.start(b, List.of(a, b, c)).leases().shards()).hasSize(SHARDS);
     }
   }
 

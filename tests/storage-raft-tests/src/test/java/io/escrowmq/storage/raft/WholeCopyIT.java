@@ -106,7 +106,7 @@ final class WholeCopyIT {
 
   private static void damageTheLog(TestGroup group, int member) throws IOException {
     try (Stream<Path> files = Files.list(group.folderOf(member).resolve("store/log"))) {
-      Path first = files.min(Comparator.naturalOrder()).orElseThrow();
+      Path first = files.filter(Files::isRegularFile).min(Comparator.naturalOrder()).orElseThrow();
       try (FileChannel file = FileChannel.open(first, StandardOpenOption.WRITE)) {
         assertThat(file.write(ByteBuffer.allocate(100), 0)).isEqualTo(100);
       }
