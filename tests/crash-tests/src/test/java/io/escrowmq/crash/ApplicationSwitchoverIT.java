@@ -90,6 +90,8 @@ final class ApplicationSwitchoverIT {
       Supplier<String> url, Supplier<String> adminUrl, Executable switchover) throws Throwable {
     DataSource primary = connectingTo(url);
     createTables(primary);
+    // The cleaner writes, and so detects the former primary, only if that server has an old row.
+    assertThat(inbox.once(primary, "ledger", "old", new byte[0], _ -> {})).isTrue();
     try (HikariDataSource checkBacks = fullPool(connectingTo(adminUrl), 10);
         HikariDataSource listener = fullPool(primary, 1);
         HikariDataSource cleaner = fullPool(primary, 1)) {
@@ -103,7 +105,7 @@ final class ApplicationSwitchoverIT {
       assertThat(journal.hasCommitted(checkBacks, "paid")).contains(true);
       assertThatThrownBy(() -> process(listener)).matches(SqlErrors::isReadOnly);
       assertThat(process(listener)).isTrue();
-      assertThat(inbox.clean(cleaner, Duration.ofDays(-1))).isOne();
+      assertThat(inbox.clean(cleaner, Duration.ofDays(-1))).isEqualTo(2);
     }
   }
 
