@@ -12,5 +12,8 @@ mkdir -p "$folder"
 git archive "$commit" | tar -x -C "$folder"
 cd "$folder"
 unset MAVEN_BASEDIR MAVEN_PROJECTBASEDIR
-mvn -B -Dquick -Dcyclonedx.skip=true -pl :mq-server,:job-worker,:escrowmq-spring-boot-starter -am package
+# Of a release without SQL jobs, the tests use only the server.
+modules=:mq-server
+[ ! -d core/job-worker ] || modules=$modules,:job-worker,:escrowmq-spring-boot-starter
+mvn -B -Dquick -Dcyclonedx.skip=true -pl "$modules" -am package
 touch built
