@@ -15,5 +15,5 @@ unset MAVEN_BASEDIR MAVEN_PROJECTBASEDIR
 # Of a release without SQL jobs, the tests use only the server.
 modules=:mq-server
 [ ! -d core/job-worker ] || modules=$modules,:job-worker,:escrowmq-spring-boot-starter
-mvn -B -Dquick -Dcyclonedx.skip=true -pl "$modules" -am package
+mvn -B -Dquick -Dmaven.test.skip=true -Dcyclonedx.skip=true -pl "$modules" -am package
 touch built
