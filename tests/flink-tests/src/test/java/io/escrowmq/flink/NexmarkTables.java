@@ -51,7 +51,7 @@ final class NexmarkTables {
     long price =
         random.nextInt(3) == 0
             ? MAX_PRICE
-            : (long) Math.pow(10, 4 * random.nextDouble()) * EVENTS + number;
+            : ((long) Math.pow(10, 4 * random.nextDouble())) * EVENTS + number;
     String url =
         "https://shop.example/%s/%s/%s/item?q=1%s"
             .formatted(
