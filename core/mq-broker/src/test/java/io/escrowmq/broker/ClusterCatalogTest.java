@@ -322,22 +322,36 @@ final class ClusterCatalogTest {
 
   @Test
   void aRestoredShardKeepsADeletedTopicWithUnreadMessagesUntilTheDeletionIsRepeated() {
-    change(it -> it.put(TOPIC, "payments", PAYMENTS));
-    send(1, "payments");
-    Storage backup = cluster.backUp(1);
-    QueueId queue = new QueueId("payments", 0);
-    // The fixture's backup has only the tables.
-    try (var unread = cluster.storage(1).log().read(queue, 0, new ReadLimits(1, 1024))) {
-      StoreWrites.atomic(backup, new Mutation.Append(queue, unread.messages().getFirst()));
-    }
-    assertThat(change(it -> it.removeTopic("payments", 1)).applied()).isTrue();
-    cluster.restore(1, backup);
+    cluster.restore(1, backUpAndDeleteATopicWithAnUnreadMessage());
     cluster.settle();
-    assertThat(cluster.storage(1).log().bounds(queue).size()).isOne();
+    assertThat(cluster.storage(1).log().bounds(QUEUE).size()).isOne();
     assertThat(cluster.broker(0).topics().configured("payments")).isEmpty();
     assertThat(change(it -> it.removeTopic("payments", 0)).applied()).isFalse();
     assertThat(change(it -> it.removeTopic("payments", 1)).applied()).isTrue();
     assertThat(cluster.broker(1).topics().configured("payments")).isEmpty();
+  }
+
+  @Test
+  void aRestoredShardKeepsUnreadMessagesInARecreatedTopic() {
+    Storage backup = backUpAndDeleteATopicWithAnUnreadMessage();
+    change(it -> it.put(TOPIC, "payments", TopicConfig.of("payments", 4)));
+    cluster.restore(1, backup);
+    cluster.settle();
+    send(1, "payments");
+    assertThat(cluster.storage(1).log().bounds(QUEUE).size()).isEqualTo(2);
+    assertThat(queues("payments")).containsExactly(4, 4, 4);
+  }
+
+  private Storage backUpAndDeleteATopicWithAnUnreadMessage() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    send(1, "payments");
+    Storage backup = cluster.backUp(1);
+    // The fixture's backup has only the tables.
+    try (var unread = cluster.storage(1).log().read(QUEUE, 0, new ReadLimits(1, 1024))) {
+      StoreWrites.atomic(backup, new Mutation.Append(QUEUE, unread.messages().getFirst()));
+    }
+    assertThat(change(it -> it.removeTopic("payments", 1)).applied()).isTrue();
+    return backup;
   }
 
   @Test

@@ -132,7 +132,11 @@ final class TopicCatalogTable implements CatalogTable<TopicConfig> {
       if (e.code().kind() != ErrorCode.Kind.USER) {
         throw e;
       }
-      LOG.warn("this broker keeps topic {} unchanged, unlike the cluster: {}", name, e.describe());
+      LOG.warn(
+          "this broker skips a change or deletion of topic {} and keeps its messages, even if the"
+              + " topic was created again: {}",
+          name,
+          e.describe());
     }
   }
 
