@@ -408,11 +408,10 @@ final class MembershipManager implements StoreMembers {
       } catch (IOException e) {
         throw StorageException.refused(
             "cannot reach the new member at " + added + ": " + e.getMessage(),
-            "Start its server first, with escrowmq.storage.raft.members="
+            "Start its server first, with all three or five future members, but no standby, in"
+                + " escrowmq.storage.raft.members; the current members are "
                 + members.names()
-                + ","
-                + added
-                + "; its port must be open to the members, and all certificates must be"
+                + ". Its port must be open to the members, and all certificates must be"
                 + " signed by the same authority.",
             e);
       }
