@@ -190,8 +190,10 @@ public abstract class RetentionContract extends StorageContract {
     openWith(MAX_AGE, Long.MAX_VALUE);
     appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
     // Another replica may lead after the restart, and cannot date writes between the last two runs.
-    for (int run = 0; run < 2; run++) {
-      time().advance(MAX_AGE.dividedBy(4));
+    boolean replicated = !engine().readsAfterFailure();
+    int runs = replicated ? 2 : 1;
+    for (int run = 0; run < runs; run++) {
+      time().advance(MAX_AGE.dividedBy(2L * runs));
       storage().maintenance().retain();
     }
     fixture().close();
