@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * -Descrowmq.torn.slice=2/3} tries the second of every three positions, so that three runs can
  * share the work.
  */
+@Tag("torn-writes")
 public abstract class TornWriteContract extends StorageContract {
 
   private static final boolean EXHAUSTIVE =
