@@ -95,6 +95,7 @@ final class ReplicaFaultsIT {
         start(
             "--escrowmq.storage.raft.segment-bytes=64KB",
             "--escrowmq.storage.retention.max-age=60s",
+            "--escrowmq.storage.retention.allow-short=true",
             "--escrowmq.archive.url=file:" + directory.resolve("bucket"),
             "--escrowmq.archive.max-wait=5s")) {
       underLoad(servers, ROUNDS, () -> strike(servers));

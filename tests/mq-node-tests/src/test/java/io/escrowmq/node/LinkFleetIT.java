@@ -44,11 +44,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Many in-memory sites in this JVM, each with its own connection to a centre in another process.
  */
 @Tag("campaign")
+@Isolated("asserts response times")
 final class LinkFleetIT {
 
   private static final int SITES = Integer.getInteger("escrowmq.sites", 1_000);

@@ -91,6 +91,7 @@ final class ConsoleScaleIT {
             "devices",
             "links",
             "archive",
+            "recovery",
             "cluster",
             "access",
             "configuration",
