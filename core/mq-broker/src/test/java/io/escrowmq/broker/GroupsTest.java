@@ -120,6 +120,7 @@ final class GroupsTest {
     beat(one, "10.0.0.1@1");
     beat(two, "10.0.0.1@1");
     assertThat(sharedIds()).as("the first may be dead").isEmpty();
+    fixture.pass(Duration.ofSeconds(30));
     beat(two, "10.0.0.1@1");
     assertThat(sharedIds()).isEmpty();
     beat(one, "10.0.0.1@1");
@@ -128,6 +129,26 @@ final class GroupsTest {
     fixture.broker.groups().connectionClosed(two);
     assertThat(sharedIds()).isEmpty();
     assertThat(fixture.broker.statistics()).containsEntry("shared-client-ids", 0L);
+  }
+
+  @Test
+  void lateHeartbeatsOnAnAbandonedConnectionAreNoSecondClient() {
+    beat(one, "client");
+    beat(two, "client");
+    fixture.pass(Duration.ofSeconds(25));
+    beat(one, "client");
+    fixture.pass(Duration.ofSeconds(30));
+    beat(two, "client");
+    assertThat(sharedIds()).isEmpty();
+  }
+
+  @Test
+  void anAbandonedConnectionThatJoinsLastIsNoSecondClient() {
+    beat(one, "client");
+    beat(two, "client");
+    fixture.pass(Duration.ofSeconds(60));
+    beat(one, "client");
+    assertThat(sharedIds()).isEmpty();
   }
 
   private List<String> sharedIds() {

@@ -135,11 +135,7 @@ public final class ConsumerGroups {
       Member now = Member.of(consumer, before, nowNanos);
       members.put(member, now);
       changed = before == null || !before.hasSameSubscriptions(now);
-      if (before == null) {
-        sharedIds.joined(consumer.group(), member);
-      } else {
-        sharedIds.renewed(consumer.group(), member);
-      }
+      sharedIds.onHeartbeat(consumer.group(), member, nowNanos);
     }
     if (before == null && consumer.model() == Heartbeat.MessageModel.CLUSTERING) {
       handover.joined(consumer.group(), member.clientId());

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.members;
 
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,43 +10,56 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects clients of a group that share a client id, as containers with the same address and
- * process id do. A client that reconnected on a new connection looks the same at first, but its old
- * connection sends no further heartbeats. Not thread-safe.
+ * process id do: two connections keep sending heartbeats with that id. Not thread-safe.
  */
 final class SharedClientIds {
 
   private static final Logger LOG = LoggerFactory.getLogger(SharedClientIds.class);
 
+  /**
+   * A shorter overlap can come from one client that reconnects after timeouts: a busy server
+   * handles its heartbeats late, and the official client can leave abandoned connections open.
+   */
+  private static final Duration MIN_OVERLAP = Duration.ofSeconds(30);
+
   private record Id(String group, String clientId) {}
 
-  /** The members with each id, in join order. */
-  private final Map<Id, List<ClientEndpoint>> members = new HashMap<>();
-
-  private final Map<String, TreeSet<String>> shared = new HashMap<>();
-
-  void joined(String group, ClientEndpoint member) {
-    members.computeIfAbsent(new Id(group, member.clientId()), _ -> new ArrayList<>(1)).add(member);
+  /** The times of a member's first and latest heartbeats. */
+  private record HeartbeatPeriod(long firstNanos, long lastNanos) {
+    boolean overlaps(HeartbeatPeriod other) {
+      return Math.min(lastNanos, other.lastNanos) - Math.max(firstNanos, other.firstNanos)
+          >= MIN_OVERLAP.toNanos();
+    }
   }
 
-  void renewed(String group, ClientEndpoint member) {
-    for (ClientEndpoint newest :
-        members.getOrDefault(new Id(group, member.clientId()), List.of()).reversed()) {
-      if (newest.equals(member)) {
-        return;
-      }
-      boolean sameBroker =
-          newest.connection().brokerName().equals(member.connection().brokerName());
-      if (sameBroker && newest.connection().isOpen()) {
-        report(group, member, newest);
+  private final Map<Id, Map<ClientEndpoint, HeartbeatPeriod>> members = new HashMap<>();
+  private final Map<String, TreeSet<String>> shared = new HashMap<>();
+
+  void onHeartbeat(String group, ClientEndpoint member, long nowNanos) {
+    Map<ClientEndpoint, HeartbeatPeriod> periods =
+        members.computeIfAbsent(new Id(group, member.clientId()), _ -> HashMap.newHashMap(1));
+    HeartbeatPeriod before = periods.get(member);
+    var period = new HeartbeatPeriod(before == null ? nowNanos : before.firstNanos, nowNanos);
+    periods.put(member, period);
+    for (Map.Entry<ClientEndpoint, HeartbeatPeriod> other : periods.entrySet()) {
+      if (areBothConnected(member, other.getKey()) && period.overlaps(other.getValue())) {
+        report(group, member, other.getKey());
         return;
       }
     }
   }
 
+  private static boolean areBothConnected(ClientEndpoint member, ClientEndpoint other) {
+    return !member.equals(other)
+        && member.connection().brokerName().equals(other.connection().brokerName())
+        && member.connection().isOpen()
+        && other.connection().isOpen();
+  }
+
   /** Removes a member. Returns true if no other member has its id. */
   boolean left(String group, ClientEndpoint member) {
     Id id = new Id(group, member.clientId());
-    List<ClientEndpoint> others = members.getOrDefault(id, new ArrayList<>());
+    Map<ClientEndpoint, HeartbeatPeriod> others = members.getOrDefault(id, new HashMap<>());
     others.remove(member);
     if (others.isEmpty()) {
       members.remove(id);
@@ -67,7 +80,7 @@ final class SharedClientIds {
     return shared.values().stream().mapToLong(TreeSet::size).sum();
   }
 
-  private void report(String group, ClientEndpoint member, ClientEndpoint newest) {
+  private void report(String group, ClientEndpoint member, ClientEndpoint other) {
     if (shared.computeIfAbsent(group, _ -> new TreeSet<>()).add(member.clientId())) {
       LOG.warn(
           "two clients of group {} have the id {}, one at {} and one at {}: the group"
@@ -76,7 +89,7 @@ final class SharedClientIds {
           group,
           member.clientId(),
           member.connection().remoteAddress(),
-          newest.connection().remoteAddress());
+          other.connection().remoteAddress());
     }
   }
 }
