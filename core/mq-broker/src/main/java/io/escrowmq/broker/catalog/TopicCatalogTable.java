@@ -133,8 +133,9 @@ final class TopicCatalogTable implements CatalogTable<TopicConfig> {
         throw e;
       }
       LOG.warn(
-          "this broker skips a change or deletion of topic {} and keeps its messages, even if the"
-              + " topic was created again: {}",
+          "this broker skips a change or deletion of topic {} and keeps its messages: {} If the"
+              + " topic was created again, do not repeat the deletion, which would drop its new"
+              + " messages too",
           name,
           e.describe());
     }

@@ -122,7 +122,7 @@ public final class ClusterTopicChanges {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,
           "the deletion did not count " + loss.unread() + " unread messages of this broker",
-          "Unless the topic was created again, stop its producers and repeat the deletion.");
+          "Stop the topic's producers, and repeat the deletion.");
     }
   }
 
