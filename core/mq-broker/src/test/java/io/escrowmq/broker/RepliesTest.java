@@ -50,6 +50,26 @@ final class RepliesTest {
   }
 
   @Test
+  void aReplyReachesAReconnectedClientAfterALateHeartbeatOnItsClosedConnection() {
+    FakeConnection closed = new FakeConnection("closed");
+    closed.close();
+    fixture.broker.groups().heartbeat(asker, BrokerFixture.producer("client@1", "askers"));
+    fixture.broker.groups().heartbeat(closed, BrokerFixture.producer("client@1", "askers"));
+    reply("client@1");
+    assertThat(asker.pushes(Reply.class)).hasSize(1);
+  }
+
+  @Test
+  void aReplyReachesAClientOnItsRemainingConnection() {
+    FakeConnection abandoned = new FakeConnection("abandoned");
+    fixture.broker.groups().heartbeat(asker, BrokerFixture.producer("client@1", "askers"));
+    fixture.broker.groups().heartbeat(abandoned, BrokerFixture.producer("client@1", "askers"));
+    fixture.broker.groups().connectionClosed(abandoned);
+    reply("client@1");
+    assertThat(asker.pushes(Reply.class)).hasSize(1);
+  }
+
+  @Test
   void refusesAnswersToNobody() {
     assertThat(
             BrokerFixture.codeOf(

@@ -43,16 +43,26 @@ public final class ClientRegistry {
           "Give this client a unique id (setInstanceName), or stop the other client.");
     }
     lastSeenNanos.put(client, time.nanos());
-    byId.put(client.clientId(), client.connection());
+    if (client.connection().isOpen()) {
+      byId.put(client.clientId(), client.connection());
+    }
   }
 
   private static Optional<String> userOf(ClientConnection connection) {
     return connection.caller().flatMap(Caller::user).map(Principal::name);
   }
 
+  /** Forgets a connection. A client with other open connections stays known by the latest one. */
   public synchronized void remove(ClientConnection connection) {
     lastSeenNanos.keySet().removeIf(client -> client.connection().equals(connection));
     byId.values().removeIf(it -> it.equals(connection));
+    lastSeenNanos.entrySet().stream()
+        .filter(it -> !byId.containsKey(it.getKey().clientId()))
+        .sorted(Map.Entry.<ClientEndpoint, Long>comparingByValue().reversed())
+        .map(Map.Entry::getKey)
+        .filter(client -> client.connection().isOpen())
+        .toList()
+        .forEach(client -> byId.putIfAbsent(client.clientId(), client.connection()));
   }
 
   /** Returns the client's most recent connection. */
