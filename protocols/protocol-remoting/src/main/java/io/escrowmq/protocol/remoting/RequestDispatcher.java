@@ -25,6 +25,7 @@ final class RequestDispatcher {
   private final Routes routes;
   private final TimeSource time;
   private final int maxSubscriptions;
+  private final LockRequestSequencer lockSequencer;
   private final SendRequestHandler sends;
   private final PullRequestHandler pulls;
   private final PopRequestHandler pops;
@@ -34,11 +35,17 @@ final class RequestDispatcher {
   private final TopicRouteHandler topics;
   private final AdminRequestDispatcher admin;
 
-  RequestDispatcher(BrokerServices services, Routes routes, TimeSource time, int maxSubscriptions) {
+  RequestDispatcher(
+      BrokerServices services,
+      Routes routes,
+      TimeSource time,
+      int maxSubscriptions,
+      LockRequestSequencer lockSequencer) {
     this.services = services;
     this.routes = routes;
     this.time = time;
     this.maxSubscriptions = maxSubscriptions;
+    this.lockSequencer = lockSequencer;
     this.sends = new SendRequestHandler(services);
     this.pulls = new PullRequestHandler(services);
     this.clients = new ClientStateHandler(services, maxSubscriptions);
@@ -51,7 +58,8 @@ final class RequestDispatcher {
 
   /** Returns a dispatcher that is restricted to the permissions of one caller. Cheap to create. */
   RequestDispatcher as(Caller caller) {
-    return new RequestDispatcher(services.as(caller), routes.as(caller), time, maxSubscriptions);
+    return new RequestDispatcher(
+        services.as(caller), routes.as(caller), time, maxSubscriptions, lockSequencer);
   }
 
   CompletionStage<RemotingResponse> handle(RemotingRequest request, RemotingConnection from) {
@@ -85,8 +93,10 @@ final class RequestDispatcher {
           from.runConcurrently(() -> clients.consumerList(list, from));
       case RemotingRequest.CheckSubscription it ->
           from.runConcurrently(() -> clients.checkSubscription(it));
-      case RemotingRequest.LockQueues lock -> from.runOrdered(() -> clients.lock(lock.locks()));
-      case RemotingRequest.UnlockQueues lock -> from.runOrdered(() -> clients.unlock(lock.locks()));
+      case RemotingRequest.LockQueues lock ->
+          lockSequencer.lock(lock.locks(), from, () -> clients.lock(lock.locks()));
+      case RemotingRequest.UnlockQueues lock ->
+          lockSequencer.unlock(lock.locks(), from, () -> clients.unlock(lock.locks()));
       case RemotingRequest.Admin(RequestFields fields) -> {
         Optional<String> user = from.user();
         Author author = from.author();
