@@ -32,6 +32,14 @@ final class EnqueueCampaign {
   private static final int APPLICATIONS = 4;
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(90);
 
+  /**
+   * The servers must catch up after each series of faults. A single server is unavailable during
+   * most of a series, so its backlog would otherwise grow with the length of the campaign.
+   */
+  private static final int FAULTS_PER_SERIES = 10;
+
+  private static final int CAUGHT_UP_ROWS = 1000;
+
   private final Path directory;
   private final Layout layout;
   private final int kills;
@@ -77,6 +85,9 @@ final class EnqueueCampaign {
         for (int kill = 0; kill < kills; kill++) {
           LockSupport.parkNanos(Duration.ofMillis(300 + random.nextInt(1200)).toNanos());
           mishap(servers.get(random.nextInt(servers.size())), database);
+          if ((kill + 1) % FAULTS_PER_SERIES == 0) {
+            awaitBacklogAtMost(bank, CAUGHT_UP_ROWS);
+          }
         }
         LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
         over = true;
@@ -179,11 +190,16 @@ final class EnqueueCampaign {
     return number;
   }
 
-  private static List<String> compare(List<ServerProcess> servers, String bank) throws Exception {
-    Awaitility.await("every row to be moved")
+  private static void awaitBacklogAtMost(String bank, int rows) {
+    String excessRow = "select message_keys from escrow_intake limit 1 offset " + rows;
+    Awaitility.await("the intake table to have at most " + rows + " rows")
         .atMost(AWAIT_TIMEOUT)
         .ignoreExceptions()
-        .until(() -> keys(bank, "select message_keys from escrow_intake").isEmpty());
+        .until(() -> keys(bank, excessRow), Set::isEmpty);
+  }
+
+  private static List<String> compare(List<ServerProcess> servers, String bank) throws Exception {
+    awaitBacklogAtMost(bank, 0);
     String nameServers =
         servers.stream().map(ServerProcess::nameServer).collect(Collectors.joining(";"));
     Set<String> committed = keys(bank, "select key from journal");
