@@ -27,8 +27,6 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Sessions, retained messages, wills and QoS 2 state survive kills of the server. QoS 1 loses no
@@ -51,10 +49,14 @@ final class DeviceCampaignIT {
     alone(1, false, "--escrowmq.storage.type=commitlog");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"commitlog", "rocksdb"})
-  void onFiles(String storage) {
-    alone(ROUNDS, true, "--escrowmq.storage.type=" + storage);
+  @Test
+  void onCommitlog() {
+    alone(ROUNDS, true, "--escrowmq.storage.type=commitlog");
+  }
+
+  @Test
+  void onRocksDb() {
+    alone(ROUNDS, true, "--escrowmq.storage.type=rocksdb");
   }
 
   @Test

@@ -11,8 +11,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The light client neither loses nor duplicates a message. {@code -Descrowmq.rounds=10} sets the
@@ -30,10 +28,14 @@ final class LightCampaignIT {
     assertThat(alone(1, "--escrowmq.storage.type=commitlog")).isEmpty();
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"commitlog", "rocksdb"})
-  void onFiles(String storage) throws Exception {
-    assertThat(alone(ROUNDS, "--escrowmq.storage.type=" + storage)).isEmpty();
+  @Test
+  void onCommitlog() throws Exception {
+    assertThat(alone(ROUNDS, "--escrowmq.storage.type=commitlog")).isEmpty();
+  }
+
+  @Test
+  void onRocksDb() throws Exception {
+    assertThat(alone(ROUNDS, "--escrowmq.storage.type=rocksdb")).isEmpty();
   }
 
   @Test
