@@ -19,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -33,8 +32,7 @@ final class ArchiveBacklogIT {
   private static final long KEPT_BYTES = BACKLOG_BYTES / 20;
   private static final int MESSAGES_PER_CALL = 4096;
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  Path directory;
+  @TempDir Path directory;
 
   /** Needs root for the mount. */
   @Test

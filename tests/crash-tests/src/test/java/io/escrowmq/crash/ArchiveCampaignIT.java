@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -44,8 +43,7 @@ final class ArchiveCampaignIT {
   /** Longer than a leader election, and longer than a read waits for the bucket. */
   private static final int MAX_FAULT_MS = 3000;
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  Path directory;
+  @TempDir Path directory;
 
   private final long seed = Long.getLong("escrowmq.seed", ThreadLocalRandom.current().nextLong());
   private final Random random = new Random(seed);

@@ -28,7 +28,6 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -55,8 +54,7 @@ final class ArchivedReadersIT {
           .map(it -> "--escrowmq." + it)
           .toList();
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  Path directory;
+  @TempDir Path directory;
 
   @Test
   void everyConsumerWaitsForTheBucketAndSkipsNothing() throws Exception {

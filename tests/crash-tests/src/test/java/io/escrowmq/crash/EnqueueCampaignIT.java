@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -19,8 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class EnqueueCampaignIT {
 
   /** Contains the logs, which explain a failure. */
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  Path directory;
+  @TempDir Path directory;
 
   /**
    * The seed selects one layout. Only the campaign runs two servers on one store, because the other

@@ -101,7 +101,11 @@ final class ReplicatedServers implements AutoCloseable {
   void awaitWell() {
     Awaitility.await("all members to be well")
         .atMost(AWAIT_TIMEOUT)
-        .until(() -> isWell(status(0)) && isWell(status(1)) && isWell(status(2)));
+        .untilAsserted(() -> {
+          for (int member = 0; member < MEMBERS; member++) {
+            assertThat(status(member)).matches(ReplicatedServers::isWell, "well");
+          }
+        });
   }
 
   void awaitEachAtItsMember() {

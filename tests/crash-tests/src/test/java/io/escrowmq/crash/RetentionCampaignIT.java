@@ -19,7 +19,6 @@ import java.util.regex.Pattern;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -41,8 +40,7 @@ final class RetentionCampaignIT {
   private static final int KILLS_PER_MEASUREMENT = 20;
   private static final double MAX_RATIO = 1.5;
 
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  Path directory;
+  @TempDir Path directory;
 
   private final long seed = Long.getLong("escrowmq.seed", ThreadLocalRandom.current().nextLong());
   private final Random random = new Random(seed);

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -20,8 +19,7 @@ final class StreamsCampaignIT {
   private static final int ROUNDS = Integer.getInteger("escrowmq.rounds", 50);
 
   /** Contains the logs, which explain a failure. */
-  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
-  Path directory;
+  @TempDir Path directory;
 
   @Test
   void onTheCommitlog() throws Exception {
