@@ -5,6 +5,7 @@ import io.escrowmq.storage.commitlog.log.DiskPressure;
 import io.escrowmq.storage.commitlog.log.LogSegment;
 import io.escrowmq.storage.commitlog.log.LogSegments;
 import io.escrowmq.storage.commitlog.views.LogViews;
+import io.escrowmq.storage.commitlog.views.MovedBodyRepair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,6 +88,7 @@ record RecoveredViews(LogViews logViews, MutationRules rules, LogRecovery.Recove
     boolean done = false;
     try {
       views.store().setUsableBytes(recoveryInputs.pressure().use().usableBytes());
+      MovedBodyRepair.run(views.store());
       MutationRules rules = new MutationRules(views);
       LogRecovery recovery =
           new LogRecovery(

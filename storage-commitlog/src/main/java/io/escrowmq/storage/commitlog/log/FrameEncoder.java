@@ -23,6 +23,10 @@ import java.util.List;
  * @param frameAt the start of the frame in the view
  */
 public record FrameEncoder(ByteBuffer target, int frameAt) {
+
+  /** The offset of the message in a record that moves a body. */
+  public static final int MOVED_BODY_OFFSET = RecordType.MOVE_HELD.fixedBytes();
+
   /** The size of a frame with an expiry record. */
   public static final int EXPIRED_FRAME_BYTES =
       FrameLayout.aligned(FrameLayout.recordsAt(1) + RecordType.EXPIRED.fixedBytes());
@@ -49,7 +53,7 @@ public record FrameEncoder(ByteBuffer target, int frameAt) {
     int length = RecordType.MOVE_HELD.fixedBytes() + body.size();
     frame(moveFrameBytes(body), 1);
     int at = frameAt + recordAt;
-    LogOp.Body where = new LogOp.Body(RecordType.MOVE_HELD.fixedBytes(), body.size());
+    LogOp.Body where = new LogOp.Body(MOVED_BODY_OFFSET, body.size());
     int fields = at + FrameLayout.RECORD_FIELDS;
     LogOp op;
     if (move instanceof LogOp.MoveHeld held) {

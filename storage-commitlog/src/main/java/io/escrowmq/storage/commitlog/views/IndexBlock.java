@@ -72,6 +72,13 @@ final class IndexBlock {
     return new IndexBlock(block * ENTRIES, words, spanOf);
   }
 
+  /** Returns whether an encoded block covers all its offsets. */
+  static boolean isFull(byte[] value) {
+    return value.length % 2 == 0
+        ? value.length == ENTRIES * SPAN_BYTES
+        : ByteBuffer.wrap(value).getShort(value.length - 1 - Short.BYTES) == ENTRIES;
+  }
+
   private static byte[] oneOffsetEach(int spans) {
     byte[] spanOf = new byte[ENTRIES];
     for (int i = 0; i < spans; i++) {

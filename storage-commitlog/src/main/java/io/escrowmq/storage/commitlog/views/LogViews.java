@@ -166,7 +166,7 @@ public final class LogViews implements AutoCloseable {
         holdsView.expire(lastExpired.decisionsBeforeMs());
       }
       case ViewEffect.BodyMoved moved -> {
-        queuesView.stage(moved, viewWriteBatch);
+        queuesView.stage(moved);
         long uid = moved.queue().uid();
         viewWriteBatch.delete(
             ViewFamily.BODIES, ViewKeys.body(moved.fromPosition(), uid, moved.offset()));
@@ -178,6 +178,7 @@ public final class LogViews implements AutoCloseable {
 
   /** Makes all staged effects visible to readers, and returns the queues that have new messages. */
   public Map<QueueId, Long> publish() {
+    queuesView.beforeWrite(viewWriteBatch);
     holdsView.beforeWrite(viewWriteBatch);
     keys.buffered().current().publish();
     rowBytes += viewWriteBatch.sizeBytes();
@@ -230,6 +231,7 @@ public final class LogViews implements AutoCloseable {
     MetadataRows.put(viewWriteBatch, MetadataRows.STORE_ID, checkpoint.storeId());
     MetadataRows.put(viewWriteBatch, MetadataRows.POSITION, checkpoint.position());
     MetadataRows.put(viewWriteBatch, MetadataRows.STORE_TIME, checkpoint.storeTimeMs());
+    MetadataRows.put(viewWriteBatch, MetadataRows.BODIES_CHECKED_POSITION, checkpoint.position());
     AppliedEntry appliedEntry = checkpoint.appliedEntry();
     if (!appliedEntry.equals(AppliedEntry.NONE)) {
       MetadataRows.put(viewWriteBatch, MetadataRows.AGREED_EPOCH, appliedEntry.epoch());

@@ -28,6 +28,9 @@ final class MetadataRows {
   static final String KEY_SUMMARY_DAY = "key-summary-day";
   static final String KEY_SUMMARY_POSITION = "key-summary-position";
 
+  // The bodies before this position need no repair; see MovedBodyRepair.
+  static final String BODIES_CHECKED_POSITION = "bodies-checked-position";
+
   private MetadataRows() {}
 
   static byte[] key(String name) {

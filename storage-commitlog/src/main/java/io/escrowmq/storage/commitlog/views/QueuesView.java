@@ -44,6 +44,7 @@ public final class QueuesView {
   private static final int IDLE_SHARE_DIVISOR = 4;
 
   private final ViewStore store;
+  private final IndexBlockStore blocks;
   private final ConcurrentHashMap<QueueId, QueueState> byName = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Long, QueueState> byUid = new ConcurrentHashMap<>();
   private final StampedLock publication = new StampedLock();
@@ -72,6 +73,7 @@ public final class QueuesView {
    */
   QueuesView(ViewStore store, long maxBytes) {
     this.store = store;
+    this.blocks = new IndexBlockStore(store);
     this.maxBytes = maxBytes;
   }
 
@@ -212,14 +214,12 @@ public final class QueuesView {
       stageSpan(
           queue,
           end,
-          new IndexEntry(visible.body(), position, visible.storeTimeMs(), visible.batchEntries()),
-          viewWriteBatch);
+          new IndexEntry(visible.body(), position, visible.storeTimeMs(), visible.batchEntries()));
     }
   }
 
   /** Adds a record's offsets to the tail block, up to the end of the record or of the block. */
-  private void stageSpan(
-      QueueState queue, long recordEnd, IndexEntry first, ViewWriteBatch viewWriteBatch) {
+  private void stageSpan(QueueState queue, long recordEnd, IndexEntry first) {
     long offset = queue.stagedMax();
     IndexBlock before = tailOf(queue);
     IndexBlock block = before.roomFor(offset);
@@ -228,8 +228,7 @@ public final class QueuesView {
     block.add(offset, end, first);
     queue.stageMax(end);
     if (end == blockEnd) {
-      viewWriteBatch.put(
-          ViewFamily.BLOCKS, blockKey(queue, offset), block.encode(IndexBlock.ENTRIES));
+      blocks.stage(queue.uid(), block);
       block = IndexBlock.empty(end);
     }
     bytes += block.sizeBytes() - before.sizeBytes();
@@ -243,7 +242,7 @@ public final class QueuesView {
     queue.stageBegin(begun.firstOffset());
   }
 
-  void stage(ViewEffect.BodyMoved moved, ViewWriteBatch viewWriteBatch) {
+  void stage(ViewEffect.BodyMoved moved) {
     // Look the queue up again, because its cached state may have been evicted since the move was
     // decided.
     QueueState queue = findForUpdate(moved.queue().id()).orElse(moved.queue());
@@ -253,12 +252,9 @@ public final class QueuesView {
       queue.stageTail(tail.moved(moved.offset(), moved.body()));
       return;
     }
-    long number = moved.offset() / IndexBlock.ENTRIES;
-    byte[] key = ViewKeys.block(queue.uid(), number);
-    byte[] value = store.get(ViewFamily.BLOCKS, key);
-    if (value != null) {
-      IndexBlock block = IndexBlock.decode(number, value).moved(moved.offset(), moved.body());
-      viewWriteBatch.put(ViewFamily.BLOCKS, key, block.encode(IndexBlock.ENTRIES));
+    IndexBlock block = blocks.fullForUpdate(queue.uid(), moved.offset());
+    if (block != null) {
+      blocks.stage(queue.uid(), block.moved(moved.offset(), moved.body()));
     }
   }
 
@@ -269,6 +265,11 @@ public final class QueuesView {
           touch(queue);
           queue.stageMin(newMin);
         });
+  }
+
+  /** Adds the staged index blocks to the batch that is written before {@link #publish()}. */
+  void beforeWrite(ViewWriteBatch viewWriteBatch) {
+    blocks.drainTo(viewWriteBatch);
   }
 
   /** Publishes the staged changes to readers, and returns the changed queues. */
@@ -327,7 +328,7 @@ public final class QueuesView {
       if (tail != null && queue.stagedMax() > tail.start()) {
         viewWriteBatch.put(
             ViewFamily.BLOCKS,
-            blockKey(queue, tail.start()),
+            IndexBlockStore.key(queue.uid(), tail.start()),
             tail.encode((int) (queue.stagedMax() - tail.start())));
       }
       queue.makeClean();
@@ -441,12 +442,8 @@ public final class QueuesView {
       return staged;
     }
     long start = IndexBlock.startOf(queue.stagedMax());
-    byte[] value =
-        start == queue.stagedMax() ? null : store.get(ViewFamily.BLOCKS, blockKey(queue, start));
-    IndexBlock loaded =
-        value == null
-            ? IndexBlock.empty(queue.stagedMax())
-            : IndexBlock.decode(start / IndexBlock.ENTRIES, value);
+    IndexBlock stored = start == queue.stagedMax() ? null : blocks.stored(queue.uid(), start);
+    IndexBlock loaded = stored == null ? IndexBlock.empty(queue.stagedMax()) : stored;
     bytes += loaded.sizeBytes();
     queue.stageTail(loaded);
     return loaded;
@@ -454,11 +451,7 @@ public final class QueuesView {
 
   private @Nullable IndexBlock block(QueueState queue, long offset) {
     IndexBlock tail = queue.tailWith(offset);
-    if (tail != null) {
-      return tail;
-    }
-    byte[] value = store.get(ViewFamily.BLOCKS, blockKey(queue, offset));
-    return value == null ? null : IndexBlock.decode(offset / IndexBlock.ENTRIES, value);
+    return tail != null ? tail : blocks.stored(queue.uid(), offset);
   }
 
   private @Nullable QueueState stored(QueueId id) {
@@ -478,9 +471,5 @@ public final class QueuesView {
         .putLong(queue.stagedMin())
         .putLong(queue.stagedMax())
         .array();
-  }
-
-  private static byte[] blockKey(QueueState queue, long offset) {
-    return ViewKeys.block(queue.uid(), offset / IndexBlock.ENTRIES);
   }
 }

@@ -37,5 +37,8 @@ final class IndexBlockTest {
     assertThat(read.get(128)).isEqualTo(SINGLE_ENTRY);
     assertThat(read.get(255)).isEqualTo(new IndexEntry(BATCH, 0x3000 + 126, 100, 256));
     assertThat(read.get(255).offsetsLeft()).isEqualTo(130);
+    assertThat(IndexBlock.isFull(stored)).isTrue();
+    assertThat(IndexBlock.isFull(block.encode(IndexBlock.ENTRIES - 1))).isFalse();
+    assertThat(IndexBlock.isFull(block.encode(1))).isFalse();
   }
 }

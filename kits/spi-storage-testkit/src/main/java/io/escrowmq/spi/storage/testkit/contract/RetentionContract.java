@@ -23,11 +23,13 @@ import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Verifies that retention deletes old visible messages and nothing else. */
@@ -125,6 +127,26 @@ public abstract class RetentionContract extends StorageContract {
     appendSized(PAYMENTS, 1, BODY_BYTES);
     storage().maintenance().retain();
     assertThat(readAll(PAYMENTS)).last().extracting(Message::queueOffset).isEqualTo(1L);
+  }
+
+  @Test
+  void manyReleasedMessagesOutliveTheTimeOfTheirHolds() {
+    openWith(MAX_AGE, Long.MAX_VALUE);
+    List<String> texts = IntStream.range(0, 300).mapToObj(i -> "held " + i).toList();
+    apply(
+        IntStream.range(0, texts.size())
+            .mapToObj(i -> holdOf(id(i + 1), PAYMENTS, texts.get(i)))
+            .toArray(Mutation[]::new));
+    appendSized(ORDERS, countBeyondSlack(), BODY_BYTES);
+    time().advance(MAX_AGE.multipliedBy(3));
+    apply(
+        IntStream.range(0, texts.size())
+            .mapToObj(i -> new Mutation.Release(id(i + 1)))
+            .toArray(Mutation[]::new));
+    storage().maintenance().retain();
+    assertThat(texts(PAYMENTS)).isEqualTo(texts);
+    fixture().restart();
+    assertThat(texts(PAYMENTS)).isEqualTo(texts);
   }
 
   @Test
