@@ -200,7 +200,6 @@ final class CommitLogRuntime implements AutoCloseable {
     RetentionClock clock =
         new RetentionClock(
             context.time(), files.end().storeTimeMs(), views.tables(), batchSubmitter::write);
-    return new SegmentRetention(
-        files, thread.committer(), batchSubmitter, clock, logCleaner, settings);
+    return new SegmentRetention(files, thread, batchSubmitter, clock, logCleaner, settings);
   }
 }

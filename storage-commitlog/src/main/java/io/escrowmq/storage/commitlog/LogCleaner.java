@@ -15,8 +15,8 @@ interface LogCleaner {
 
   /**
    * Deletes the segments before the log position {@code boundary}, whose data must no longer be
-   * needed, and returns their number. {@code firstTimeMs} is the store time of the first remaining
-   * frame.
+   * needed, and returns their number. {@code firstTimeMs} is the oldest store time of the remaining
+   * data.
    */
   int deleteLogBefore(long boundary, long firstTimeMs) throws IOException;
 

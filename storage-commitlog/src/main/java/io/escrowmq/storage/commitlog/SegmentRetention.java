@@ -43,7 +43,7 @@ final class SegmentRetention {
 
   private final RecoveredLog files;
   private final ViewExpiry expiry;
-  private final BatchCommitter committer;
+  private final EngineThread thread;
   private final BatchSubmitter batchSubmitter;
   private final RetentionClock clock;
   private final ToldReaders readers = new ToldReaders();
@@ -54,14 +54,14 @@ final class SegmentRetention {
 
   SegmentRetention(
       RecoveredLog files,
-      BatchCommitter committer,
+      EngineThread thread,
       BatchSubmitter batchSubmitter,
       RetentionClock clock,
       LogCleaner logCleaner,
       StorageSettings settings) {
     this.files = files;
     this.expiry = files.views().expiry();
-    this.committer = committer;
+    this.thread = thread;
     this.batchSubmitter = batchSubmitter;
     this.clock = clock;
     this.logCleaner = logCleaner;
@@ -82,7 +82,7 @@ final class SegmentRetention {
 
   /** Returns the size of the written part of the log, to which the size limit applies. */
   long logBytes() {
-    return Math.max(committer.applied() - files.segments().firstPosition(), 0);
+    return Math.max(thread.committer().applied() - files.segments().firstPosition(), 0);
   }
 
   synchronized void run(RecordReader records) throws IOException {
@@ -111,7 +111,10 @@ final class SegmentRetention {
       copied += moved;
       moved = moveBodies(records, boundary);
     }
-    long firstTimeMs = firstTime(files.segments().at(boundary)).orElse(0L);
+    long firstTimeMs =
+        Math.min(
+            firstTime(files.segments().at(boundary)).orElse(0L),
+            expiry.oldestStoreTimeFrom(boundary));
     Map<QueueId, QueueBounds> expired = expiry.before(boundary);
     int deleted = logCleaner.deleteLogBefore(boundary, firstTimeMs);
     readers.forgotten(expired);
@@ -150,7 +153,7 @@ final class SegmentRetention {
    */
   private List<LogSegment> deletableSegments() throws IOException {
     List<LogSegment> candidates = new ArrayList<>(files.segments().all());
-    long applied = committer.applied();
+    long applied = thread.committer().applied();
     long size = Math.max(applied - candidates.getFirst().base(), 0);
     boolean diskPressure =
         files.pressure().level() != DiskPressure.Level.NORMAL
@@ -236,6 +239,9 @@ final class SegmentRetention {
         (id, body) -> {
           moved[0] += move(records, moveHeld(id, body), body, pending);
         });
+    // A release removes the hold before it publishes the queue. Wait for the end of that
+    // publication, or both scans could miss the message.
+    boolean _ = thread.call(() -> true);
     expiry.releasedBefore(
         boundary,
         (uid, offset, body) -> {

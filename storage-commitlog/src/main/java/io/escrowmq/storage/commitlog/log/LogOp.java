@@ -77,7 +77,7 @@ public sealed interface LogOp {
    * Written by the leader's retention in replicated logs, so that all members expire the same data.
    *
    * @param boundary the log position before which no data is needed
-   * @param firstTimeMs the store time of the first remaining frame
+   * @param firstTimeMs the oldest store time of the remaining data
    * @param decisionsBeforeMs decisions made before this time may be deleted
    */
   record Expired(int recordAt, long boundary, long firstTimeMs, long decisionsBeforeMs)

@@ -64,6 +64,10 @@ public final class ReplicaLog implements AutoCloseable {
       preallocator.deleteFrom(0);
       segments.adopt(storeId);
     }
+    if (base + capacity <= segments.firstPosition()) {
+      // After a restart, retention can delete a segment before its entry is applied again.
+      return base + SegmentHeader.BYTES;
+    }
     Optional<LogSegment> existing = segments.at(base).filter(found -> found.base() == base);
     if (existing.isPresent() && existing.get().end() - base == capacity) {
       return existing.get().firstFrame();

@@ -39,6 +39,11 @@ final class HoldBuffer {
     return published.get(id);
   }
 
+  /** Visits all holds in one pass, which also finds a hold whose kind changes meanwhile. */
+  void forEach(BiConsumer<HoldId, HoldRow> visitor) {
+    published.forEach(visitor);
+  }
+
   /** Visits the holds of a kind, in no particular order. */
   void forEach(HoldKind kind, BiConsumer<HoldId, HoldRow> visitor) {
     published.forEach((id, row) -> {

@@ -219,14 +219,10 @@ public final class HoldsView {
 
   void forEach(BiConsumer<HoldId, HoldRow> visitor) {
     Set<HoldId> visited = new HashSet<>();
-    for (HoldKind kind : KINDS) {
-      buffered.forEach(
-          kind,
-          (id, row) -> {
-            visited.add(id);
-            visitor.accept(id, row);
-          });
-    }
+    buffered.forEach((id, row) -> {
+      visited.add(id);
+      visitor.accept(id, row);
+    });
     store.scan(
         ViewFamily.HOLDS,
         new byte[0],

@@ -91,6 +91,24 @@ public final class ViewExpiry {
     return before;
   }
 
+  /**
+   * Returns the oldest store time of the messages at or after the position, or {@code
+   * Long.MAX_VALUE} if there is none. A restored message can be older than its frame.
+   */
+  public long oldestStoreTimeFrom(long position) {
+    return views.queuesView().names().stream()
+        .flatMap(name -> views.queuesView().find(name).stream())
+        .flatMap(queue -> firstEntryFrom(queue, position).stream())
+        .mapToLong(IndexEntry::storeTimeMs)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  private Optional<IndexEntry> firstEntryFrom(QueueState queue, long position) {
+    long first = views.queuesView().firstAtOrAfter(queue, position);
+    return first < queue.bounds().max() ? views.queuesView().entry(queue, first) : Optional.empty();
+  }
+
   /** Raises the minimum offsets of the queues. Publishes immediately. */
   public void raiseMinimums(List<Map.Entry<QueueId, Long>> minimums) {
     minimums.forEach(queue -> views.queuesView().stageMin(queue.getKey(), queue.getValue()));
@@ -101,7 +119,7 @@ public final class ViewExpiry {
    * Drops the rows of released bodies that lie before the log position, and the days of the key
    * index that end before {@code firstTimeMs}. Publishes immediately.
    *
-   * @param firstTimeMs the store time of the first remaining frame
+   * @param firstTimeMs the oldest store time of the remaining data
    */
   public void dropRowsBefore(long position, long firstTimeMs) {
     views.stageDropBefore(position, firstTimeMs);
@@ -143,7 +161,7 @@ public final class ViewExpiry {
     return views
         .queuesView()
         .find(uid)
-        .filter(queue -> offset >= queue.bounds().min())
+        .filter(queue -> offset >= queue.bounds().min() && offset < queue.bounds().max())
         .flatMap(queue -> views.queuesView().entry(queue, offset))
         .filter(entry -> entry.position() >= position)
         .map(IndexEntry::body)

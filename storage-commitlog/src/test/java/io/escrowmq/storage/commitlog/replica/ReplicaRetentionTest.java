@@ -126,16 +126,46 @@ class ReplicaRetentionTest {
     }
   }
 
+  @Test
+  void aRestartedFollowerSkipsTheEntriesOfSegmentsThatItHasDeleted() throws IOException {
+    try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
+      group.member(1).connect(false);
+      for (int i = 0; i < 6; i++) {
+        RandomWorkload.write(
+            group.storage(), RandomWorkload.append(RandomWorkload.ORDERS, 100_000));
+      }
+      group.time().advance(Duration.ofHours(2));
+      retain(group, 0);
+      // The follower applies all entries within one checkpoint interval.
+      group.restart(1);
+      try (ReplicaStore crashed = openAfterCrash(group, 1, "follower")) {
+        long applied = crashed.lastCheckpoint().entry().index();
+        assertThat(applied).isZero();
+        crashed.storage().maintenance().retain();
+        assertThat(crashed.first()).isPositive();
+        new RandomWorkload(1).write(group.storage(), 20);
+        for (InMemoryRaftLog.Entry entry : group.entries().after(applied)) {
+          var _ = crashed.apply(entry.id(), entry.piece());
+        }
+        ReplicaGroupFixture.compare(group.leader().store(), crashed);
+      }
+    }
+  }
+
   private ReplicaCheckpoint checkpointAfterCrash(ReplicaGroupFixture group, String name)
       throws IOException {
-    Path copy = directory.resolve(name);
-    var _ = group.leader().store().snapshots().write(copy);
-    try (ReplicaStore crashed =
-        ReplicaStore.open(
-            StorageSettings.defaults(copy).withOptions(new CommitLogEngine().options(copy)),
-            group.context())) {
+    try (ReplicaStore crashed = openAfterCrash(group, 0, name)) {
       return crashed.lastCheckpoint();
     }
+  }
+
+  private ReplicaStore openAfterCrash(ReplicaGroupFixture group, int member, String name)
+      throws IOException {
+    Path copy = directory.resolve(name);
+    var _ = group.member(member).store().snapshots().write(copy);
+    return ReplicaStore.open(
+        StorageSettings.defaults(copy).withOptions(new CommitLogEngine().options(copy)),
+        group.context());
   }
 
   private static void fill(ReplicaGroupFixture group) {
