@@ -79,6 +79,11 @@ final class IndexBlock {
         : ByteBuffer.wrap(value).getShort(value.length - 1 - Short.BYTES) == ENTRIES;
   }
 
+  /** Returns whether an encoded block maps all its offsets to one single message. */
+  static boolean isCollapsed(byte[] value) {
+    return value.length == SPAN_BYTES + Short.BYTES + 1 && !decode(0, value).get(0).isBatched();
+  }
+
   private static byte[] oneOffsetEach(int spans) {
     byte[] spanOf = new byte[ENTRIES];
     for (int i = 0; i < spans; i++) {

@@ -1,6 +1,7 @@
 package io.escrowmq.storage.commitlog.views;
 
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.StorageException;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The index blocks in the database, and the full blocks that are staged for it. A block can change
  * several times before one publication, so each change must start from the staged version. Only
- * {@link #stored} is thread-safe.
+ * {@link #stored} and {@link #verified} are thread-safe.
  */
 final class IndexBlockStore {
 
@@ -26,6 +27,21 @@ final class IndexBlockStore {
   /** Returns the database's version of the offset's block, or null. */
   @Nullable IndexBlock stored(long queueUid, long offset) {
     byte[] value = store.get(ViewFamily.BLOCKS, key(queueUid, offset));
+    return value == null ? null : IndexBlock.decode(offset / IndexBlock.ENTRIES, value);
+  }
+
+  /**
+   * Like {@link #stored}, for reading messages. A move by a release up to ab151b06 could replace a
+   * block with its first span, and all offsets would then return the same message.
+   */
+  @Nullable IndexBlock verified(QueueState queue, long offset) {
+    byte[] value = store.get(ViewFamily.BLOCKS, key(queue.uid(), offset));
+    if (value != null && IndexBlock.isCollapsed(value)) {
+      long start = IndexBlock.startOf(offset);
+      throw new StorageException.Corrupt(
+          "an earlier release has overwritten the index of %s for offsets %s to %s"
+              .formatted(queue.id(), start, start + IndexBlock.ENTRIES - 1));
+    }
     return value == null ? null : IndexBlock.decode(offset / IndexBlock.ENTRIES, value);
   }
 

@@ -148,7 +148,8 @@ public final class QueuesView {
    * within that range.
    */
   public List<IndexEntry> entries(QueueState queue, long from, long to) {
-    IndexBlock block = block(queue, from);
+    IndexBlock tail = queue.tailWith(from);
+    IndexBlock block = tail != null ? tail : blocks.verified(queue, from);
     List<IndexEntry> entries = new ArrayList<>();
     if (block != null) {
       long end = Math.min(to, block.start() + IndexBlock.ENTRIES);

@@ -24,6 +24,13 @@ final class IndexBlockTest {
   }
 
   @Test
+  void oneBatchMayFillABlock() {
+    IndexBlock block = IndexBlock.empty(128);
+    block.add(128, 256, new IndexEntry(BATCH, 0x3000, 100, 256));
+    assertThat(IndexBlock.isCollapsed(block.encode(IndexBlock.ENTRIES))).isFalse();
+  }
+
+  @Test
   void aBatchContinuesABlockOfSingleMessages() {
     IndexBlock block = IndexBlock.decode(1, HexFormat.of().parseHex(SINGLE)).roomFor(129);
     block.add(129, 256, new IndexEntry(BATCH, 0x3000, 100, 256));

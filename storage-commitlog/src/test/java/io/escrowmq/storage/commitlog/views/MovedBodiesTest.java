@@ -2,6 +2,7 @@ package io.escrowmq.storage.commitlog.views;
 
 import static io.escrowmq.storage.commitlog.views.IndexBlock.ENTRIES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
@@ -67,6 +68,25 @@ class MovedBodiesTest {
         MovedBodyRepair.run(views.store());
         assertThat(indexed(views)).isEqualTo(expected);
       }
+    }
+  }
+
+  @Test
+  void aBlockThatAnEarlierReleaseReplacedWithItsFirstSpanIsRefused() {
+    try (LogViews views = open()) {
+      append(views, 1);
+      checkpoint(views);
+      byte[] key = IndexBlockStore.key(queue(views).uid(), 0);
+      IndexBlock outdated = IndexBlock.decode(0, views.store().get(ViewFamily.BLOCKS, key));
+      append(views, ENTRIES);
+      checkpoint(views);
+      ViewWriteBatch batch = views.store().newWriteBatch();
+      batch.put(ViewFamily.BLOCKS, key, outdated.moved(3, copy(3)).encode(ENTRIES));
+      batch.write();
+
+      assertThatThrownBy(() -> indexed(views))
+          .hasMessageContaining("payments-0 for offsets 0 to 127");
+      assertThat(views.queuesView().entries(queue(views), ENTRIES, ENTRIES + 1)).hasSize(1);
     }
   }
 
