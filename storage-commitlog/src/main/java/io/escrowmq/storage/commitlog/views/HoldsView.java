@@ -47,6 +47,9 @@ public final class HoldsView {
   private final DecidedIdFilter decidedIdFilter;
   private volatile long expiredBeforeMs;
 
+  /** Odd while a write that changes the kind, and so the key, of a stored hold is pending. */
+  private final AtomicLong keyVersion = new AtomicLong();
+
   private final Map<HoldKind, StoredHoldCount> storedHoldCount = new EnumMap<>(HoldKind.class);
   private final Map<HoldKind, DueIndexHead> dueHeads = new EnumMap<>(HoldKind.class);
 
@@ -87,6 +90,18 @@ public final class HoldsView {
     if (row != null) {
       return Optional.of(row);
     }
+    while (true) {
+      long version = keyVersion.get();
+      // A pending write can hide the hold from only one of two searches.
+      Optional<HoldRow> stored =
+          version % 2 == 0 ? findStored(id) : findStored(id).or(() -> findStored(id));
+      if (stored.isPresent() || version == keyVersion.get()) {
+        return stored;
+      }
+    }
+  }
+
+  private Optional<HoldRow> findStored(HoldId id) {
     for (HoldKind kind : KINDS) {
       byte[] value =
           stored(kind).rows.get() == 0
@@ -305,6 +320,9 @@ public final class HoldsView {
     if (buffered.contains(changed.id())) {
       buffered.replace(changed.id(), changed.after());
     } else {
+      if (changed.before().entry().kind() != changed.after().entry().kind()) {
+        keyVersion.updateAndGet(version -> version | 1);
+      }
       delete(changed.id(), changed.before(), viewWriteBatch);
       put(changed.id(), changed.after(), viewWriteBatch);
     }
@@ -330,6 +348,7 @@ public final class HoldsView {
   void afterWrite() {
     dueHeads.values().forEach(DueIndexHead::publish);
     buffered.removeOld();
+    keyVersion.updateAndGet(version -> version + version % 2);
     for (StoredHoldCount kind : storedHoldCount.values()) {
       kind.rows.addAndGet(-kind.pendingDeletions);
       kind.pendingDeletions = 0;

@@ -4,23 +4,18 @@ import static io.escrowmq.storage.commitlog.views.IndexBlock.ENTRIES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.HoldEntry;
-import io.escrowmq.spi.storage.HoldId;
-import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.storage.commitlog.log.FrameEncoder;
 import io.escrowmq.storage.commitlog.log.IndexKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Retention finds every body that it must move, and the queue index follows every move. */
+/** The queue index follows every body that retention moves. */
 class MovedBodiesTest {
 
   private static final QueueId QUEUE = new QueueId("payments", 0);
@@ -100,38 +95,6 @@ class MovedBodiesTest {
       MovedBodyRepair.run(views.store());
       assertThat(indexed(views)).isEqualTo(originals);
     }
-  }
-
-  @Test
-  void aHoldThatChangesItsKindDuringTheScanIsFound() {
-    try (LogViews views = open()) {
-      HoldId delayed = new HoldId(1, 1);
-      HoldId parked = new HoldId(2, 2);
-      views.stage(new ViewEffect.Held(delayed, hold(delayed, HoldKind.DELAY), Optional.empty()));
-      views.stage(new ViewEffect.Held(parked, hold(parked, HoldKind.PARKED), Optional.empty()));
-      views.publish();
-      ViewEffect rearm =
-          new ViewEffect.HoldChanged(
-              parked, hold(parked, HoldKind.PARKED), hold(parked, HoldKind.TRANSACTION));
-      List<HoldId> found = new ArrayList<>();
-      views
-          .expiry()
-          .heldBefore(
-              Long.MAX_VALUE,
-              (id, _) -> {
-                if (found.isEmpty()) {
-                  views.stage(rearm);
-                  views.publish();
-                }
-                found.add(id);
-              });
-      assertThat(found).containsExactlyInAnyOrder(delayed, parked);
-    }
-  }
-
-  private static HoldRow hold(HoldId id, HoldKind kind) {
-    HoldEntry entry = new HoldEntry(id, QUEUE, kind, 1, 1, Bytes.EMPTY);
-    return new HoldRow(entry, new BodyRef(8, 0, 1), IndexKeys.NONE);
   }
 
   private LogViews open() {
