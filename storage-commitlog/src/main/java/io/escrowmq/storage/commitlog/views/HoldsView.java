@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -35,13 +33,12 @@ import java.util.function.Predicate;
 public final class HoldsView {
 
   private static final List<HoldKind> KINDS = List.of(HoldKind.values());
-  private static final String COUNT_PREFIX = "holds:";
 
   /** The stored code of a discard decision. */
   static final int DISCARDED = 0;
 
   private final ViewStore store;
-  private final ConcurrentHashMap<HoldGroup, Long> counts = new ConcurrentHashMap<>();
+  private final HoldCountsView counts;
   private final HoldBuffer buffered = new HoldBuffer();
   private final DecisionBuffer decisions = new DecisionBuffer();
   private final DecidedIdFilter decidedIdFilter;
@@ -64,24 +61,8 @@ public final class HoldsView {
     this.decidedIdFilter = DecidedIdFilter.of(store);
     KINDS.forEach(kind -> storedHoldCount.put(kind, new StoredHoldCount()));
     KINDS.forEach(kind -> dueHeads.put(kind, new DueIndexHead(lowestDueKey(kind))));
-    byte[] prefix = MetadataRows.key(COUNT_PREFIX);
-    store.scan(
-        ViewFamily.META,
-        prefix,
-        (key, value) -> {
-          if (!RowKeys.startsWith(key, prefix)) {
-            return false;
-          }
-          String name = MetadataRows.name(key).substring(COUNT_PREFIX.length());
-          int kindEnd = name.indexOf(':');
-          HoldKind kind = HoldKind.ofCode(Integer.parseInt(name.substring(0, kindEnd)));
-          long count = ByteBuffer.wrap(value).getLong();
-          if (count > 0) {
-            counts.put(new HoldGroup(kind, name.substring(kindEnd + 1)), count);
-            stored(kind).rows.addAndGet(count);
-          }
-          return true;
-        });
+    this.counts = new HoldCountsView(store);
+    counts.live().forEach((group, count) -> stored(group.kind()).rows.addAndGet(count));
   }
 
   public Optional<HoldRow> find(HoldId id) {
@@ -296,13 +277,7 @@ public final class HoldsView {
 
   /** Returns the number of live holds by kind and topic. */
   public Map<HoldGroup, Long> counts() {
-    Map<HoldGroup, Long> live = new HashMap<>();
-    counts.forEach((group, count) -> {
-      if (count > 0) {
-        live.put(group, count);
-      }
-    });
-    return live;
+    return counts.live();
   }
 
   void stage(ViewEffect.DecisionRestored decisionRestored, ViewWriteBatch viewWriteBatch) {
@@ -313,7 +288,7 @@ public final class HoldsView {
   void stage(ViewEffect.Held held, ViewWriteBatch viewWriteBatch) {
     deleteDecisions(held.id(), held.replacedDecision(), viewWriteBatch);
     buffered.add(held.id(), held.row());
-    count(held.row(), 1);
+    counts.add(held.row(), 1);
   }
 
   void stage(ViewEffect.HoldChanged changed, ViewWriteBatch viewWriteBatch) {
@@ -326,9 +301,7 @@ public final class HoldsView {
       delete(changed.id(), changed.before(), viewWriteBatch);
       put(changed.id(), changed.after(), viewWriteBatch);
     }
-    // In this order, a concurrent reader of the counts never misses the hold.
-    count(changed.after(), 1);
-    count(changed.before(), -1);
+    counts.move(changed.before(), changed.after());
   }
 
   /**
@@ -361,11 +334,7 @@ public final class HoldsView {
    */
   void checkpoint(ViewWriteBatch viewWriteBatch) {
     buffered.evict(true, (id, row) -> put(id, row, viewWriteBatch));
-    counts.forEach((group, count) -> {
-      String name = COUNT_PREFIX + group.kind().code() + ":" + group.topic();
-      MetadataRows.put(viewWriteBatch, name, count);
-    });
-    counts.values().removeIf(count -> count == 0);
+    counts.checkpoint(viewWriteBatch);
   }
 
   /** Returns the filter of the id ranges in which the database has decisions. */
@@ -453,7 +422,7 @@ public final class HoldsView {
     } else {
       delete(id, row, viewWriteBatch);
     }
-    count(row, -1);
+    counts.add(row, -1);
     storeDecision(id, decision, viewWriteBatch);
   }
 
@@ -489,10 +458,5 @@ public final class HoldsView {
 
   private StoredHoldCount stored(HoldKind kind) {
     return Objects.requireNonNull(storedHoldCount.get(kind));
-  }
-
-  private void count(HoldRow row, long change) {
-    HoldEntry entry = row.entry();
-    counts.merge(new HoldGroup(entry.kind(), entry.queue().topic()), change, Long::sum);
   }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,16 @@ class HoldsViewTest {
 
   @Test
   void aStoredHoldThatChangesItsKindDuringALookupIsFound() {
+    assertHoldsDuringChanges(holds -> holds.find(PARKED).isPresent());
+  }
+
+  @Test
+  void aHoldThatChangesItsKindIsCountedOnce() {
+    assertHoldsDuringChanges(
+        holds -> holds.counts().values().stream().mapToLong(it -> it).sum() == 2);
+  }
+
+  private void assertHoldsDuringChanges(Predicate<HoldsView> correct) {
     try (LogViews views = openWithHolds()) {
       views.checkpoint(new LogViews.Checkpoint(1, 16, 1, LogViews.AppliedEntry.NONE), true);
       CompletableFuture<Void> changes =
@@ -55,7 +66,7 @@ class HoldsViewTest {
           });
       int misses = 0;
       do {
-        misses += views.holdsView().find(PARKED).isEmpty() ? 1 : 0;
+        misses += correct.test(views.holdsView()) ? 0 : 1;
       } while (!changes.isDone());
       changes.join();
       assertThat(misses).isZero();
