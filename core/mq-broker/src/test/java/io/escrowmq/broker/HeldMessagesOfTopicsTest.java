@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.HoldEntry;
@@ -149,6 +150,44 @@ final class HeldMessagesOfTopicsTest {
     fixture.broker.topics().createOrUpdate(smaller);
 
     assertThat(readQueues()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"released", "PARKED", "DELAY"})
+  void aQueueStaysReadableWhileItsHoldChanges(String change) {
+    fixture.send(
+        Requests.to("orders").queue(2).property("TRAN_MSG", "true").property("PGROUP", "p"));
+    fixture.topic("orders", 1);
+    HoldEntry hold =
+        fixture.storage.escrow().scan(HoldKind.TRANSACTION, Optional.empty(), 1).getFirst();
+    Mutation mutation =
+        change.equals("released")
+            ? new Mutation.Release(hold.id())
+            : new Mutation.Reschedule(
+                hold.id(), HoldKind.valueOf(change), Mutation.Hold.NEVER, hold.attributes());
+    fixture.storage.withStaleCaches(
+        hold.queue(), () -> get(fixture.storage.write(WriteBatch.of(mutation))));
+
+    fixture.topic("orders", 1);
+
+    assertThat(readQueues()).isEqualTo(3);
+  }
+
+  @Test
+  void anOrderedGroupWaitsForACommitThatIsBeingPublishedAfterAResize() {
+    Requests keyed = Requests.to("resized").queue(-1).property(PropertyNames.ORDERING_KEY, "a");
+    fixture.topic("resized", 1);
+    String transaction = begin(keyed.body("a1"));
+    fixture.topic("resized", 2);
+    fixture.storage.withStaleCaches(new QueueId("resized", 0), () -> commit(transaction));
+    fixture.pass(Duration.ofSeconds(1));
+    fixture.send(keyed.body("a2"));
+    PopFixture member = new PopFixture(fixture, "g", "resized").ordered("");
+
+    List<PopFixture.Got> first = member.pop(10, 5_000);
+    assertThat(PopFixture.bodies(first)).containsExactly("a1");
+    member.ackAll(first);
+    assertThat(PopFixture.bodies(member.pop(10, 5_000))).containsExactly("a2");
   }
 
   @Test

@@ -1,11 +1,14 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
+import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
@@ -16,6 +19,7 @@ import io.escrowmq.spi.storage.testkit.SparseStorage;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,11 +34,15 @@ public final class SwitchableStorage extends SparseStorage {
   private volatile StorageException failure;
   private volatile RuntimeException logFailure;
   private volatile QueueId unreadable;
+  private volatile CachedState stale;
   private volatile boolean slow;
   private volatile boolean missesDeadline;
   private volatile Runnable meanwhile = () -> {};
   private volatile Optional<Durability> lastDurability = Optional.empty();
   private final List<WriteBatch> batches = new CopyOnWriteArrayList<>();
+
+  private record CachedState(
+      QueueId queue, QueueBounds bounds, Map<Escrow.HoldGroup, Long> holdCounts) {}
 
   public SwitchableStorage(Storage real, Set<Capability> capabilities) {
     super(real);
@@ -58,19 +66,49 @@ public final class SwitchableStorage extends SparseStorage {
     }
     MessageLog log = super.log();
     QueueId broken = unreadable;
-    return broken == null
+    return broken == null && stale == null
         ? log
         : (MessageLog)
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {MessageLog.class},
                 (_, method, arguments) -> {
-                  if (method.getName().equals("read") && broken.equals(arguments[0])) {
+                  if (method.getName().equals("bounds")
+                      && stale instanceof CachedState(var queue, var bounds, _)
+                      && queue.equals(arguments[0])) {
+                    return bounds;
+                  }
+                  if (method.getName().equals("read") && arguments[0].equals(broken)) {
                     throw new BrokerException(
                         ErrorCode.OVERLOADED, "the bucket does not answer", "Wait.");
                   }
                   return method.invoke(log, arguments);
                 });
+  }
+
+  @Override
+  public Escrow escrow() {
+    Escrow escrow = super.escrow();
+    return stale == null
+        ? escrow
+        : (Escrow)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Escrow.class},
+                (_, method, arguments) ->
+                    method.getName().equals("counts") && stale != null
+                        ? stale.holdCounts()
+                        : method.invoke(escrow, arguments));
+  }
+
+  /**
+   * Runs a write that the queue's bounds and the hold counts show only after the next write, as
+   * between a database's commit and the update of the engine's caches.
+   */
+  void withStaleCaches(QueueId queue, Runnable write) {
+    CachedState before = new CachedState(queue, log().bounds(queue), escrow().counts());
+    write.run();
+    stale = before;
   }
 
   /** Makes the reads of one queue fail, as in an outage of the archive; null for none. */
@@ -137,6 +175,11 @@ public final class SwitchableStorage extends SparseStorage {
     lastDurability = batch.durability();
     if (failure != null) {
       return CompletableFuture.failedFuture(failure);
+    }
+    stale = null;
+    if (batch.equals(StoreWrites.BARRIER) && !slow) {
+      // Recorded batches and missed deadlines concern the writes that change something.
+      return super.write(batch);
     }
     batches.add(batch);
     meanwhile.run();

@@ -37,6 +37,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -201,6 +202,7 @@ public final class TopicLayouts implements BrokerFeature {
       return new LayoutState(LayoutRow.settled(layout), LateMessages.NONE, false);
     }
     LateMessages late = lateMessages(topic, it -> old.isOpen(it.queue()) || moves(it, layout));
+    StoreWrites.awaitVisibility(storage);
     List<Long> atSwitch = new ArrayList<>();
     List<Long> afterLate = new ArrayList<>();
     for (int queue = 0; queue < readQueues(topic); queue++) {
@@ -265,6 +267,10 @@ public final class TopicLayouts implements BrokerFeature {
     LateMessages late = state.late().undecided(storage.escrow());
     Map<Integer, QueueBounds> known = new HashMap<>();
     int readQueues = readQueues(topic);
+    if (IntStream.range(0, readQueues)
+        .anyMatch(it -> state.row().isOpen(it) && !late.hasQueue(it))) {
+      StoreWrites.awaitVisibility(storage);
+    }
     LayoutRow row =
         state
             .row()

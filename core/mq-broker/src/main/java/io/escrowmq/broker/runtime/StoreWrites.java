@@ -3,6 +3,7 @@ package io.escrowmq.broker.runtime;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.audit.Author;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Escrow;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.LateOutcome;
@@ -25,6 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /** Blocking writes to the store. A failed write throws a {@code BrokerException}. */
 public final class StoreWrites {
+
+  /** A batch that changes nothing, because its table has no rows. */
+  public static final WriteBatch BARRIER =
+      WriteBatch.of(new Mutation.Delete("barrier", Bytes.utf8("nothing")));
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreWrites.class);
   private static final int DELETIONS_PER_BATCH = 512;
@@ -61,6 +66,15 @@ public final class StoreWrites {
       onApplied.run();
     }
     return receipt;
+  }
+
+  /**
+   * Waits until every reader sees the batches submitted so far, by writing a batch that changes
+   * nothing. Before its receipt, a batch can be partly visible: a released hold can be gone while
+   * the queue's bounds still lack the message, and the hold counts can differ from the holds.
+   */
+  public static void awaitVisibility(Storage storage) {
+    atomic(storage, BARRIER);
   }
 
   /**

@@ -28,15 +28,17 @@ public final class ReadableQueues {
    * Returns the configuration that a request results in. Holds are inspected before queues, so that
    * a message is found even if it is released meanwhile. Blocks.
    */
-  static TopicConfig afterChange(Storage storage, TopicConfig before, TopicConfig requested) {
+  static TopicConfig afterChange(
+      Storage storage, TopicConfig before, TopicConfig requested, Runnable awaitVisibility) {
     TopicConfig topic = includingWritable(requested);
     if (!mayShrink(before, requested)) {
       return topic;
     }
     int withHolds =
-        TopicHolds.scan(storage.escrow(), topic.name())
+        TopicHolds.scan(storage.escrow(), topic.name(), awaitVisibility)
             .mapToInt(hold -> hold.queue().queue() + 1)
             .reduce(topic.readQueues(), Math::max);
+    awaitVisibility.run();
     return atLeast(
         topic,
         IntStream.range(withHolds, before.readQueues())

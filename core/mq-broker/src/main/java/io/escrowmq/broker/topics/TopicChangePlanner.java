@@ -62,12 +62,16 @@ final class TopicChangePlanner {
         && !TopicAttributes.compactionKey(after).equals(TopicAttributes.compactionKey(before));
   }
 
-  /** Returns the effect of a change, without that of a changed retention. */
-  Effect update(TopicConfig before, TopicConfig requested) {
-    TopicConfig after = ReadableQueues.afterChange(storage, before, requested);
+  /**
+   * Returns the effect of a change, without that of a changed retention.
+   *
+   * @param awaitVisibility waits for the writes in flight; does nothing in a preview
+   */
+  Effect update(TopicConfig before, TopicConfig requested, Runnable awaitVisibility) {
+    TopicConfig after = ReadableQueues.afterChange(storage, before, requested, awaitVisibility);
     Optional<String> note = Optional.empty();
     if (changesCompactionKey(before, after)) {
-      requireKeysInPlace(before, after);
+      requireKeysInPlace(before, after, awaitVisibility);
       note = Optional.of(CONVERSION_NOTE).filter(_ -> hasUsedSeveralQueues(before));
     }
     Optional<String> notes =
@@ -98,8 +102,9 @@ final class TopicChangePlanner {
             .orElse(effect);
   }
 
-  Effect deletion(TopicConfig topic) {
+  Effect deletion(TopicConfig topic, Runnable awaitVisibility) {
     Loss held = TopicHolds.count(storage.escrow(), topic.name());
+    awaitVisibility.run();
     return new Effect(
         false,
         topic,
@@ -112,12 +117,13 @@ final class TopicChangePlanner {
    * Rejects compaction if a key's later messages would go to another queue than its stored
    * messages.
    */
-  private void requireKeysInPlace(TopicConfig before, TopicConfig after) {
-    if (CompactionKeys.changesQueues(before, after) && deletion(before).loss().messages() > 0) {
+  private void requireKeysInPlace(TopicConfig before, TopicConfig after, Runnable awaitVisibility) {
+    if (CompactionKeys.changesQueues(before, after)
+        && deletion(before, awaitVisibility).loss().messages() > 0) {
       throw CompactionKeys.queuesAreFixed(before);
     }
     if (after.readQueues() > 1
-        && TopicHolds.scan(storage.escrow(), after.name())
+        && TopicHolds.scan(storage.escrow(), after.name(), awaitVisibility)
             .anyMatch(hold -> isMisplaced(hold, after))) {
       throw new BrokerException(
           ErrorCode.ILLEGAL_OPERATION,

@@ -11,7 +11,6 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
-import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
@@ -104,7 +103,7 @@ public final class TopicChangeService implements TopicChanges {
     return BrokerExceptions.translate(() -> {
       validate(topic);
       TopicConfig before = topics.configured(topic.name()).orElse(topic);
-      return planner().withRetention(before, planner().update(before, topic));
+      return planner().withRetention(before, planner().update(before, topic, () -> {}));
     });
   }
 
@@ -172,13 +171,13 @@ public final class TopicChangeService implements TopicChanges {
     } else if (ReadableQueues.mayShrink(before, topic)) {
       fence.close(topic.name(), ReadableQueues.includingWritable(topic).readQueues());
     }
-    Effect effect = planner().update(before, topic);
+    Effect effect = planner().update(before, topic, () -> StoreWrites.awaitVisibility(storage));
     return countsRetention ? planner().withRetention(before, effect) : effect;
   }
 
   Effect closeAndPlanDeletion(TopicConfig topic) {
     fence.close(topic.name(), 0);
-    return planner().deletion(topic);
+    return planner().deletion(topic, () -> StoreWrites.awaitVisibility(storage));
   }
 
   private List<Mutation> recordOf(TopicConfig topic) {
@@ -205,7 +204,7 @@ public final class TopicChangeService implements TopicChanges {
   @Override
   public Effect previewDeletion(String topic) {
     topics.requireDeletable(topic);
-    return BrokerExceptions.translate(() -> planner().deletion(topics.require(topic)));
+    return BrokerExceptions.translate(() -> planner().deletion(topics.require(topic), () -> {}));
   }
 
   void deleteIfPresent(String topic) {
@@ -252,7 +251,7 @@ public final class TopicChangeService implements TopicChanges {
    */
   void erase(String topic, List<Mutation> record) {
     List<Mutation> changes = new ArrayList<>(record);
-    TopicHolds.scan(storage.escrow(), topic, HoldKind.DELAY)
+    TopicHolds.delayed(storage.escrow(), topic)
         .map(hold -> new Mutation.Discard(hold.id()))
         .gather(Gatherers.windowFixed(DISCARDS_PER_BATCH))
         .flatMap(page -> StoreWrites.splitByHeldBytes(storage, page, Mutation.Discard::id).stream())

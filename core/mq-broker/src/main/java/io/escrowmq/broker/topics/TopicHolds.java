@@ -31,22 +31,29 @@ final class TopicHolds {
   }
 
   /**
-   * Returns the topic's holds, possibly with duplicates. The order of the kinds ensures that a hold
-   * is also found if it is parked, resumed or committed during the scan.
+   * Returns the topic's holds, possibly with duplicates. A hold is also found if a commit turns it
+   * into a delayed message during the scan.
    */
-  static Stream<HoldEntry> scan(Escrow escrow, String topic) {
+  static Stream<HoldEntry> scan(Escrow escrow, String topic, Runnable awaitVisibility) {
     if (count(escrow, topic).messages() == 0) {
       return Stream.empty();
     }
-    return Stream.of(
-            HoldKind.PARKED, HoldKind.TRANSACTION, HoldKind.PARKED, HoldKind.MEMBER, HoldKind.DELAY)
-        .flatMap(kind -> scan(escrow, topic, kind));
+    Stream<HoldEntry> delayed =
+        Stream.of(topic)
+            .flatMap(_ -> {
+              awaitVisibility.run();
+              return delayed(escrow, topic);
+            });
+    return Stream.concat(ofTransactions(escrow, topic), delayed);
   }
 
-  static Stream<HoldEntry> scan(Escrow escrow, String topic, HoldKind kind) {
-    if (!escrow.counts().containsKey(new Escrow.HoldGroup(kind, topic))) {
-      return Stream.empty();
-    }
+  static Stream<HoldEntry> delayed(Escrow escrow, String topic) {
+    return escrow.counts().containsKey(new Escrow.HoldGroup(HoldKind.DELAY, topic))
+        ? ofKind(escrow, topic, HoldKind.DELAY)
+        : Stream.empty();
+  }
+
+  private static Stream<HoldEntry> ofKind(Escrow escrow, String topic, HoldKind kind) {
     return Stream.iterate(
             escrow.scan(kind, Optional.empty(), PAGE_SIZE),
             page -> !page.isEmpty(),
@@ -55,9 +62,16 @@ final class TopicHolds {
         .filter(hold -> hold.queue().topic().equals(topic));
   }
 
-  /** Like {@link #scan(Escrow, String)}, without delayed messages. */
+  /**
+   * Returns the holds of the topic's transactions, possibly with duplicates. The order of the kinds
+   * ensures that a hold is also found if it is parked or resumed during the scan. No kind is
+   * skipped for its own count, which does not change at the same instant as the hold.
+   */
   static Stream<HoldEntry> ofTransactions(Escrow escrow, String topic) {
+    if (count(escrow, topic).inTransactions() == 0) {
+      return Stream.empty();
+    }
     return Stream.of(HoldKind.PARKED, HoldKind.TRANSACTION, HoldKind.PARKED, HoldKind.MEMBER)
-        .flatMap(kind -> scan(escrow, topic, kind));
+        .flatMap(kind -> ofKind(escrow, topic, kind));
   }
 }
