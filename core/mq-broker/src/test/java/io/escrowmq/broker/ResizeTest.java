@@ -10,6 +10,7 @@ import io.escrowmq.broker.layouts.ResizeWait.Reason;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ConsumeServices;
+import io.escrowmq.spi.protocol.DeviceSend;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.JointServices;
@@ -30,6 +31,7 @@ import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.cluster.TopicLayout.Target;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Duration;
@@ -273,6 +275,17 @@ final class ResizeTest {
 
     assertThat(cluster.broker(2).topics().layout("automatic"))
         .contains(TopicLayout.first(List.of(0, 4)).resized(List.of(4, 4, 4)));
+  }
+
+  @Test
+  void aTopicThatADevicePublishCreatesIsNotSpread() {
+    DeviceSend send = new DeviceSend(Requests.to("meters").build(), false, List.of());
+    get(cluster.broker(0).devices().publish(Caller.NOBODY, send));
+    cluster.settle();
+
+    assertThat(List.of(0, 1, 2))
+        .filteredOn(shard -> cluster.broker(shard).topics().configured("meters").isPresent())
+        .containsExactly(0);
   }
 
   @Test

@@ -215,7 +215,7 @@ final class DeviceCampaignIT {
     }
     expected.forEach((path, text) -> {
       try (MqttTestClient mqttTestClient = connect(ConnectBuilder.of(""))) {
-        mqttTestClient.subscribe(path, 1);
+        assertThat(mqttTestClient.subscribe(path, 1).code()).as(path).isOne();
         assertThat(mqttTestClient.take().text()).as(path).isEqualTo(text);
       }
     });

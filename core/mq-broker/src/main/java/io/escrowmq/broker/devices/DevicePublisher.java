@@ -125,7 +125,7 @@ public final class DevicePublisher implements DeviceServices.WriteBuffer {
       DeviceMessageBatcher.Sender sender, Caller caller, DeviceSend send) {
     String path = authorize(caller, send.request());
     return admission.withTopic(
-        withoutTemplate(send.request()),
+        withDeviceTemplate(send.request()),
         SendOrigin.DEVICE,
         (request, topic) -> {
           AdmittedMessage.MessageWrite write = admit(request, path, topic).toWrite();
@@ -151,7 +151,7 @@ public final class DevicePublisher implements DeviceServices.WriteBuffer {
           retained.loadAsync().thenCompose(_ -> publishDirectly(caller, owned)));
     }
     return admission.withTopic(
-        withoutTemplate(send.request()),
+        withDeviceTemplate(send.request()),
         SendOrigin.DEVICE,
         (request, topic) -> store(admit(request, path, topic), path, userOf(caller), send));
   }
@@ -182,7 +182,7 @@ public final class DevicePublisher implements DeviceServices.WriteBuffer {
     String path = authorize(caller, sent);
     batcher.flush();
     return admission.withTopic(
-        withoutTemplate(sent),
+        withDeviceTemplate(sent),
         SendOrigin.DEVICE,
         (request, topic) -> {
           SendRequest placed =
@@ -192,11 +192,11 @@ public final class DevicePublisher implements DeviceServices.WriteBuffer {
   }
 
   /**
-   * Removes the request's template for topic creation, because a device may not choose the
-   * configuration of an auto-created topic.
+   * Replaces the request's template for topic creation. A device may not choose the configuration
+   * of an auto-created topic, and can subscribe only to a topic that stays on this broker.
    */
-  private static SendRequest withoutTemplate(SendRequest request) {
-    return request.toBuilder().newTopic("", 0).build();
+  private static SendRequest withDeviceTemplate(SendRequest request) {
+    return request.toBuilder().newTopic(SendRequest.ONE_BROKER_TEMPLATE, 0).build();
   }
 
   /** Checks that the caller may publish to the request's device path, and returns that path. */
