@@ -102,8 +102,10 @@ public final class JdbcRetentionTask {
     boolean more = true;
     while (more) {
       more = detachOldest(cutoffs);
+      // Free each bucket's space at once: the next bucket may wait for an autovacuum, while sends
+      // continue.
+      dropDetached();
     }
-    dropDetached();
     more = true;
     // The search comes first, because it also advances the scanner past the last deleted page.
     while (!expired(cutoffs, 1).isEmpty() && more) {

@@ -189,6 +189,33 @@ class PostgresBucketsIT {
     assertThatFiguresAreRight();
   }
 
+  @Test
+  void eachBucketIsDroppedBeforeTheNextIsDetached() {
+    Storage storage = open(Map.of(), Long.MAX_VALUE);
+    for (int i = 0; i < 20; i++) {
+      append(ORDERS, "key-" + i);
+    }
+    PostgresServer.execute(
+        url(),
+        """
+        create table detached (buckets int);
+        create function count_detached() returns trigger language plpgsql as $$ begin
+          insert into detached select count(*) from pg_tables
+            where schemaname = current_schema() and tablename like 'mq_expired_message_b%';
+          return null;
+        end $$;
+        create trigger counting after delete on mq_bucket execute function count_detached()
+        """);
+    fixture.time().advance(MAX_AGE.plusMinutes(1));
+
+    storage.maintenance().retain();
+
+    List<Integer> detached =
+        Jdbi.create(url())
+            .withHandle(it -> it.select("select buckets from detached").mapTo(int.class).list());
+    assertThat(detached).hasSizeGreaterThan(2).containsOnly(1);
+  }
+
   /** Simulates a read from a bucket that is being dropped. */
   @Test
   @Tag("campaign")
