@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -137,7 +138,7 @@ final class SqlScenario implements AutoCloseable {
    * Whether a topic has exactly the expected number of messages. The topic is checked directly,
    * because the destinations drop repeated ids and keys, and so would hide duplicates.
    */
-  private boolean hasMessages(String topic, int expected) {
+  private boolean hasMessages(String topic, int expected) throws InterruptedException {
     List<String> queries =
         servers.size() == 1
             ? List.of("")
@@ -146,10 +147,10 @@ final class SqlScenario implements AutoCloseable {
                 .valueStream()
                 .map(it -> "?broker=" + it.path("broker").asString())
                 .toList();
-    long actual =
-        queries.stream()
-            .mapToLong(it -> get("topics/" + topic + it).required("messages").asLong())
-            .sum();
+    long actual = 0;
+    for (String query : queries) {
+      actual += get("topics/" + topic + query).required("messages").asLong();
+    }
     out.printf(
         Locale.ROOT,
         "%6d messages in the topic %s, %d in the recount: %s%n",
@@ -160,8 +161,8 @@ final class SqlScenario implements AutoCloseable {
     return actual == expected;
   }
 
-  private JsonNode get(String path) {
-    return JSON.readTree(servers.get(0).get("/api/v1/" + path));
+  private JsonNode get(String path) throws InterruptedException {
+    return request("GET", path, "");
   }
 
   private boolean hasNoLag() {
@@ -205,14 +206,19 @@ final class SqlScenario implements AutoCloseable {
     }
   }
 
-  /** Repeats the request while a server is unavailable. */
   private void call(String method, String path, Map<String, Object> body)
       throws InterruptedException {
+    request(method, path, JSON.writeValueAsString(body));
+  }
+
+  /** Repeats the request while a server is unavailable, or a shard moves to another server. */
+  private JsonNode request(String method, String path, String body) throws InterruptedException {
+    AtomicReference<String> lastResponse = new AtomicReference<>("");
     ConditionPoller.await(
         "the response to " + method + " " + path,
         () -> {
-          String response =
-              servers.get(0).request(method, "/api/v1/" + path, JSON.writeValueAsString(body));
+          String response = servers.get(0).request(method, "/api/v1/" + path, body);
+          lastResponse.set(response);
           int status =
               response.startsWith("{") ? JSON.readTree(response).path("status").asInt(200) : 503;
           boolean exists = method.equals("POST") && status == 409;
@@ -222,6 +228,7 @@ final class SqlScenario implements AutoCloseable {
           }
           return status < 500;
         });
+    return JSON.readTree(lastResponse.get());
   }
 
   private void awaitProgress() throws InterruptedException {
