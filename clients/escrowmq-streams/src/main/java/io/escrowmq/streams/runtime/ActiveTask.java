@@ -48,7 +48,7 @@ final class ActiveTask {
 
   TaskState current;
 
-  private final CompiledTopology topology;
+  final CompiledTopology topology;
   private final boolean beganEmpty;
   private TaskState beforeBatch;
 

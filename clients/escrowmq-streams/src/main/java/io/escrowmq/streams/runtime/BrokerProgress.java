@@ -62,13 +62,14 @@ final class BrokerProgress {
 
   private SourceProgress progressOf(ReadEvents.Standing task, CompiledTopology topology) {
     TaskRow.Progress progress = task.progress();
+    Map<String, Long> loads = topology.loadsOf(task.name().topic());
     boolean drained =
-        progress.position(TaskRow.SOURCE) >= task.end()
-            && !TableReload.isPending(progress, topology.loadsOf(task.name().topic()));
+        progress.position(TaskRow.SOURCE) >= task.end() && !TableReload.isPending(progress, loads);
+    long lastDrained = progress.watermarks().getOrDefault(drainedName(loads), ArrivalPosition.NONE);
     long frontier =
         progress
             .watermarks()
-            .getOrDefault(ArrivalPosition.frontierName(TaskRow.SOURCE), ArrivalPosition.NONE);
+            .getOrDefault(ArrivalPosition.frontierName(TaskRow.SOURCE), lastDrained);
     return new SourceProgress(
         task.name(),
         progress.watermarks().getOrDefault(TaskRow.SOURCE, ActiveTask.NO_TIME),
@@ -76,6 +77,15 @@ final class BrokerProgress {
         drained ? brokerFrontier() : frontier,
         drained,
         () -> WatermarkHistory.of(progress));
+  }
+
+  /**
+   * Returns the map key under which a task reports its frontier after it has drained its queue. The
+   * key names the topic's latest {@link TableReload load}, because a replaced instance can still
+   * report a queue that the new topology reads again.
+   */
+  static String drainedName(Map<String, Long> loads) {
+    return "(drained)" + loads.values().stream().reduce(0L, Math::max);
   }
 
   long nowMs() {

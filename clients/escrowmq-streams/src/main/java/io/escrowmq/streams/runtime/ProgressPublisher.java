@@ -37,13 +37,15 @@ final class ProgressPublisher {
       @Nullable Function<ActiveTask, Map<String, Long>> partitions) {
     List<ReadEvents.Report> reports = new ArrayList<>();
     for (InputQueue queue : assigned.sources()) {
-      // A fully processed queue needs no report, because the broker's own frontier then applies to
-      // it.
+      ActiveTask task = queue.source.activeTask();
       if (!queue.isDrained()) {
-        reports.add(
-            new ReadEvents.Report(
-                queue.source.activeTask().name(),
-                Map.of(ArrivalPosition.frontierName(TaskRow.SOURCE), queue.frontier())));
+        String name = ArrivalPosition.frontierName(TaskRow.SOURCE);
+        reports.add(new ReadEvents.Report(task.name(), Map.of(name, queue.frontier())));
+      } else if (partitions != null && task.current.events > 0) {
+        // Under steady input, other task runners never see the queue as drained. A task without
+        // events reports nothing, because its next owner may preload the first messages.
+        String name = BrokerProgress.drainedName(task.topology.loadsOf(task.name().topic()));
+        reports.add(new ReadEvents.Report(task.name(), Map.of(name, queue.frontier())));
       }
     }
     if (partitions != null) {
