@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 class FaultyBrokerConnection implements StreamRequests {
   private final StreamRequests broker;
   private final Faults faults;
+  private long takenRevision;
 
   /** The source of randomness and the delayed requests, shared by all connections of a test run. */
   static final class Faults {
@@ -122,11 +123,17 @@ class FaultyBrokerConnection implements StreamRequests {
   public CompletionStage<Take.Answer> take(Take request) {
     return broker
         .take(Take.read(new ByteReader(request.bytes())))
-        .thenApply(it -> Take.Answer.read(new ByteReader(it.bytes())));
+        .thenApply(it -> {
+          takenRevision = it.revision();
+          return Take.Answer.read(new ByteReader(it.bytes()));
+        });
   }
 
   @Override
   public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
+    if (!request.options().reports().isEmpty()) {
+      assertThat(request.revision()).as("the revision of reported tasks").isEqualTo(takenRevision);
+    }
     return withFaults(() -> broker.events(request));
   }
 

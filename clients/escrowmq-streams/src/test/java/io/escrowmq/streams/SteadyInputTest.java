@@ -7,6 +7,7 @@ import io.escrowmq.streams.internal.MemoryBroker;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,13 +34,44 @@ final class SteadyInputTest {
     }
   }
 
+  /** {@link FaultyBrokerConnection} asserts that reports carry the revision of their tasks. */
+  @Test
+  void aRevisionThatArrivesDuringABatchWithholdsTheReports() {
+    MemoryCluster cluster = new MemoryCluster(1, 1, List.of("payments", "cards"));
+    MemoryBroker broker = cluster.broker(0);
+    cluster.network =
+        unused ->
+            new FaultyBrokerConnection(broker, FaultyBrokerConnection.Faults.none()) {
+              @Override
+              public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
+                if (sent < 60_000 && !request.options().reports().isEmpty()) {
+                  IntStream.range(0, 6_000).forEach(it -> send(cluster, broker));
+                  if (sent / 6_000 % 3 == 0) {
+                    broker.resume(false); // increments the revision
+                  }
+                }
+                return super.events(request);
+              }
+            };
+    send(cluster, broker);
+    IntStream.range(0, 2).forEach(it -> cluster.start(lookup(), OnPoison.STOP));
+
+    cluster.settle();
+
+    assertThat(cluster.texts("joined")).hasSize(60_001).doesNotHaveDuplicates();
+  }
+
+  private void send(MemoryCluster cluster, MemoryBroker broker) {
+    String card = "k" + sent++;
+    broker.append("payments", 0, card, cluster.nowMs, TEXT.encode(card));
+    cluster.endMillisecond();
+  }
+
   private FaultyBrokerConnection withSteadyInput(MemoryCluster cluster, MemoryBroker broker) {
     return new FaultyBrokerConnection(broker, FaultyBrokerConnection.Faults.none()) {
       @Override
       public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
-        String card = "k" + sent++;
-        broker.append("payments", 0, card, cluster.nowMs, TEXT.encode(card));
-        cluster.endMillisecond();
+        send(cluster, broker);
         return super.events(request);
       }
     };

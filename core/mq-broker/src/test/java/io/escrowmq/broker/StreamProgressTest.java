@@ -28,6 +28,7 @@ final class StreamProgressTest {
   private static final String ID = "0123abcd";
   private static final Plan CLEANER = plan("raw", "clean");
   private static final Plan COUNTER = plan("clean", "counts");
+  private static final Map<String, Long> FRONTIERS = Map.of("(frontier)", 7L);
 
   private final BrokerFixture fixture = BrokerFixture.withDefaults();
   private final FakeConnection connection = new FakeConnection("one");
@@ -152,20 +153,50 @@ final class StreamProgressTest {
   @Test
   void reportsReachOtherInstancesAndOperators() {
     open("cleaner", CLEANER);
-    take("cleaner", CLEANER, Take.Wish.SHARE);
-    ReadEvents.Report report =
-        new ReadEvents.Report(new TaskName("raw", 0), Map.of("(frontier)", 7L));
-    read(
-        "cleaner",
-        new ReadEvents.Options(
-            List.of(), ReadEvents.Options.NO_FRONTIER, List.of(report), "queue\nraw@0"));
-    assertThat(read("cleaner", ReadEvents.Options.NONE).tasks().getFirst().progress().watermarks())
-        .isEqualTo(report.frontiers());
+    report(take("cleaner", CLEANER, Take.Wish.SHARE), "queue\nraw@0");
+    assertThat(reportedFrontiers()).isEqualTo(FRONTIERS);
     assertThat(fixture.broker.operations().streamAdmin().find("cleaner").orElseThrow().stall())
         .isEqualTo("queue raw@0");
     fixture.pass(Duration.ofSeconds(5));
     assertThat(fixture.broker.operations().streamAdmin().find("cleaner").orElseThrow().stall())
         .isEmpty();
+  }
+
+  @Test
+  void frontiersOfTasksThatWereTakenBeforeTheStoreOpenedAreDropped() {
+    open("cleaner", CLEANER);
+    Take.Answer earlier = take("cleaner", CLEANER, Take.Wish.SHARE);
+    fixture.pass(Duration.ofSeconds(1));
+    fixture.restart();
+    Take.Answer current = take("cleaner", CLEANER, Take.Wish.SHARE);
+
+    report(earlier, "");
+    assertThat(reportedFrontiers()).isEmpty();
+
+    report(current, "");
+    assertThat(reportedFrontiers()).isEqualTo(FRONTIERS);
+  }
+
+  @Test
+  void frontiersOfAReplacedPlanAreDropped() {
+    open("cleaner", CLEANER);
+    Take.Answer replaced = take("cleaner", CLEANER, Take.Wish.SHARE);
+    open("cleaner", plan("raw", "other"));
+
+    report(replaced, "");
+
+    assertThat(reportedFrontiers()).isEmpty();
+  }
+
+  private void report(Take.Answer taken, String stall) {
+    ReadEvents.Report report = new ReadEvents.Report(new TaskName("raw", 0), FRONTIERS);
+    ReadEvents.Options options =
+        new ReadEvents.Options(List.of(), ReadEvents.Options.NO_FRONTIER, List.of(report), stall);
+    streams().events(new ReadEvents("cleaner", ID, 0, taken.revision(), true, List.of(), options));
+  }
+
+  private Map<String, Long> reportedFrontiers() {
+    return read("cleaner", ReadEvents.Options.NONE).tasks().getFirst().progress().watermarks();
   }
 
   @Test

@@ -345,7 +345,7 @@ public final class MemoryBroker implements StreamRequests {
   public CompletionStage<ReadEvents.Answer> events(ReadEvents request) {
     return answer(() -> {
       refresh();
-      progress.add(request.options(), assignment.tasks(), clock.millis());
+      progress.add(request, assignment, clock.millis());
       List<ReadEvents.Standing> standings = new ArrayList<>();
       for (TaskName task : assignment.tasks()) {
         long end = task.isPartition() ? 0 : queue(task.topic(), task.number()).events.size();

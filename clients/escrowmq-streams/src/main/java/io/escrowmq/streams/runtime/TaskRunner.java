@@ -134,8 +134,16 @@ final class TaskRunner {
     return new ReadEvents.Options(
         List.of(),
         ReadEvents.Options.NO_FRONTIER,
-        commitBatchBuilder.reports(commits.committedBatch()),
+        hasCurrentTasks() ? commitBatchBuilder.reports(commits.committedBatch()) : List.of(),
         progressMonitor.stall());
+  }
+
+  /**
+   * Whether the tasks were taken at the broker's latest revision. Otherwise the broker may have
+   * lost their commits in a restore.
+   */
+  private boolean hasCurrentTasks() {
+    return revision.isPresent() && revision.getAsLong() == home().revision();
   }
 
   /**
@@ -209,9 +217,7 @@ final class TaskRunner {
       onFenced();
     }
     collect(false);
-    if (revision.isEmpty()
-        || revision.getAsLong() != home().revision()
-        || fetchers.size() < runnerContext.brokers().size()) {
+    if (!hasCurrentTasks() || fetchers.size() < runnerContext.brokers().size()) {
       awaitCommits(0);
       take();
     }

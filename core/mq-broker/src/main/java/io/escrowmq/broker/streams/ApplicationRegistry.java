@@ -169,8 +169,8 @@ final class ApplicationRegistry {
                   storage,
                   batch.build(),
                   () -> {
-                    before.ifPresent(it -> it.progress.planChanged(time.steadyMs()));
-                    before.ifPresentOrElse(it -> it.stored(row), () -> add(row));
+                    before.ifPresentOrElse(
+                        it -> it.planStored(row, time.steadyMs()), () -> add(row));
                     find(name).ifPresent(it -> started.forEach(it::stored));
                   }),
           () -> before.ifPresent(it -> it.deleteObsoleteOffsets(offsets)));

@@ -79,6 +79,14 @@ final class ApplicationState {
     assign(TaskAssignment::incrementRevision);
   }
 
+  /** Discards the reports under the assignment's lock, so that none of the former plan follows. */
+  void planStored(ApplicationRow next, long steadyMs) {
+    synchronized (assignment) {
+      progress.planChanged(steadyMs);
+      stored(next);
+    }
+  }
+
   void loaded(TaskRow task) {
     epochsAtOpening.put(task.name(), task.epoch());
     stored(task);

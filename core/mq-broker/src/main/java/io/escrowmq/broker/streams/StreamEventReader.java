@@ -91,8 +91,7 @@ final class StreamEventReader {
   ReadEvents.Answer read(ApplicationState application, ReadEvents request) {
     List<QueueId> queues = queues(application, request.cursors());
     ReadEvents.Options options = request.options();
-    application.progress.add(
-        options, application.withAssignment(TaskAssignment::tasks), time.steadyMs());
+    application.assign(it -> application.progress.add(request, it, time.steadyMs()));
     if (options.frontierAgeMs() == 0) {
       // Renew the frontier and wake the idle instances, because they report their progress only
       // after they have received a newer frontier.

@@ -2,7 +2,6 @@ package io.escrowmq.stream.coordinator;
 
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -51,11 +50,15 @@ public final class InstanceReports {
 
   /**
    * Records the reports of a request. The sender need not own the reported tasks, because a
-   * frontier stays valid when its task moves to another instance.
+   * frontier stays valid when its task moves to another instance. Frontiers of another revision are
+   * dropped: they may describe a replaced plan, or commits that a restore has undone. Their sender
+   * takes its tasks again, and then repeats the frontiers that still hold.
    *
-   * @param tasks the broker's tasks, sorted
+   * @param assignment must not change during the call
    */
-  public void add(ReadEvents.Options options, List<TaskName> tasks, long nowMs) {
+  public void add(ReadEvents request, TaskAssignment assignment, long nowMs) {
+    ReadEvents.Options options = request.options();
+    boolean current = request.revision() == assignment.revision();
     for (ReadEvents.Report report : options.reports()) {
       Map<String, Long> values = report.frontiers();
       if (values.size() > Plan.MAX_ELEMENTS + 1
@@ -64,7 +67,7 @@ public final class InstanceReports {
             "a task reports more frontiers than a topology can have, or their names are too long",
             "Use a release of escrowmq-streams that is compatible with the server.");
       }
-      if (Collections.binarySearch(tasks, report.name()) >= 0) {
+      if (current && Collections.binarySearch(assignment.tasks(), report.name()) >= 0) {
         frontiers.put(report.name(), values);
       }
     }
