@@ -33,8 +33,8 @@ check_parts() {
 
 check_recording() {
   git -C "$ROOT" var GIT_COMMITTER_IDENT >/dev/null || die "release: Git cannot commit; set user.name and user.email"
-  { command -v faketime && command -v mariadb-dump && has_mariadb && ls /usr/lib/postgresql/*/bin/pg_ctl; } >/dev/null 2>&1 ||
-    die "release: recording the stores needs Debian or Ubuntu with these packages: apt-get install faketime postgresql mariadb-server"
+  { command -v faketime && command -v gcc && command -v mariadb-dump && has_mariadb && ls /usr/lib/postgresql/*/bin/pg_ctl; } >/dev/null 2>&1 ||
+    die "release: recording the stores needs Debian or Ubuntu with these packages: apt-get install faketime gcc postgresql mariadb-server"
 }
 
 # replace_version OLD NEW PATHS...: replaces the project's own version in dependencies, file names and sample output.
@@ -84,10 +84,13 @@ write_packages() {
 
 # The clock is set back, so that the stored delays and leases have expired on every machine that opens the stores.
 write_stores() (
-  cd "$COMPATIBILITY" || exit
+  # Not in the tree, which PostgreSQL's account may be unable to read.
+  preload=$(mktemp -d) && trap 'rm -rf "$preload"' EXIT &&
+    gcc -shared -fPIC -o "$preload/plain-epoll.so" tools/packaging/plain-epoll.c -ldl && chmod -R a+rX "$preload" &&
+    cd "$COMPATIBILITY" || exit
   # Only the library is used: the command faketime shares a semaphore that PostgreSQL's account cannot open.
   # shellcheck disable=SC2086
-  LD_PRELOAD=$(faketime -m -f +0 printenv LD_PRELOAD) FAKETIME=-500d FAKETIME_DISABLE_SHM=1 NO_FAKE_STAT=1 \
+  LD_PRELOAD=$preload/plain-epoll.so:$(faketime -m -f +0 printenv LD_PRELOAD) FAKETIME=-500d FAKETIME_DISABLE_SHM=1 NO_FAKE_STAT=1 \
     FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 LC_ALL=C.UTF-8 \
     "$JAVA_HOME/bin/java" $JAVA_FLAGS -Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "target/test-classes:$(cat target/class-path)" \
     "-Descrowmq.server.jar=$ROOT/mq-server/target/mq-server.jar" "-Dstores.version=$release" -Drocketmq.log.root=target/client-logs \
