@@ -232,17 +232,16 @@ public final class StreamEngine implements StreamServices, BrokerFeature.QueueWa
     }
     application.changeLock.lock();
     try {
-      if (request.version() != application.version()) {
-        // The topology was replaced during the wait for the lock. The instance gets no tasks,
-        // because the state stores of its topology may have been deleted.
-        return new Take.Answer(
-            application.withAssignment(TaskAssignment::revision), true, List.of());
-      }
       application.row().requireUsable();
       long _ = registry.refresh(application);
       Map.Entry<List<TaskName>, Long> share =
           application.withAssignment(
               it -> Map.entry(it.share(request.member(), untilMs, from::isOpen), it.revision()));
+      if (request.version() != application.version()) {
+        // The topology was replaced since the first check, perhaps before this revision. The
+        // instance gets no tasks, because the state stores of its topology may have been deleted.
+        return new Take.Answer(share.getValue(), true, List.of());
+      }
       return new Take.Answer(
           share.getValue(),
           false,
