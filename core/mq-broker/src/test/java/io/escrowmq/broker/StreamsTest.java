@@ -35,6 +35,7 @@ import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -400,6 +401,52 @@ final class StreamsTest {
     return IntStream.range(0, events.count())
         .mapToObj(it -> new String(events.get(it).body(), UTF_8))
         .toList();
+  }
+
+  @Test
+  void aReaderThatIsAheadOfARestoredShardSeesAGapAlthoughTheOffsetsWereReused() {
+    repartition("kept");
+    fixture.restart();
+    repartition("new", "newer", "newest");
+
+    ReadEvents.Page ahead = readRepartitioned(3);
+
+    assertThat(ahead.end()).isEqualTo(1);
+    assertThat(ahead.events().count()).isZero();
+    assertThat(fixture.broker.offsets().committed("app", new QueueId("app:by-key:" + ID, 1), false))
+        .as("the offset that lets retention delete the events")
+        .isEmpty();
+    assertThat(readRepartitioned(ahead.end()).events().count())
+        .as("the events that follow a skipped gap")
+        .isEqualTo(3);
+  }
+
+  @Test
+  void aReaderThatResumesAtTheEndOfARestartedShardReadsBeyondIt() {
+    repartition("kept");
+    fixture.restart();
+    repartition("new");
+    assertThat(readRepartitioned(1).end()).isEqualTo(2);
+
+    repartition("newer");
+    assertThat(readRepartitioned(2).events().count()).isEqualTo(1);
+  }
+
+  private void repartition(String... bodies) {
+    Commit.Output[] events =
+        Arrays.stream(bodies)
+            .map(it -> new Commit.Output("by-key", true, 1, "", 0, it.getBytes(UTF_8)))
+            .toArray(Commit.Output[]::new);
+    assertThat(send(commit("app", taken("app", SOURCE), List.of(), events)))
+        .isEqualTo(Commit.Verdict.APPLIED);
+  }
+
+  private ReadEvents.Page readRepartitioned(long offset) {
+    ReadEvents.Cursor cursor = new ReadEvents.Cursor("by-key", true, 1, offset, offset, 10, 10_000);
+    return streams()
+        .events(new ReadEvents("app", ID, 0, 0, false, List.of(cursor), ReadEvents.Options.NONE))
+        .pages()
+        .getFirst();
   }
 
   @Test

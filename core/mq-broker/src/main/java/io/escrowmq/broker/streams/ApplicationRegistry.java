@@ -88,7 +88,9 @@ final class ApplicationRegistry {
     this.inputQueues = inputQueues;
     this.audit = audit;
     for (ApplicationRow row : tables.applications()) {
-      tables.tasks(row.name()).forEach(add(row)::loaded);
+      ApplicationState application = add(row);
+      tables.tasks(row.name()).forEach(application::loaded);
+      application.openingEnds.load(row, storage.log());
     }
   }
 

@@ -42,6 +42,7 @@ final class ApplicationState {
   volatile boolean verifyAllSizes;
 
   final InstanceReports progress = new InstanceReports();
+  final OpeningEndOffsets openingEnds = new OpeningEndOffsets();
 
   private final TaskAssignment assignment;
   private final Map<String, WriterWatermarkGate> writerGates = new ConcurrentHashMap<>();
@@ -81,10 +82,10 @@ final class ApplicationState {
 
   /** Discards the reports under the assignment's lock, so that none of the former plan follows. */
   void planStored(ApplicationRow next, long steadyMs) {
-    synchronized (assignment) {
+    assign(_ -> {
       progress.planChanged(steadyMs);
       stored(next);
-    }
+    });
   }
 
   void loaded(TaskRow task) {

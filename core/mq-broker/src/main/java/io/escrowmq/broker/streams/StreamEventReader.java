@@ -123,7 +123,7 @@ final class StreamEventReader {
       ApplicationState application, ReadEvents request, List<QueueId> queues) {
     for (int i = 0; i < queues.size(); i++) {
       ReadEvents.Cursor cursor = request.cursors().get(i);
-      if (cursor.mostEvents() > 0 && storage.log().bounds(queues.get(i)).max() != cursor.from()) {
+      if (cursor.mostEvents() > 0 && bounds(application, queues.get(i)).max() != cursor.from()) {
         return true;
       }
     }
@@ -146,9 +146,10 @@ final class StreamEventReader {
           (cursor.handedOver() ? steps : inputs)
               .computeIfAbsent(cursor.name(), _ -> topic(application.row(), cursor));
       QueueId queue = new QueueId(topic, cursor.queue());
+      application.openingEnds.onFetch(queue, cursor.from());
       if (current
           && cursor.committed() > 0
-          && cursor.committed() <= storage.log().bounds(queue).max()) {
+          && cursor.committed() <= bounds(application, queue).max()) {
         application.publishOffset(queue, cursor.committed(), offsets);
       }
       queues.add(queue);
@@ -182,7 +183,9 @@ final class StreamEventReader {
             ? OptionalLong.empty()
             : OptionalLong.of(
                 storeFrontier.timeMs(
-                    hasNewInput(request, queues) ? 0 : Math.max(ageMs, request.waitMs() + 1)));
+                    hasNewInput(application, request, queues)
+                        ? 0
+                        : Math.max(ageMs, request.waitMs() + 1)));
     List<QueueEvents> events = events(application, request, queues);
     long revision = registry.refresh(application);
     long nowMs = time.nowMs();
@@ -193,7 +196,7 @@ final class StreamEventReader {
     List<ReadEvents.Standing> tasks = request.withTasks() ? taskProgress(application) : List.of();
     List<ReadEvents.Page> pages = new ArrayList<>(queues.size());
     for (int i = 0; i < queues.size(); i++) {
-      QueueBounds bounds = storage.log().bounds(queues.get(i));
+      QueueBounds bounds = bounds(application, queues.get(i));
       pages.add(
           new ReadEvents.Page(
               bounds.min(), bounds.max(), events.get(i).packed(), events.get(i).gaps()));
@@ -209,15 +212,20 @@ final class StreamEventReader {
         0);
   }
 
-  private boolean hasNewInput(ReadEvents request, List<QueueId> queues) {
+  private boolean hasNewInput(
+      ApplicationState application, ReadEvents request, List<QueueId> queues) {
     return IntStream.range(0, queues.size())
         .anyMatch(i ->
             !request.cursors().get(i).handedOver()
-                && hasEvents(request.cursors().get(i), queues.get(i)));
+                && hasEvents(application, request.cursors().get(i), queues.get(i)));
   }
 
-  private boolean hasEvents(ReadEvents.Cursor cursor, QueueId queue) {
-    return cursor.mostEvents() > 0 && storage.log().bounds(queue).max() > cursor.from();
+  private boolean hasEvents(ApplicationState application, ReadEvents.Cursor cursor, QueueId queue) {
+    return cursor.mostEvents() > 0 && bounds(application, queue).max() > cursor.from();
+  }
+
+  private QueueBounds bounds(ApplicationState application, QueueId queue) {
+    return application.openingEnds.limit(queue, storage.log().bounds(queue));
   }
 
   private List<QueueEvents> events(
@@ -233,7 +241,7 @@ final class StreamEventReader {
         n++) {
       int i = (first + n) % queues.size();
       ReadEvents.Cursor cursor = request.cursors().get(i);
-      if (hasEvents(cursor, queues.get(i))) {
+      if (hasEvents(application, cursor, queues.get(i))) {
 
         ReadLimits limits =
             new ReadLimits(
