@@ -231,6 +231,10 @@ final class RowDispatcher {
         lease.setSoleBroker(listed.get(0));
       }
       openUnlistedSessions(listed);
+      if (session(listed.get(0)).sent().kept().isEnabled()) {
+        // The rows of a shard that a restore has removed must not hold up all topics.
+        reassigner.check(listed);
+      }
     }
     for (String broker : listed) {
       session(broker);

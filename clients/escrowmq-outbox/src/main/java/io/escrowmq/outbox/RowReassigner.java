@@ -31,6 +31,16 @@ final class RowReassigner {
     this.router = router;
   }
 
+  /**
+   * Checks the rows of these brokers although no route has changed. An earlier epoch may have
+   * assigned the rows by a layout that a restore has undone.
+   */
+  void check(List<String> brokers) throws SQLException {
+    Map<String, Long> firstIds = new TreeMap<>(store.firstIds(RowStates.ASSIGNED));
+    firstIds.keySet().retainAll(brokers);
+    firstIds.forEach((broker, id) -> unchecked.put(broker, id - 1));
+  }
+
   boolean isPending() {
     return !unchecked.isEmpty() || seenLayoutChanges != router.layoutChanges();
   }

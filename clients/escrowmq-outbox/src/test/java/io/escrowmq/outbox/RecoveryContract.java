@@ -193,6 +193,24 @@ abstract class RecoveryContract {
   }
 
   @Test
+  void aRowThatAnEarlierEpochAssignedByALostResizeIsNotOvertaken() throws Exception {
+    send("1");
+    Runnable restore = brokers.backup();
+    brokers.names = List.of("a", "b");
+    brokers.layout = 2;
+    brokers.down.add("b");
+    send("2");
+
+    restore.run();
+    brokers.names = List.of("b", "a");
+    brokers.layout = 1;
+    commit("3");
+    takeOver(KEEPING);
+    brokers.down.clear();
+    assertDelivered("1", "2", "3");
+  }
+
+  @Test
   void theKeysOfAShardThatARestoreHasRemovedWaitUntilItIsAddedAgain() throws Exception {
     loseAddedShard();
     assertThat(brokers.bodies()).containsExactly("1");
