@@ -44,6 +44,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.engine.Receipts;
 import io.escrowmq.tx.rules.CheckRulesCodec;
 import java.time.Duration;
 import java.time.Instant;
@@ -162,6 +163,35 @@ final class ClusterCatalogTest {
     cluster.settle();
     assertThat(cluster.broker(1).authority().acls().list()).isEmpty();
     assertThat(cluster.catalog().list(ACL)).isEmpty();
+  }
+
+  @Test
+  void aVersionThatIsRecordedLateDoesNotUndoALaterOwnChange() {
+    change(it -> it.put(USER, "ann", ANN));
+    var storage = new SwitchableStorage(cluster.backUp(1), cluster.storage(1).capabilities());
+    cluster.restore(1, storage);
+    var groups = cluster.broker(1).operations().groups();
+    // The status, which follows the group's row, is overdue, and blocks all further writes.
+    storage.meanwhile(() -> {
+      if (groups.find("ledger").isPresent()) {
+        storage.missDeadline();
+        storage.failWith(Receipts.behindOverdueWrite());
+      }
+    });
+    change(it -> it.put(GROUP, "ledger", GroupConfig.of("ledger", 3)));
+    var created = cluster.catalog().image();
+    change(it -> it.remove(USER, "ann"));
+    storage.meanwhile(() -> {});
+    storage.failWith(null);
+    storage.goOn();
+    assertThat(cluster.catalog().hasApplied(1, created)).isTrue();
+
+    groups.createOrUpdate(GroupConfig.of("ledger", 2));
+    cluster.settle();
+
+    assertThat(groups.find("ledger").map(GroupConfig::maxRetries)).contains(2);
+    assertThat(cluster.catalog().differences()).hasSize(1);
+    assertThat(cluster.broker(1).authority().principal("ann")).isEmpty();
   }
 
   @Test

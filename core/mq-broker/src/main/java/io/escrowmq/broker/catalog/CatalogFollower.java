@@ -25,6 +25,7 @@ final class CatalogFollower {
   private final Consumer<CatalogImage> beforeApply;
   private final int shard;
   private @Nullable ShardStatus stored;
+  private boolean writeInDoubt;
   private boolean restoreChecked;
   private boolean member;
   private volatile CatalogImage applied = CatalogImage.NONE;
@@ -102,6 +103,11 @@ final class CatalogFollower {
 
   ShardStatus status() {
     if (stored == null) {
+      if (writeInDoubt) {
+        // An overdue status may still commit. Its version must not be applied again after that.
+        StoreWrites.awaitVisibility(shards.storage());
+        writeInDoubt = false;
+      }
       Tables own = shards.tables(shard);
       copy.read();
       stored = ShardStatus.read(own).orElse(null);
@@ -187,11 +193,13 @@ final class CatalogFollower {
     boolean copies = shard != 0 && applied.isActive() && !applied.head().equals(own.head());
     if (copies || !status.equals(stored)) {
       stored = null; // a failed write can have either outcome
+      writeInDoubt = true;
       if (copies) {
         copy.write(applied.head(), applied.newerThan(own), List.of(status.put()));
       } else {
         StoreWrites.atomic(shards.storage(), status.put());
       }
+      writeInDoubt = false;
       stored = status;
       shards.peers().signal(ClusterCatalog.SIGNAL);
     }
