@@ -272,7 +272,8 @@ final class RelayLease {
                 epoch,
                 holder,
                 heartbeat,
-                last.fingerprint(),
+                // The new source can send the same first row again, in a batch with further rows.
+                own ? last.fingerprint() : 0L,
                 name,
                 source,
                 epoch));

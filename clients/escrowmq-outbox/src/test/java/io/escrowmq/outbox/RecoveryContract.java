@@ -365,6 +365,29 @@ abstract class RecoveryContract {
   }
 
   @Test
+  void aBatchOfTheNewSourceIsNotTakenForTheFormerBatchWithTheSameFirstRow() throws Exception {
+    send("1");
+    backUpDatabase();
+    send("lost");
+    restoreDatabase();
+    commit("3");
+    relay.machine.wake();
+    for (int step = 0; step < 1_000 && brokers.positionCount() < 2; step++) {
+      relay.step(10);
+    }
+    database.execute("drop table saved_relay");
+    database.execute("drop table saved_sent");
+    backUpDatabase();
+    commit("lost too");
+    assertDelivered("1", "lost", "3", "3", "lost too");
+
+    restoreDatabase();
+    relay.run(5_000);
+
+    assertThat(brokers.positionCount()).as("the number of sources").isEqualTo(3);
+  }
+
+  @Test
   void anIdleRelayNoticesARestoredDatabase() throws Exception {
     send("1", "2");
     backUpDatabase();
