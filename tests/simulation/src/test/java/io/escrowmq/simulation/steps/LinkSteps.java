@@ -8,6 +8,8 @@ import io.escrowmq.spi.protocol.links.LinkAdmin;
 import io.escrowmq.spi.protocol.links.LinkStatus;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** The work of a link, and an operator's repairs. */
 final class LinkSteps {
@@ -67,13 +69,21 @@ final class LinkSteps {
     }
   }
 
-  record ReplayTopic(String topic) implements Step {
+  /** Replays the preferred topic if it is compacted, and otherwise another compacted topic. */
+  record ReplayTopic(String preferred) implements Step {
     @Override
     public boolean apply(SimulatedBroker broker) {
+      Set<String> topics = broker.deployment().configuration().topics().keySet();
+      return !hasQuota(broker)
+          && Stream.concat(Stream.of(preferred), topics.stream())
+              .filter(it -> broker.model().topic(it).settings().cleanup().compacted())
+              .findFirst()
+              .map(it -> replay(broker, it))
+              .orElse(false);
+    }
+
+    private static boolean replay(SimulatedBroker broker, String topic) {
       SimulatedLink link = broker.deployment().link();
-      if (hasQuota(broker) || !broker.model().topic(topic).settings().cleanup().compacted()) {
-        return false;
-      }
       link.copy(broker, false);
       if (!broker.operator().services().links().admin().replay(link.peerOf(broker), topic)) {
         return false;
