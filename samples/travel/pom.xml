@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.escrowmq</groupId>
     <artifactId>escrowmq</artifactId>
-    <version>1.1.0</version>
+    <version>1.1.1-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
