@@ -90,7 +90,7 @@ final class ApplicationRegistry {
     for (ApplicationRow row : tables.applications()) {
       ApplicationState application = add(row);
       tables.tasks(row.name()).forEach(application::loaded);
-      application.openingEnds.load(row, storage.log());
+      application.openingEnds.load(repartitionQueues(row), storage.log());
     }
   }
 
@@ -313,15 +313,10 @@ final class ApplicationRegistry {
     tables.deleteAll(StreamTables.STATE, row.name());
     offsets.delete(row.name());
     List<Mutation> rest = new ArrayList<>();
-    for (Plan.Step step : row.everyStep()) {
-      for (int partition = 0;
-          step.handsOver() && partition < row.layout().partitions();
-          partition++) {
-        QueueId queue = new QueueId(row.handOverTopic(step.name()), partition);
-        QueueBounds bounds = storage.log().bounds(queue);
-        if (bounds.size() > 0) {
-          rest.add(new Mutation.Trim(queue, bounds.max()));
-        }
+    for (QueueId queue : repartitionQueues(row)) {
+      QueueBounds bounds = storage.log().bounds(queue);
+      if (bounds.size() > 0) {
+        rest.add(new Mutation.Trim(queue, bounds.max()));
       }
     }
     // Empty the retry topic too. The inputs will be read again, so the resent dead letters in the
@@ -330,5 +325,18 @@ final class ApplicationRegistry {
     rest.add(new Mutation.Trim(retries, storage.log().bounds(retries).max()));
     rest.add(new Mutation.Delete(StreamTables.APPLICATIONS, Bytes.utf8(row.name())));
     StoreWrites.inChunks(storage, rest, () -> known.remove(row.name()));
+  }
+
+  /** Returns the repartition queues of the current and the retired steps. */
+  private static List<QueueId> repartitionQueues(ApplicationRow row) {
+    List<QueueId> queues = new ArrayList<>();
+    for (Plan.Step step : row.everyStep()) {
+      for (int partition = 0;
+          step.handsOver() && partition < row.layout().partitions();
+          partition++) {
+        queues.add(new QueueId(row.handOverTopic(step.name()), partition));
+      }
+    }
+    return queues;
   }
 }

@@ -3,8 +3,7 @@ package io.escrowmq.broker.streams;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.stream.coordinator.ApplicationRow;
-import io.escrowmq.stream.coordinator.Plan;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -19,15 +18,8 @@ final class OpeningEndOffsets {
   private final Map<QueueId, Long> ends = new ConcurrentHashMap<>();
 
   /** Records the end offsets. Must be called before the shard accepts a commit. */
-  void load(ApplicationRow row, MessageLog log) {
-    for (Plan.Step step : row.everyStep()) {
-      for (int partition = 0;
-          step.handsOver() && partition < row.layout().partitions();
-          partition++) {
-        QueueId queue = new QueueId(row.handOverTopic(step.name()), partition);
-        ends.put(queue, log.bounds(queue).max());
-      }
-    }
+  void load(List<QueueId> queues, MessageLog log) {
+    queues.forEach(queue -> ends.put(queue, log.bounds(queue).max()));
   }
 
   void onFetch(QueueId queue, long offset) {
