@@ -51,6 +51,23 @@ class RestoreSimulationTest {
     assertThat(result.history().counts()).containsKey(RecoveryKind.BROKER_REWOUND.name());
   }
 
+  @Test
+  void aStagingCopyTakesNoTransferAfterARelaysFirstRequestHasTimedOut() {
+    RestoreConfiguration configuration =
+        new RestoreConfiguration(
+            new ClusterRun.Configuration(2, 1), 2, Listening.UNORDERED_PULL, false, Set.of());
+    List<RestoreStep> steps =
+        List.of(
+            new RestoreStep(Kind.TRANSFER, 66, 4, 67),
+            new RestoreStep(Kind.COPY_BROKER, 157, 6, 2_168));
+
+    // This seed delays the first request of the sender's relay beyond the warm-up.
+    ScenarioRunner.Result result =
+        ScenarioRunner.run(new RestoreScenario(70_420_387, configuration, steps));
+
+    assertThat(result.failure().map(Failure::report)).isEmpty();
+  }
+
   @Tag("campaign")
   @ParameterizedTest
   @CsvSource({

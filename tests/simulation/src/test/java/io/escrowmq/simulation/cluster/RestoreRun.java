@@ -109,6 +109,11 @@ public final class RestoreRun implements AutoCloseable {
     services.values().forEach(TransferService::start);
     official.start();
     clients.sleepMs(WARM_UP_MS);
+    // A table that no broker has answered yet belongs to the first cluster that answers.
+    cluster.awaitNone(
+        Invariant.AVAILABILITY,
+        "tables have no owner: %s",
+        () -> Stream.of(Role.values()).filter(it -> !services.get(it).hasOwner()).toList());
     backUp();
   }
 

@@ -16,6 +16,7 @@ import io.escrowmq.simulation.threads.SimulatedProcess;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.internal.InboxOwnerRow;
 import io.escrowmq.tables.internal.OwnerRows;
 import io.escrowmq.tables.internal.Sql;
 import java.io.UncheckedIOException;
@@ -174,6 +175,21 @@ final class TransferService implements AutoCloseable {
 
   void kill() {
     instances.values().forEach(SimulatedProcess::kill);
+  }
+
+  /** Whether the tables that the service uses have recorded their cluster. */
+  boolean hasOwner() {
+    return (role == Role.RECEIVER
+            || hasRow("escrow_outbox_relay where name = '" + OwnerRows.OWNER + "'"))
+        && (role == Role.SENDER
+            || !configuration.has(Safeguard.CHECKPOINTS)
+            || hasRow(InboxOwnerRow.TABLE + " where " + InboxOwnerRow.KEY));
+  }
+
+  private boolean hasRow(String from) {
+    return !database
+        .transact(it -> Sql.on(it).query("select 1 from " + from, row -> row.getInt(1)))
+        .isEmpty();
   }
 
   /** Admits a database that was refused as a copy, as {@code ./mq table move} does. */
