@@ -36,7 +36,10 @@ interface LoginMethods {
 
 interface Finding {
   brokers?: string[];
+  id?: string;
   code: string;
+  kind?: string;
+  topic?: string;
   severity: 'ACT' | 'LOOK';
   count?: number;
   subject?: string;

@@ -242,7 +242,14 @@ final class SagaResultsTest {
     answer("seat", "\"done\":1,\"service\":\"b\",\"serviceName\":\"shop\"");
     assertThat(desk().sharedSteps())
         .containsExactly(new SagaDesk.SharedStep("seat", List.of("renamed bank", "shop")));
-    pass(Duration.ofMinutes(61));
+    assertThat(fixture.broker.statistics())
+        .as("the service may have moved to another database")
+        .containsEntry("sagas-steps-alternating", 0L);
+    answer("seat", "\"done\":1,\"service\":\"a\"");
+    assertThat(fixture.broker.statistics()).containsEntry("sagas-steps-alternating", 1L);
+    pass(Duration.ofMinutes(6));
+    assertThat(fixture.broker.statistics()).containsEntry("sagas-steps-alternating", 0L);
+    pass(Duration.ofMinutes(55));
     assertThat(desk().sharedSteps()).isEmpty();
   }
 

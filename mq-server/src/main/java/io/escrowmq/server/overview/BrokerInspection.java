@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,13 +39,27 @@ public final class BrokerInspection {
   /** The maximum number of findings with the same code. The worst ones are reported. */
   static final int MAX_FINDINGS_PER_CODE = 10;
 
+  /**
+   * The limit for findings about losses, which is higher because a broker that omits one is missing
+   * from the cluster's sum.
+   */
+  private static final int MAX_LOSSES_PER_CODE = 100;
+
+  /** Longer than a takeover, a drain or a switchover interrupts the work of a broker. */
+  static final Duration URGENT_STALL = Duration.ofMinutes(2);
+
+  /** Longer than the first retries of a message, and than the restart of a consumer. */
+  private static final Duration URGENT_BLOCK = Duration.ofMinutes(5);
+
+  private static final Duration URGENT_CERTIFICATE_VALIDITY = Duration.ofDays(1);
   private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
   private static final String TRANSACTIONS = "transactions";
 
   private final BrokerServices broker;
   private final long nowMs;
   private final Optional<String> name;
-  private final List<Finding> findings = new ArrayList<>();
+  private final List<FindingDraft> findings = new ArrayList<>();
+  private Overview.Counts counts = new Overview.Counts(0, 0, 0, 0);
 
   private BrokerInspection(BrokerServices broker, long nowMs, Optional<String> name) {
     this.name = name;
@@ -66,11 +79,14 @@ public final class BrokerInspection {
       List<CertificateState> certificates,
       long nowMs,
       Optional<String> name) {
-    return of(broker, health, certificates, nowMs, name, List.of());
+    return run(broker, health, certificates, nowMs, name, List.of()).overview();
   }
 
-  /** Inspects a broker whose archive has the given problems. Blocks. */
-  public static Overview of(
+  /**
+   * Inspects a broker whose archive has the given problems. The caller can add the findings that
+   * only the server knows. Blocks.
+   */
+  static BrokerInspection run(
       BrokerServices broker,
       NodeHealth health,
       List<CertificateState> certificates,
@@ -107,16 +123,8 @@ public final class BrokerInspection {
     new EncryptionInspection(inspection).secrets(statistics);
     new AccessInspection(inspection).permissions(broker.authority().acls().list());
     inspection.load();
-    return inspection.overview(new Overview.Counts(transactions, groups, deadLetters, streams));
-  }
-
-  /** Returns a copy of the overview with the findings that only the server knows. */
-  static Overview withServerFindings(
-      Overview overview, BrokerServices broker, long nowMs, Consumer<BrokerInspection> inspect) {
-    BrokerInspection inspection = new BrokerInspection(broker, nowMs, Optional.empty());
-    inspection.findings.addAll(overview.findings());
-    inspect.accept(inspection);
-    return inspection.overview(overview.counts());
+    inspection.counts = new Overview.Counts(transactions, groups, deadLetters, streams);
+    return inspection;
   }
 
   private void health(NodeHealth health) {
@@ -150,12 +158,13 @@ public final class BrokerInspection {
         .warning()
         .ifPresent(warning ->
             add(
-                Code.CERTIFICATE,
-                null,
-                state.port(),
-                null,
-                warning + ". " + CertificateState.REMEDY,
-                new DetailsLink("cluster", "doctor")));
+                FindingDraft.of(Code.CERTIFICATE, new DetailsLink("cluster", "doctor"))
+                    .subject(state.port())
+                    .qualifier(state.ends().toString())
+                    .urgentOnlyIf(
+                        state.ends().toEpochMilli() - nowMs
+                            < URGENT_CERTIFICATE_VALIDITY.toMillis())
+                    .text(warning + ". " + CertificateState.REMEDY)));
   }
 
   private long transactions(Map<String, Long> statistics) {
@@ -210,32 +219,33 @@ public final class BrokerInspection {
           .limit(MAX_FINDINGS_PER_CODE)
           .forEach(this::unserved);
     }
+    boolean alternating = statistics.getOrDefault(BrokerStatistics.SAGAS_STEPS_ALTERNATING, 0L) > 0;
     broker.operations().sagaAdmin().sharedSteps().stream()
         .limit(MAX_FINDINGS_PER_CODE)
-        .forEach(this::shared);
+        .forEach(step -> shared(step, alternating));
     long waitedMs = statistics.getOrDefault(BrokerStatistics.SAGAS_OLDEST_EVENT_MS, 0L);
     if (waitedMs > STALLED_AFTER.toMillis()) {
       add(
-          Code.SAGAS_STALLED,
-          statistics.get(BrokerStatistics.SAGAS_EVENTS_WAITING),
-          null,
-          nowMs - waitedMs,
-          "Saga starts and step replies are waiting to be processed; see the server's log"
-              + " for the cause",
-          DetailsLink.CLUSTER);
+          FindingDraft.of(Code.SAGAS_STALLED, DetailsLink.CLUSTER)
+              .count(statistics.get(BrokerStatistics.SAGAS_EVENTS_WAITING))
+              .since(nowMs - waitedMs)
+              .urgentOnlyIf(waitedMs > URGENT_STALL.toMillis())
+              .text(
+                  "Saga starts and step replies are waiting to be processed; see the server's log"
+                      + " for the cause"));
     }
   }
 
-  private void shared(SagaDesk.SharedStep step) {
+  private void shared(SagaDesk.SharedStep step, boolean alternating) {
     add(
-        Code.SAGA_STEP_SHARED,
-        (long) step.services().size(),
-        step.step(),
-        null,
-        ("Saga step %s is served by services with different databases (%s): stop one of them,"
-                + " and give its step another name")
-            .formatted(step.step(), String.join(", ", step.services())),
-        DetailsLink.group(step.step()));
+        FindingDraft.of(Code.SAGA_STEP_SHARED, DetailsLink.group(step.step()))
+            .subject(step.step())
+            .count((long) step.services().size())
+            .urgentOnlyIf(alternating)
+            .text(
+                ("Saga step %s is served by services with different databases (%s): stop one of them,"
+                        + " and give its step another name")
+                    .formatted(step.step(), String.join(", ", step.services()))));
   }
 
   private void unserved(UnservedSagaStep step) {
@@ -349,7 +359,12 @@ public final class BrokerInspection {
       case NO_MEMBER -> withoutMember(it, since, lags.isAbandoned(group, nowMs));
       case FAILING -> addCounted(Code.GROUP_FAILING, failed, group, null, DetailsLink.group(group));
       case BLOCKED ->
-          addCounted(Code.GROUP_BLOCKED, it.messages(), group, since, DetailsLink.group(group));
+          add(
+              FindingDraft.of(Code.GROUP_BLOCKED, DetailsLink.group(group))
+                  .subject(group)
+                  .count(it.messages())
+                  .since(since)
+                  .urgentOnlyIf(since == null || nowMs - since > URGENT_BLOCK.toMillis()));
       case PAUSED ->
           addCounted(
               Code.GROUP_PAUSED,
@@ -430,13 +445,7 @@ public final class BrokerInspection {
 
   void addCounted(
       Code code, long count, @Nullable String subject, @Nullable Long sinceMs, DetailsLink link) {
-    add(
-        code,
-        count,
-        subject,
-        sinceMs,
-        CountedFindingTexts.of(code, subject, count).orElseThrow(),
-        link);
+    add(FindingDraft.of(code, link).subject(subject).count(count).since(sinceMs));
   }
 
   /** Adds a finding that has no count, subject or start time. */
@@ -452,10 +461,11 @@ public final class BrokerInspection {
       @Nullable Long sinceMs,
       String text,
       DetailsLink link) {
-    Instant since = sinceMs == null ? null : Instant.ofEpochMilli(sinceMs);
-    String command = "./mq " + name.map(link::commandFor).orElse(link.command());
-    findings.add(
-        new Finding(code, code.severity(), count, subject, since, text, link.page(), command));
+    add(FindingDraft.of(code, link).subject(subject).count(count).since(sinceMs).text(text));
+  }
+
+  void add(FindingDraft finding) {
+    findings.add(finding);
   }
 
   /** Returns the {@code MAX_FINDINGS_PER_CODE} items with the highest counts, highest first. */
@@ -463,9 +473,19 @@ public final class BrokerInspection {
     return items.sorted(Comparator.comparingLong(count).reversed()).limit(MAX_FINDINGS_PER_CODE);
   }
 
-  private Overview overview(Overview.Counts counts) {
-    findings.sort(Comparator.comparing(Finding::severity));
-    boolean well = findings.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT);
-    return new Overview(well, List.copyOf(findings), counts);
+  /** Returns the findings so far, urgent ones first. */
+  Overview overview() {
+    Map<Code, Integer> reported = new EnumMap<>(Code.class);
+    List<Finding> listed = new ArrayList<>();
+    findings.stream()
+        .map(it -> it.build(broker.identity().name(), name))
+        .sorted(Comparator.comparing(Finding::severity))
+        .forEachOrdered(it -> {
+          if (reported.merge(it.code(), 1, Integer::sum) <= MAX_LOSSES_PER_CODE) {
+            listed.add(it);
+          }
+        });
+    boolean well = listed.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT);
+    return new Overview(well, List.copyOf(listed), counts);
   }
 }

@@ -6,13 +6,23 @@ import io.escrowmq.spi.protocol.GrouplessProducer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The texts of the findings whose counts add up over the brokers of a cluster. */
-public final class CountedFindingTexts {
+/**
+ * Writes the text of a finding from its data, so that the text of a sum over brokers has the sum.
+ */
+final class CountedFindingTexts {
   private CountedFindingTexts() {}
 
-  /** Returns empty for a finding of another kind. */
-  public static Optional<String> of(Finding.Code code, @Nullable String subject, long count) {
-    String messages = countOf(count, "message");
+  /** Returns empty for a code whose text has no count that is added up. */
+  static Optional<String> of(
+      Finding.Code code, @Nullable String subject, @Nullable String topic, long count) {
+    return ofTransactionsAndSagas(code, subject, count)
+        .or(() -> ofGroups(code, subject, count))
+        .or(() -> ofStreams(code, "Stream application " + subject, count))
+        .or(() -> ofMessages(code, subject, topic, count));
+  }
+
+  private static Optional<String> ofTransactionsAndSagas(
+      Finding.Code code, @Nullable String subject, long count) {
     return Optional.ofNullable(
         switch (code) {
           case DECISIONS_PROPOSED ->
@@ -35,6 +45,15 @@ public final class CountedFindingTexts {
           case SAGAS_PARKED ->
               countOf(count, "saga") + " parked: an operator must retry or answer the step";
           case SAGAS_FAILING -> countOf(count, "saga") + " with a step that keeps failing";
+          default -> null;
+        });
+  }
+
+  private static Optional<String> ofGroups(
+      Finding.Code code, @Nullable String subject, long count) {
+    String messages = countOf(count, "message");
+    return Optional.ofNullable(
+        switch (code) {
           case GROUP_FAILING -> subject + " failed to process " + messages + " and is retrying";
           case GROUP_BLOCKED ->
               subject + " consumes in order and is blocked by a message; its lag is " + count;
@@ -55,6 +74,48 @@ public final class CountedFindingTexts {
                   .formatted(subject, countOf(count, "open dead letter"));
           case GROUP_WITHOUT_MEMBER -> subject + " has " + messages + " to consume and no consumer";
           case DEAD_LETTERS -> subject + " dead-lettered " + messages + " in the last 24 hours";
+          default -> null;
+        });
+  }
+
+  private static Optional<String> ofStreams(Finding.Code code, String name, long count) {
+    String lag = name + " has " + countOf(count, "event") + " to process";
+    return Optional.ofNullable(
+        switch (code) {
+          case STREAM_PARKED ->
+              "%s has %s: fix the cause and resume, or skip the event"
+                  .formatted(name, countOf(count, "parked task"));
+          case STREAM_WITHOUT_INSTANCE ->
+              lag
+                  + " and no instance: start one, or reset the application if it is no longer needed";
+          case STREAM_NEAR_RETENTION ->
+              lag
+                  + ", and some have reached half their retention time: let it catch up, or increase the retention";
+          case STREAM_BEHIND -> lag + ", and is not keeping up";
+          default -> null;
+        });
+  }
+
+  private static Optional<String> ofMessages(
+      Finding.Code code, @Nullable String subject, @Nullable String topic, long count) {
+    String messages = countOf(count, "message");
+    return Optional.ofNullable(
+        switch (code) {
+          case UNREAD_DELETED ->
+              topic == null
+                  ? "%s of %s %s deleted by retention before any consumer group had read them"
+                      .formatted(messages, subject, count == 1 ? "was" : "were")
+                  : "%s lost %s of %s: deleted by retention before the group had read them"
+                      .formatted(subject, messages, topic);
+          case UNREAD_EXPIRING ->
+              "%s has not read %s of %s that retention will delete soon: start its consumers, or increase the retention"
+                  .formatted(subject, messages, topic);
+          case LINK_GAP ->
+              "The link with site %s has missed %s in total, which the source had deleted: give the source a longer retention or a larger disk"
+                  .formatted(subject, messages);
+          case DELAYED_FAILING ->
+              "The store fails to release %s: the server's log has the cause. Delivery is retried"
+                  .formatted(countOf(count, "delayed message"));
           case OVERLOADED ->
               "The store is overloaded: in the last minute " + messages + " had to be rejected";
           default -> null;

@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.LinkServices;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.links.LinkStatus;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -19,13 +20,15 @@ import java.util.Map;
 record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
 
   private static final Duration MIN_REPORTED_CLOCK_JUMP = Duration.ofMinutes(10);
+  private static final Comparator<RetentionReport.Unread> LARGEST_FIRST =
+      Comparator.comparingLong(RetentionReport.Unread::messages).reversed();
 
   void retention() {
     RetentionReport report = broker.operations().retention();
-    worst(report.deleted().stream(), RetentionReport.Unread::messages).forEach(this::deleted);
-    worst(
-            report.endangered().stream().filter(it -> !isKeptForLink(it.consumerGroup())),
-            RetentionReport.Unread::messages)
+    report.deleted().stream().sorted(LARGEST_FIRST).forEach(this::deleted);
+    report.endangered().stream()
+        .filter(it -> !isKeptForLink(it.consumerGroup()))
+        .sorted(LARGEST_FIRST)
         .forEach(this::expiring);
     worst(report.compaction().topicsWithSplitKeys().stream(), _ -> 1).forEach(this::splitKeys);
   }
@@ -91,32 +94,28 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
             .isPresent();
   }
 
+  /**
+   * Messages that no group reads are not urgent: they expire after every deletion of a group or of
+   * its offsets, and in every topic that is only a record.
+   */
   private void deleted(RetentionReport.Unread it) {
     String group = it.consumerGroup();
-    String what = countOf(it.messages(), "message") + " of " + it.topic();
-    inspection.add(
-        Code.UNREAD_DELETED,
-        it.messages(),
-        group.isEmpty() ? it.topic() : group,
-        it.sinceMs(),
+    FindingDraft finding =
         group.isEmpty()
-            ? what
-                + (it.messages() == 1 ? " was" : " were")
-                + " deleted by retention before any consumer group had read them"
-            : group + " lost " + what + ": deleted by retention before the group had read them",
-        group.isEmpty() ? DetailsLink.topic(it.topic()) : DetailsLink.group(group));
+            ? FindingDraft.of(Code.UNREAD_DELETED, DetailsLink.topic(it.topic()))
+                .subject(it.topic())
+            : FindingDraft.of(Code.UNREAD_DELETED, DetailsLink.group(group))
+                .subject(group)
+                .topic(it.topic());
+    inspection.add(finding.count(it.messages()).since(it.sinceMs()).urgentOnlyIf(!group.isEmpty()));
   }
 
   private void expiring(RetentionReport.Unread it) {
     inspection.add(
-        Code.UNREAD_EXPIRING,
-        it.messages(),
-        it.consumerGroup(),
-        null,
-        ("%s has not read %s of %s that retention will delete soon: start its consumers, or"
-                + " increase the retention")
-            .formatted(it.consumerGroup(), countOf(it.messages(), "message"), it.topic()),
-        DetailsLink.group(it.consumerGroup()));
+        FindingDraft.of(Code.UNREAD_EXPIRING, DetailsLink.group(it.consumerGroup()))
+            .subject(it.consumerGroup())
+            .topic(it.topic())
+            .count(it.messages()));
   }
 
   private void splitKeys(String topic) {

@@ -1,7 +1,5 @@
 package io.escrowmq.server.overview;
 
-import static io.escrowmq.server.overview.BrokerInspection.countOf;
-
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerStatistics;
 import java.util.Map;
@@ -16,15 +14,8 @@ final class DelayInspection {
   static void run(Map<String, Long> statistics, BrokerInspection inspection) {
     long failing = statistics.getOrDefault(BrokerStatistics.DELAYED_FAILING, 0L);
     if (failing > 0) {
-      inspection.add(
-          Code.DELAYED_FAILING,
-          failing,
-          null,
-          null,
-          "The store fails to release "
-              + countOf(failing, "delayed message")
-              + ": the server's log has the cause. Delivery is retried",
-          new DetailsLink("delayed", "delayed list"));
+      inspection.addCounted(
+          Code.DELAYED_FAILING, failing, null, null, new DetailsLink("delayed", "delayed list"));
     }
   }
 }

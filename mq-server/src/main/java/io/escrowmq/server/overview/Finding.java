@@ -8,8 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A condition that an operator should know about.
  *
+ * @param id identifies the condition in the whole cluster, for as long as the condition lasts
+ * @param kind the name of the codes that have one remedy, or the code if no other has its remedy
  * @param count the number of affected transactions, messages or clients
  * @param subject the affected group or other subject, if there is one
+ * @param topic the affected topic, if a subject can have this finding for several topics
  * @param since when the condition began, if known
  * @param text a one-sentence description
  * @param page the console page with the details
@@ -17,10 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Finding(
+    String id,
     Code code,
+    String kind,
     Severity severity,
     @Nullable Long count,
     @Nullable String subject,
+    @Nullable String topic,
     @Nullable Instant since,
     String text,
     String page,
@@ -33,224 +39,285 @@ public record Finding(
 
   /** The urgency of a finding. */
   public enum Severity {
-    /** An operator must act. */
+    /** Money or messages are at risk now, and a person must act. */
     ACT,
-    /** The condition may resolve by itself. */
+    /** The condition can wait for working hours, or may resolve by itself. */
     LOOK
   }
 
-  /** The kind of a finding. */
+  /** How the findings of several brokers combine. */
+  enum Scope {
+    /** Each broker counts its own part, and the cluster's count is the sum. */
+    SUMMED,
+    /** All brokers see the same condition, and the cluster's count is the highest. */
+    SHARED,
+    /** The cause or the remedy differs between brokers, so each broker has its own finding. */
+    LOCAL
+  }
+
+  /** The kinds that consist of several codes with one remedy. */
+  private enum MergedKind {
+    STORE_FAILING,
+    BROKER_STALLED,
+    JOB_UNHEALTHY,
+    LINK_BROKEN,
+    OUTBOX_NOT_SENDING,
+    RECOVERY_EVENT,
+    MESSAGES_LOST,
+    MESSAGES_EXPIRING,
+    CONSUMERS_ABSENT,
+    CONSUMERS_BEHIND,
+    PRODUCERS_ABSENT,
+    SUBSCRIPTIONS_DIFFER,
+    ID_SHARED,
+    LATE_EVENTS,
+    DEAD_LETTERS_OPEN,
+    ARCHIVE_SLOW
+  }
+
+  /** The condition that a finding reports. */
   public enum Code {
     /** The server accepts no messages. */
-    NOT_ACCEPTING(Severity.ACT),
+    NOT_ACCEPTING(Severity.ACT, Scope.LOCAL, MergedKind.STORE_FAILING),
     /** Messages are accepted, but the store is degraded. */
-    STORE_DEGRADED(Severity.ACT),
+    STORE_DEGRADED(Severity.ACT, Scope.LOCAL, MergedKind.STORE_FAILING),
     /**
      * The store's database lacks indexes that the server cannot create. The text has the
      * statements.
      */
-    STORE_INDEXES_OUTDATED(Severity.LOOK),
+    STORE_INDEXES_OUTDATED(Severity.LOOK, Scope.LOCAL),
     /**
      * The store was restored or copied, and uploads nothing to the archive until an operator
      * confirms with {@code mq archive take} that the original store is gone.
      */
-    ARCHIVE_NOT_TAKEN(Severity.ACT),
+    ARCHIVE_NOT_TAKEN(Severity.LOOK, Scope.SHARED),
     /** Requests to the archive's bucket fail. */
-    ARCHIVE_UNREACHABLE(Severity.ACT),
+    ARCHIVE_UNREACHABLE(Severity.ACT, Scope.SHARED),
     /** An archived object is missing or damaged. */
-    ARCHIVE_DAMAGED(Severity.ACT),
+    ARCHIVE_DAMAGED(Severity.ACT, Scope.LOCAL),
     /** Messages have waited for their upload for more than twice the configured time. */
-    ARCHIVE_BEHIND(Severity.ACT),
+    ARCHIVE_BEHIND(Severity.LOOK, Scope.LOCAL, MergedKind.ARCHIVE_SLOW),
     /** More archived topics have messages than a broker supports. */
-    ARCHIVE_TOO_MANY_TOPICS(Severity.ACT),
+    ARCHIVE_TOO_MANY_TOPICS(Severity.LOOK, Scope.LOCAL, MergedKind.ARCHIVE_SLOW),
     /** The bucket rejects the deletion of an expired object, for example under a legal hold. */
-    ARCHIVE_UNDELETABLE(Severity.LOOK),
-    /** A port's certificate expires soon, or a changed certificate cannot be used. */
-    CERTIFICATE(Severity.ACT),
+    ARCHIVE_UNDELETABLE(Severity.LOOK, Scope.LOCAL),
+    /**
+     * A port's certificate expires soon, or a changed certificate cannot be used. Urgent from a day
+     * before the expiry.
+     */
+    CERTIFICATE(Severity.ACT, Scope.SHARED),
     /** The store has users' secrets that are not encrypted. */
-    SECRETS_UNENCRYPTED(Severity.LOOK),
+    SECRETS_UNENCRYPTED(Severity.LOOK, Scope.SHARED),
     /** Users' secrets cannot be decrypted, because their key is lost or their rows are damaged. */
-    SECRETS_UNREADABLE(Severity.ACT),
+    SECRETS_UNREADABLE(Severity.LOOK, Scope.SHARED),
     /** The file with the encryption keys has become missing, unreadable or invalid. */
-    KEY_FILE_UNUSABLE(Severity.ACT),
+    KEY_FILE_UNUSABLE(Severity.LOOK, Scope.SHARED),
     /** Delayed messages or retries are due, but the store fails to release them. */
-    DELAYED_FAILING(Severity.ACT),
+    DELAYED_FAILING(Severity.LOOK, Scope.SUMMED),
     /** A stored ACL entry does not match the resources that it appears to name. */
-    PERMISSION_WITHOUT_EFFECT(Severity.ACT),
+    PERMISSION_WITHOUT_EFFECT(Severity.LOOK, Scope.SHARED),
     /** The settings of a user, topic, group or other object differ between brokers. */
-    BROKERS_DIFFER(Severity.LOOK),
+    BROKERS_DIFFER(Severity.LOOK, Scope.SHARED),
     /** A broker cannot follow the catalog, and may miss changes such as revocations. */
-    CATALOG_FAILING(Severity.ACT),
+    CATALOG_FAILING(Severity.LOOK, Scope.LOCAL),
     /** The last call to the LDAP directory or the OpenID provider failed. */
-    LOGIN_PROVIDER_DOWN(Severity.ACT),
+    LOGIN_PROVIDER_DOWN(Severity.LOOK, Scope.SHARED),
     /** Transactions are parked: their check-backs are used up, and an operator must decide them. */
-    TRANSACTIONS_PARKED(Severity.ACT),
+    TRANSACTIONS_PARKED(Severity.ACT, Scope.SUMMED),
     /** An operator has proposed commits or rollbacks that a second operator must confirm. */
-    DECISIONS_PROPOSED(Severity.ACT),
+    DECISIONS_PROPOSED(Severity.LOOK, Scope.SUMMED),
     /** Transactions are open, and no producer of their group is connected to answer check-backs. */
-    TRANSACTIONS_WITHOUT_PRODUCER(Severity.LOOK),
+    TRANSACTIONS_WITHOUT_PRODUCER(Severity.LOOK, Scope.SUMMED, MergedKind.PRODUCERS_ABSENT),
     /**
      * Senders without a producer group have left transactions that other producers may not roll
      * back.
      */
-    TRANSACTIONS_ORPHANED(Severity.LOOK),
+    TRANSACTIONS_ORPHANED(Severity.LOOK, Scope.SUMMED, MergedKind.PRODUCERS_ABSENT),
     /**
      * Requests contradicted recorded decisions in the last 24 hours, such as a commit after a
      * rollback.
      */
-    TRANSACTION_CONFLICTS(Severity.LOOK),
+    TRANSACTION_CONFLICTS(Severity.LOOK, Scope.SUMMED),
     /** Sagas are parked: the broker no longer retries their steps, and waits for an operator. */
-    SAGAS_PARKED(Severity.ACT),
+    SAGAS_PARKED(Severity.ACT, Scope.SUMMED),
     /** Steps of sagas have failed ten times or more. */
-    SAGAS_FAILING(Severity.LOOK),
+    SAGAS_FAILING(Severity.LOOK, Scope.SUMMED),
     /** Sagas wait for a step to which no service has ever subscribed. */
-    SAGA_STEP_UNSERVED(Severity.ACT),
-    /** Services with different databases use the same name for a saga step. */
-    SAGA_STEP_SHARED(Severity.ACT),
-    /** Saga starts and step replies have waited for more than 10 s. */
-    SAGAS_STALLED(Severity.ACT),
-    /** Enqueued messages, saga starts or step replies wait for another shard. */
-    FORWARDS_STALLED(Severity.ACT),
+    SAGA_STEP_UNSERVED(Severity.ACT, Scope.SHARED),
+    /**
+     * Services with different databases use the same name for a saga step. Urgent while they answer
+     * in turn.
+     */
+    SAGA_STEP_SHARED(Severity.ACT, Scope.SHARED),
+    /** Saga starts and step replies have waited for more than 10 s. Urgent after two minutes. */
+    SAGAS_STALLED(Severity.ACT, Scope.SUMMED, MergedKind.BROKER_STALLED),
+    /**
+     * Enqueued messages, saga starts or step replies wait for another shard. Urgent after two
+     * minutes.
+     */
+    FORWARDS_STALLED(Severity.ACT, Scope.SUMMED, MergedKind.BROKER_STALLED),
     /**
      * Tasks of a stream application have stopped at an event that fails, and wait for an operator.
      */
-    STREAM_PARKED(Severity.ACT),
+    STREAM_PARKED(Severity.ACT, Scope.SUMMED),
     /** The last commit of a stream application was rejected, usually because of a limit. */
-    STREAM_REFUSED(Severity.ACT),
+    STREAM_REFUSED(Severity.ACT, Scope.SHARED),
     /** A stream application has pending events but no running instance. */
-    STREAM_WITHOUT_INSTANCE(Severity.ACT),
+    STREAM_WITHOUT_INSTANCE(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_ABSENT),
     /** A stream application has pending events that have reached half their retention time. */
-    STREAM_NEAR_RETENTION(Severity.ACT),
+    STREAM_NEAR_RETENTION(Severity.ACT, Scope.SUMMED, MergedKind.MESSAGES_EXPIRING),
     /** The reset of a stream application has started but not finished. */
-    STREAM_HALF_RESET(Severity.ACT),
+    STREAM_HALF_RESET(Severity.LOOK, Scope.SHARED),
     /** A stream application has recently dropped late events. */
-    STREAM_DROPPING(Severity.ACT),
+    STREAM_DROPPING(Severity.LOOK, Scope.SHARED, MergedKind.LATE_EVENTS),
     /** The watermark of a stream application does not advance. */
-    STREAM_STALLED(Severity.ACT),
+    STREAM_STALLED(Severity.LOOK, Scope.SHARED),
     /** A stream application is running but does not keep up. */
-    STREAM_BEHIND(Severity.LOOK),
+    STREAM_BEHIND(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_BEHIND),
     /** An SQL job has crashed the worker process repeatedly, so the server has stopped the job. */
-    JOB_FAILED(Severity.ACT),
+    JOB_FAILED(Severity.ACT, Scope.SHARED, MergedKind.JOB_UNHEALTHY),
     /** An SQL job cannot start or proceed, or its last change is incomplete. */
-    JOB_NOT_RUNNING(Severity.ACT),
+    JOB_NOT_RUNNING(Severity.ACT, Scope.SHARED, MergedKind.JOB_UNHEALTHY),
     /** The destination of an SQL job has been unavailable for a minute, or rejects a message. */
-    JOB_DELIVERY_FAILING(Severity.ACT),
+    JOB_DELIVERY_FAILING(Severity.ACT, Scope.SHARED, MergedKind.JOB_UNHEALTHY),
     /** Rows of an SQL job have come too late for its results within the last hour. */
-    JOB_LATE_ROWS(Severity.LOOK),
+    JOB_LATE_ROWS(Severity.LOOK, Scope.SUMMED, MergedKind.LATE_EVENTS),
     /**
      * An SQL job runs a script that can give wrong results, and that would be refused as a new job.
      */
-    JOB_DEFECT(Severity.LOOK),
+    JOB_DEFECT(Severity.LOOK, Scope.SHARED),
     /** The file with the destinations of SQL jobs has become missing or invalid. */
-    DESTINATIONS_FILE_UNUSABLE(Severity.ACT),
+    DESTINATIONS_FILE_UNUSABLE(Severity.LOOK, Scope.SHARED),
     /** A group has unconsumed messages and no consumer. */
-    GROUP_WITHOUT_MEMBER(Severity.ACT),
+    GROUP_WITHOUT_MEMBER(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_ABSENT),
     /** A group has unconsumed messages and has had no consumer for a long time. */
-    GROUP_ABANDONED(Severity.LOOK),
+    GROUP_ABANDONED(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_ABSENT),
     /** Messages failed in a group and wait for a retry. */
-    GROUP_FAILING(Severity.LOOK),
-    /** A group that consumes in order has stopped at a message. */
-    GROUP_BLOCKED(Severity.ACT),
+    GROUP_FAILING(Severity.LOOK, Scope.SUMMED),
+    /** A group that consumes in order has stopped at a message. Urgent after five minutes. */
+    GROUP_BLOCKED(Severity.ACT, Scope.SUMMED),
     /** An operator has paused a group. */
-    GROUP_PAUSED(Severity.LOOK),
+    GROUP_PAUSED(Severity.LOOK, Scope.SUMMED),
     /** A group does not keep up. */
-    GROUP_SLOW(Severity.LOOK),
+    GROUP_SLOW(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_BEHIND),
     /** An ordered group lags, and has not finished the messages from before a resize. */
-    GROUP_AWAITS_RESIZE(Severity.LOOK),
+    GROUP_AWAITS_RESIZE(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_BEHIND),
     /** A group uses both POP and pulls on a server of an earlier release, which delivers twice. */
-    GROUP_MIXED_MODES(Severity.ACT),
+    GROUP_MIXED_MODES(Severity.LOOK, Scope.SHARED),
     /** Clients of a group share a client id, so they all receive the same messages. */
-    CLIENT_ID_SHARED(Severity.ACT),
+    CLIENT_ID_SHARED(Severity.LOOK, Scope.SHARED, MergedKind.ID_SHARED),
     /** Devices with the same client id keep disconnecting each other. */
-    DEVICE_ID_SHARED(Severity.ACT),
+    DEVICE_ID_SHARED(Severity.LOOK, Scope.SHARED, MergedKind.ID_SHARED),
     /** Devices use at least 80 percent of a limit, in total or for one user. */
-    DEVICE_LIMIT_NEAR(Severity.LOOK),
+    DEVICE_LIMIT_NEAR(Severity.LOOK, Scope.SHARED),
     /** Messages were deleted before the session of a device had read them. */
-    DEVICE_MISSED_MESSAGES(Severity.ACT),
+    DEVICE_MISSED_MESSAGES(Severity.ACT, Scope.SHARED, MergedKind.MESSAGES_LOST),
     /**
      * Other brokers hold part of a topic that devices read, and devices do not receive that part.
      */
-    DEVICE_TOPIC_ELSEWHERE(Severity.ACT),
+    DEVICE_TOPIC_ELSEWHERE(Severity.ACT, Scope.SHARED),
     /** A linked site has had no contact for 15 minutes. */
-    LINK_SILENT(Severity.ACT),
+    LINK_SILENT(Severity.LOOK, Scope.SHARED),
     /** A queue or topic of a link is not being copied. */
-    LINK_STOPPED(Severity.ACT),
+    LINK_STOPPED(Severity.ACT, Scope.LOCAL, MergedKind.LINK_BROKEN),
     /** The source of a link deleted messages before they were copied. */
-    LINK_GAP(Severity.ACT),
+    LINK_GAP(Severity.ACT, Scope.SUMMED, MergedKind.MESSAGES_LOST),
     /** A linked store was wiped or restored, or lost its last writes. */
-    LINK_SITE_RESET(Severity.LOOK),
+    LINK_SITE_RESET(Severity.LOOK, Scope.SHARED),
     /**
      * Two servers with different stores link under the same site name, and one of them is refused.
      */
-    LINK_SITE_TWICE(Severity.ACT),
-    /** The relay of an application's outbox table has not reported for a minute. */
-    OUTBOX_SILENT(Severity.ACT),
+    LINK_SITE_TWICE(Severity.ACT, Scope.SHARED, MergedKind.LINK_BROKEN),
+    /**
+     * The relay of an application's outbox table has not reported for a minute. Urgent if rows
+     * waited at its last report.
+     */
+    OUTBOX_SILENT(Severity.ACT, Scope.SHARED, MergedKind.OUTBOX_NOT_SENDING),
     /** A server has failed for 10 s to send the rows of a configured outbox or intake table. */
-    OUTBOX_STALLED(Severity.ACT),
+    OUTBOX_STALLED(Severity.ACT, Scope.SHARED, MergedKind.OUTBOX_NOT_SENDING),
     /** A committed row of an outbox or intake table has waited for more than a minute. */
-    OUTBOX_BEHIND(Severity.ACT),
+    OUTBOX_BEHIND(Severity.ACT, Scope.SHARED, MergedKind.OUTBOX_NOT_SENDING),
     /** An outbox or intake table has rows that cannot be sent. */
-    OUTBOX_REJECTED(Severity.ACT),
+    OUTBOX_REJECTED(Severity.ACT, Scope.SHARED),
     /** Messages of a group became dead letters in the last 24 hours and have not been resent. */
-    DEAD_LETTERS(Severity.LOOK),
+    DEAD_LETTERS(Severity.LOOK, Scope.SUMMED, MergedKind.DEAD_LETTERS_OPEN),
     /**
      * The broker's store lost acknowledged writes, for example in a failover to a lagging standby.
      */
-    STORE_REWOUND(Severity.ACT),
+    STORE_REWOUND(Severity.ACT, Scope.SUMMED, MergedKind.RECOVERY_EVENT),
     /** The database of a receiving application went back in time. */
-    RECEIVER_REWOUND(Severity.ACT),
+    RECEIVER_REWOUND(Severity.ACT, Scope.SHARED, MergedKind.RECOVERY_EVENT),
     /** The database of a sending application went back in time. */
-    SENDER_REWOUND(Severity.ACT),
+    SENDER_REWOUND(Severity.ACT, Scope.SHARED, MergedKind.RECOVERY_EVENT),
     /** An application on a copy of a database was refused. */
-    COPY_REFUSED(Severity.ACT),
-    /** Messages were deleted before they were read. */
-    UNREAD_DELETED(Severity.ACT),
+    COPY_REFUSED(Severity.ACT, Scope.SHARED, MergedKind.RECOVERY_EVENT),
+    /** Messages were deleted before they were read. Urgent if a group should have read them. */
+    UNREAD_DELETED(Severity.ACT, Scope.SUMMED, MergedKind.MESSAGES_LOST),
     /** Retention will soon delete messages that a group has not read. */
-    UNREAD_EXPIRING(Severity.ACT),
+    UNREAD_EXPIRING(Severity.ACT, Scope.SUMMED, MergedKind.MESSAGES_EXPIRING),
     /** A group keeps old unfinished messages, which fill the store. */
-    GROUP_KEEPS_BACKLOG(Severity.ACT),
+    GROUP_KEEPS_BACKLOG(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_ABSENT),
     /** A group keeps old messages of a topic to which none of its running consumers subscribes. */
-    GROUP_KEEPS_UNSUBSCRIBED(Severity.LOOK),
+    GROUP_KEEPS_UNSUBSCRIBED(Severity.LOOK, Scope.SHARED, MergedKind.CONSUMERS_ABSENT),
     /** A group keeps open dead letters that are over a day old, which delays inbox cleaning. */
-    GROUP_KEEPS_DEAD_LETTERS(Severity.LOOK),
+    GROUP_KEEPS_DEAD_LETTERS(Severity.LOOK, Scope.SUMMED, MergedKind.DEAD_LETTERS_OPEN),
     /**
      * The group of a listener with an inbox, or of a saga step, does not keep unfinished messages;
      * or a server of an earlier release ignores a group's retention.
      */
-    GROUP_NOT_KEEPING(Severity.LOOK),
+    GROUP_NOT_KEEPING(Severity.LOOK, Scope.SHARED),
     /** A group without a start position has started behind messages that are still stored. */
-    GROUP_SKIPPED_BACKLOG(Severity.LOOK),
+    GROUP_SKIPPED_BACKLOG(Severity.LOOK, Scope.SHARED),
     /**
      * A group's consumers with different filters skipped each other's messages in the last 24
      * hours.
      */
-    GROUP_FILTERS_DIFFER(Severity.LOOK),
+    GROUP_FILTERS_DIFFER(Severity.LOOK, Scope.SHARED, MergedKind.SUBSCRIPTIONS_DIFFER),
     /** Queues are not read, because only some members of a group subscribe to their topic. */
-    GROUP_TOPICS_DIFFER(Severity.ACT),
+    GROUP_TOPICS_DIFFER(Severity.LOOK, Scope.SHARED, MergedKind.SUBSCRIPTIONS_DIFFER),
     /**
      * The official push consumer in POP mode may have dropped failed messages without a dead letter
      * in the last 24 hours.
      */
-    GROUP_POSSIBLE_DROPS(Severity.LOOK),
+    GROUP_POSSIBLE_DROPS(Severity.LOOK, Scope.SHARED),
     /** A compacted topic has a key in more than one queue, and keeps the key's old value. */
-    COMPACTION_KEYS_SPLIT(Severity.ACT),
+    COMPACTION_KEYS_SPLIT(Severity.LOOK, Scope.SHARED),
     /**
      * The wall clock jumped ahead. Retention does not count the skipped time, so messages are kept
      * longer by that amount.
      */
-    TIME_UNSEEN(Severity.LOOK),
+    TIME_UNSEEN(Severity.LOOK, Scope.LOCAL),
     /** Messages were rejected in the last minute because too many were in flight. */
-    OVERLOADED(Severity.LOOK);
+    OVERLOADED(Severity.LOOK, Scope.SUMMED);
 
     private final Severity severity;
+    private final Scope scope;
+    private final String kind;
 
-    Code(Severity severity) {
+    Code(Severity severity, Scope scope) {
       this.severity = severity;
+      this.scope = scope;
+      this.kind = name();
     }
 
-    /** Returns the severity of this kind of finding. */
+    Code(Severity severity, Scope scope, MergedKind kind) {
+      this.severity = severity;
+      this.scope = scope;
+      this.kind = kind.name();
+    }
+
+    /** Returns the highest severity of a finding with this code. */
     public Severity severity() {
       return severity;
+    }
+
+    /** Returns the name that the codes with the same remedy share. */
+    public String kind() {
+      return kind;
+    }
+
+    Scope scope() {
+      return scope;
     }
   }
 }

@@ -16,13 +16,13 @@ final class ForwardInspection {
     long waitedMs = statistics.getOrDefault(BrokerStatistics.FORWARD_OLDEST_MS, 0L);
     if (waitedMs > STALLED_AFTER.toMillis()) {
       inspection.add(
-          Code.FORWARDS_STALLED,
-          statistics.get(BrokerStatistics.FORWARD_WAITING_MESSAGES),
-          null,
-          nowMs - waitedMs,
-          "Enqueued messages, saga starts or step replies are waiting for another shard; check"
-              + " that every shard is served and accepts messages, and that no resize waits for a transaction",
-          DetailsLink.CLUSTER);
+          FindingDraft.of(Code.FORWARDS_STALLED, DetailsLink.CLUSTER)
+              .count(statistics.get(BrokerStatistics.FORWARD_WAITING_MESSAGES))
+              .since(nowMs - waitedMs)
+              .urgentOnlyIf(waitedMs > BrokerInspection.URGENT_STALL.toMillis())
+              .text(
+                  "Enqueued messages, saga starts or step replies are waiting for another shard; check"
+                      + " that every shard is served and accepts messages, and that no resize waits for a transaction"));
     }
   }
 }

@@ -73,13 +73,14 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
 
   private void suggestDeletingOffsets(GroupLags.GroupTopic kept) {
     inspection.add(
-        Finding.Code.GROUP_KEEPS_UNSUBSCRIBED,
-        null,
-        kept.group(),
-        null,
-        "%s keeps messages of %s, to which none of its consumers subscribes: if the group no longer needs that topic, delete its offsets there"
-            .formatted(kept.group(), kept.topic()),
-        DetailsLink.offsetDeletion(kept.group(), kept.topic()));
+        FindingDraft.of(
+                Finding.Code.GROUP_KEEPS_UNSUBSCRIBED,
+                DetailsLink.offsetDeletion(kept.group(), kept.topic()))
+            .subject(kept.group())
+            .topic(kept.topic())
+            .text(
+                "%s keeps messages of %s, to which none of its consumers subscribes: if the group no longer needs that topic, delete its offsets there"
+                    .formatted(kept.group(), kept.topic())));
   }
 
   /** Whether a member asks for keeping, and no operator has decided for or against keeping. */

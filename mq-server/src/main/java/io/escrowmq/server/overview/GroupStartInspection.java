@@ -17,12 +17,12 @@ record GroupStartInspection(BrokerInspection inspection) {
 
   private void report(String group, String topic) {
     inspection.add(
-        Finding.Code.GROUP_SKIPPED_BACKLOG,
-        null,
-        group,
-        null,
-        "%s skipped the stored messages of %s when it started: reset the group to receive them, or set its start position to latest to accept that"
-            .formatted(group, topic),
-        DetailsLink.resetToEarliest(group, topic));
+        FindingDraft.of(
+                Finding.Code.GROUP_SKIPPED_BACKLOG, DetailsLink.resetToEarliest(group, topic))
+            .subject(group)
+            .topic(topic)
+            .text(
+                "%s skipped the stored messages of %s when it started: reset the group to receive them, or set its start position to latest to accept that"
+                    .formatted(group, topic)));
   }
 }

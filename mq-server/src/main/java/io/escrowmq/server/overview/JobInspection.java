@@ -81,17 +81,18 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
       if (delivery.error() != null
           && (sinceMs == null || nowMs - sinceMs >= TOLERATED_OUTAGE.toMillis())) {
         inspection.add(
-            Code.JOB_DELIVERY_FAILING,
-            delivery.lag(),
-            job.name(),
-            sinceMs,
-            "Job "
-                + job.name()
-                + " cannot deliver table "
-                + delivery.table()
-                + ": "
-                + delivery.error(),
-            link);
+            FindingDraft.of(Code.JOB_DELIVERY_FAILING, link)
+                .subject(job.name())
+                .qualifier(delivery.table())
+                .count(delivery.lag())
+                .since(sinceMs)
+                .text(
+                    "Job "
+                        + job.name()
+                        + " cannot deliver table "
+                        + delivery.table()
+                        + ": "
+                        + delivery.error()));
       }
     }
   }

@@ -38,12 +38,13 @@ record LinkInspection(BrokerServices broker, BrokerInspection inspection) {
         code == Finding.Code.LINK_SILENT && site.lastContactMs() > 0
             ? (Long) site.lastContactMs()
             : null;
+    long missed = site.queues().stream().mapToLong(LinkStatus.QueueStatus::missed).sum();
     inspection.add(
-        code,
-        null,
-        site.site(),
-        sinceMs,
-        problem.text(),
-        new DetailsLink("links?open=" + site.site(), "link show " + site.site()));
+        FindingDraft.of(
+                code, new DetailsLink("links?open=" + site.site(), "link show " + site.site()))
+            .subject(site.site())
+            .count(code == Finding.Code.LINK_GAP && missed > 0 ? (Long) missed : null)
+            .since(sinceMs)
+            .text(problem.text()));
   }
 }

@@ -28,9 +28,14 @@ public final class OutboxInspection {
       problemsOf(status)
           .forEach((code, text) -> {
             if (counts.merge(code, 1, Integer::sum) <= BrokerInspection.MAX_FINDINGS_PER_CODE) {
-              Long sinceMs =
-                  code == Finding.Code.OUTBOX_SILENT ? (Long) status.reportedAtMs() : null;
-              inspection.add(code, null, nameOf(status), sinceMs, text, link);
+              boolean silent = code == Finding.Code.OUTBOX_SILENT;
+              // The relay of an application that has stopped cleanly is silent too.
+              inspection.add(
+                  FindingDraft.of(code, link)
+                      .subject(nameOf(status))
+                      .since(silent ? (Long) status.reportedAtMs() : null)
+                      .urgentOnlyIf(!silent || status.report().waitingRows() > 0)
+                      .text(text));
             }
           });
     }

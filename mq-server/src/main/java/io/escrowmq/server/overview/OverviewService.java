@@ -47,16 +47,16 @@ public final class OverviewService {
   public Overview inspect(BrokerServices broker, Optional<String> nameInCommands) {
     RunningServer server = lifecycle.require();
     ArchiveAdmin archive = server.archives().get(broker.identity().name());
-    Overview overview =
-        BrokerInspection.of(
+    BrokerInspection inspection =
+        BrokerInspection.run(
             broker,
             server.health(),
             certificates.states(),
             time.nowMs(),
             nameInCommands,
             archive == null ? List.of() : archive.problems());
-    return BrokerInspection.withServerFindings(
-        overview, broker, time.nowMs(), it -> inspectServer(server, broker, it));
+    inspectServer(server, broker, inspection);
+    return inspection.overview();
   }
 
   private void inspectServer(

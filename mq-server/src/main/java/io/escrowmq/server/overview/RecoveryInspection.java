@@ -47,12 +47,15 @@ public final class RecoveryInspection {
               it -> it.unresolvedMessages() + it.unrepairedPeriods())
           .forEach(it ->
               inspection.add(
-                  codeOf(kind),
-                  kind == RecoveryKind.BROKER_REWOUND ? lostHere : it.unresolvedMessages(),
-                  it.subjectName().isEmpty() ? null : it.subjectName(),
-                  it.noticedAtMs(),
-                  causeOf(it) + ". " + nextStepOf(it),
-                  new DetailsLink(PAGE_PREFIX + it.id(), "recovery show " + it.id())));
+                  FindingDraft.of(
+                          codeOf(kind),
+                          new DetailsLink(PAGE_PREFIX + it.id(), "recovery show " + it.id()))
+                      .subject(it.subjectName().isEmpty() ? null : it.subjectName())
+                      .count(
+                          kind == RecoveryKind.BROKER_REWOUND ? lostHere : it.unresolvedMessages())
+                      .since(it.noticedAtMs())
+                      .urgentOnlyIf(it.state() == RecoveryEvent.State.NEEDS_ATTENTION)
+                      .text(causeOf(it) + ". " + nextStepOf(it))));
     }
   }
 

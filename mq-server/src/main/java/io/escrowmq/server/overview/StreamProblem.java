@@ -59,8 +59,7 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
     addTimeProblems(name, snapshot.usage(), found);
     Long lagMs = it.lagMs();
     if (lagMs != null) {
-      addLagProblems(
-          it, name + " has " + countOf(it.lag(), "event") + " to process", nowMs - lagMs, found);
+      addLagProblems(it, nowMs - lagMs, found);
     }
     return found;
   }
@@ -79,24 +78,20 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
     }
   }
 
-  private static void addLagProblems(
-      StreamSummary it, String fact, long sinceMs, List<StreamProblem> found) {
+  private static void addLagProblems(StreamSummary it, long sinceMs, List<StreamProblem> found) {
     if (it.instances().isEmpty()) {
-      String text =
-          fact + " and no instance: start one, or reset the application if it is no longer needed";
-      found.add(new StreamProblem(Code.STREAM_WITHOUT_INSTANCE, it.lag(), sinceMs, text));
+      found.add(ofLag(Code.STREAM_WITHOUT_INSTANCE, it, sinceMs));
     }
     if (it.retentionUsedPercent() >= NEAR_RETENTION_PERCENT) {
-      String text =
-          fact
-              + ", and some have reached half their retention time: let it catch up, or"
-              + " increase the retention";
-      found.add(new StreamProblem(Code.STREAM_NEAR_RETENTION, it.lag(), sinceMs, text));
+      found.add(ofLag(Code.STREAM_NEAR_RETENTION, it, sinceMs));
     }
     if (it.state() == StreamState.BEHIND) {
-      found.add(
-          new StreamProblem(
-              Code.STREAM_BEHIND, it.lag(), sinceMs, fact + ", and is not keeping up"));
+      found.add(ofLag(Code.STREAM_BEHIND, it, sinceMs));
     }
+  }
+
+  private static StreamProblem ofLag(Code code, StreamSummary it, long sinceMs) {
+    String text = CountedFindingTexts.of(code, it.name(), null, it.lag()).orElseThrow();
+    return new StreamProblem(code, it.lag(), sinceMs, text);
   }
 }

@@ -49,23 +49,22 @@ record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection
 
   private void reportFilters(GroupTopic it) {
     inspection.add(
-        Finding.Code.GROUP_FILTERS_DIFFER,
-        null,
-        it.group(),
-        lags.status(it.group()).filterConflicts().get(it.topic()),
-        "Consumers of %s with different filters skipped each other's messages of %s in the last 24 hours: give them the same filter, then reset the group to receive the messages"
-            .formatted(it.group(), it.topic()),
-        DetailsLink.group(it.group()));
+        FindingDraft.of(Finding.Code.GROUP_FILTERS_DIFFER, DetailsLink.group(it.group()))
+            .subject(it.group())
+            .topic(it.topic())
+            .since(lags.status(it.group()).filterConflicts().get(it.topic()))
+            .text(
+                "Consumers of %s with different filters skipped each other's messages of %s in the last 24 hours: give them the same filter, then reset the group to receive the messages"
+                    .formatted(it.group(), it.topic())));
   }
 
   private void reportTopics(GroupTopic it) {
     inspection.add(
-        Finding.Code.GROUP_TOPICS_DIFFER,
-        null,
-        it.group(),
-        null,
-        "Only some members of %s subscribe to %s, so the other members' queues are not read: give all members the same topics, or use separate groups"
-            .formatted(it.group(), it.topic()),
-        DetailsLink.group(it.group()));
+        FindingDraft.of(Finding.Code.GROUP_TOPICS_DIFFER, DetailsLink.group(it.group()))
+            .subject(it.group())
+            .topic(it.topic())
+            .text(
+                "Only some members of %s subscribe to %s, so the other members' queues are not read: give all members the same topics, or use separate groups"
+                    .formatted(it.group(), it.topic())));
   }
 }

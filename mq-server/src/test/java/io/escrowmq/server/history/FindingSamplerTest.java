@@ -31,10 +31,13 @@ final class FindingSamplerTest {
     AtomicBoolean down = new AtomicBoolean();
     Finding parked =
         new Finding(
+            "id",
             Finding.Code.STREAM_PARKED,
+            "STREAM_PARKED",
             Finding.Severity.ACT,
             2L,
             "fraud",
+            null,
             null,
             "failed at IBAN DE89",
             "streams",

@@ -29,6 +29,7 @@ public final class BrokerStatistics {
   public static final String SAGAS_TURNING_BACK = "sagas-turning-back";
   public static final String SAGAS_FAILING = "sagas-failing";
   public static final String SAGAS_PARKED = "sagas-parked";
+  public static final String SAGAS_STEPS_ALTERNATING = "sagas-steps-alternating";
   public static final String SAGAS_EVENTS_WAITING = "sagas-events-waiting";
   public static final String SAGAS_OLDEST_EVENT_MS = "sagas-oldest-event-ms";
   public static final String FORWARD_WAITING_MESSAGES = "forward-waiting-messages";

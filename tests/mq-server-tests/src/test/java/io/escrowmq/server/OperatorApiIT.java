@@ -100,19 +100,17 @@ final class OperatorApiIT {
     giveBack("see-failing", "seen", 1, -1);
     try (SampleClient _ = SampleClient.consuming(broker, "see-1", "see-failing", "seen")) {
       JsonNode overview = server.json("/api/v1/overview");
-      assertThat(overview.path("well").asBoolean()).isFalse();
       assertThat(finding(overview, "GROUP_WITHOUT_MEMBER", "see-deserted").toString())
           .contains(
-              "\"severity\":\"ACT\"",
+              "\"severity\":\"LOOK\"",
               "\"count\":2",
               "\"since\":\"20",
               "\"text\":\"see-deserted has 2 messages to consume and no consumer\"",
               "\"page\":\"groups/see-deserted\"",
               "\"command\":\"./mq group show see-deserted\"");
       CliRun status = CliRun.of("status", "--data=" + directory);
-      assertThat(status.code()).isEqualTo(1);
       assertThat(status.out())
-          .contains("action needed", "see-deserted has 2 messages", "./mq group show see-deserted");
+          .contains("Warning on ", "see-deserted has 2 messages", "./mq group show see-deserted");
       assertThat(finding(overview, "GROUP_FAILING", "see-failing").path("count").asInt())
           .isEqualTo(1);
       assertThat(finding(overview, "DEAD_LETTERS", "see-failing").path("count").asInt())
@@ -140,6 +138,10 @@ final class OperatorApiIT {
                   "\"command\":\"./mq tx list --state parked --group parkers\"");
           assertThat(overview.at("/counts/transactions").asInt()).isEqualTo(1);
         });
+    assertThat(server.json("/api/v1/overview").path("well").asBoolean()).isFalse();
+    CliRun status = CliRun.of("status", "--data=" + directory);
+    assertThat(status.code()).isEqualTo(1);
+    assertThat(status.out()).contains("action needed", "Urgent on ", "parkers has 1 parked");
     String why = "{\"reason\":\"its application is back\",\"operator\":\"ann@desk-7\"}";
     HttpResponse<String> rearmed =
         server.request("POST", "/api/v1/transactions/" + handle + "/rearm", why);

@@ -34,6 +34,9 @@ final class FindingStore {
    */
   private static final long MAX_UNOBSERVED_MS = 2 * CHECKPOINT_INTERVAL_MS;
 
+  private static final Comparator<ObservedFinding> WORSE =
+      Comparator.comparing(ObservedFinding::urgent).thenComparingLong(ObservedFinding::count);
+
   private final Storage storage;
   private final Map<String, FindingEpisode> active = new HashMap<>();
   private final NavigableMap<Bytes, FindingEpisode> unwritten = new TreeMap<>();
@@ -77,7 +80,7 @@ final class FindingStore {
         active.getOrDefault(identity, new FindingEpisode(finding, atMs, atMs, true));
     FindingEpisode episode =
         new FindingEpisode(
-            finding.count() > before.finding().count() ? finding : before.finding(),
+            WORSE.compare(finding, before.finding()) > 0 ? finding : before.finding(),
             before.firstSeenMs(),
             Math.max(atMs, before.lastSeenMs()),
             true);

@@ -11,6 +11,7 @@ import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.saga.coordinator.SagaInstance;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
@@ -407,6 +408,9 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
   @Override
   public void addTo(Map<String, Long> statistics) {
     metrics.addTo(statistics);
+    statistics.put(
+        BrokerStatistics.SAGAS_STEPS_ALTERNATING,
+        metrics.sharedSteps.alternatingSteps(clock.timerMs()));
     try {
       metrics.addWaiting(statistics, storage, isUsed(), nowMs());
     } catch (StorageException e) {

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,13 +23,20 @@ final class SharedStepDetector {
   /** How long a service counts as serving a step after its last reply. */
   private static final long WINDOW_MS = Duration.ofHours(1).toMillis();
 
+  private static final long ALTERNATION_WINDOW_MS = Duration.ofMinutes(5).toMillis();
+
   private static final int MAX_STEPS = 4_096;
   private static final int MAX_SERVICES_PER_STEP = 4;
 
   /** The last reply of each service, by step name and service id, least recent first. */
   private final SequencedMap<String, SequencedMap<String, LastReply>> steps = new LinkedHashMap<>();
 
-  private record LastReply(String serviceName, long atMs) {}
+  /**
+   * A service's last reply to a step.
+   *
+   * @param returnedAtMs when the service last replied again after another service
+   */
+  private record LastReply(String serviceName, long atMs, OptionalLong returnedAtMs) {}
 
   synchronized void replied(String step, SagaInputMessage.Options sender, long timerMs) {
     if (sender.service().isEmpty()) {
@@ -42,7 +50,8 @@ final class SharedStepDetector {
     forgetSilent(services, timerMs);
     boolean wasShared = services.size() > 1;
     String name = sender.serviceName().isEmpty() ? sender.service() : sender.serviceName();
-    services.putLast(sender.service(), new LastReply(name, timerMs));
+    OptionalLong returnedAtMs = returnTime(services, sender.service(), timerMs);
+    services.putLast(sender.service(), new LastReply(name, timerMs, returnedAtMs));
     if (services.size() > MAX_SERVICES_PER_STEP) {
       services.pollFirstEntry();
     }
@@ -62,6 +71,30 @@ final class SharedStepDetector {
         .map(step -> new SagaDesk.SharedStep(step.getKey(), names(step.getValue())))
         .sorted(Comparator.comparing(SagaDesk.SharedStep::step))
         .toList();
+  }
+
+  /**
+   * Counts the steps whose services have recently answered in turn. A service that has moved to
+   * another database, or has been stopped, does not answer again.
+   */
+  synchronized long alternatingSteps(long timerMs) {
+    return steps.values().stream()
+        .filter(services ->
+            services.values().stream()
+                .flatMapToLong(reply -> reply.returnedAtMs().stream())
+                .anyMatch(atMs -> timerMs - atMs <= ALTERNATION_WINDOW_MS))
+        .count();
+  }
+
+  private static OptionalLong returnTime(
+      SequencedMap<String, LastReply> services, String service, long timerMs) {
+    LastReply before = services.get(service);
+    if (before == null) {
+      return OptionalLong.empty();
+    }
+    return services.lastEntry().getKey().equals(service)
+        ? before.returnedAtMs()
+        : OptionalLong.of(timerMs);
   }
 
   private static void forgetSilent(Map<String, LastReply> services, long timerMs) {

@@ -1,0 +1,94 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.http.api.JsonRequests;
+import io.escrowmq.server.overview.Finding.Code;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * Merges the findings of several brokers by id. A merged finding names its brokers in {@code
+ * brokers}, and has their highest severity. Works on JSON, because a server of a later release may
+ * report codes and members that this one lacks. Not thread-safe.
+ */
+public final class ClusterFindings {
+
+  private static final String COUNT = "count";
+  private static final String SINCE = "since";
+  private static final String TEXT = "text";
+
+  private final Map<String, ObjectNode> byId = new LinkedHashMap<>();
+
+  /** Adds one broker's finding, and takes ownership of the object. */
+  public void add(String broker, ObjectNode finding) {
+    if (!finding.has("id")) {
+      EarlierFindings.complete(finding, codeOf(finding).orElseThrow(), broker);
+    }
+    finding.putArray("brokers").add(broker);
+    byId.merge(finding.path("id").asString(), finding, ClusterFindings::merge);
+  }
+
+  /** Adds the urgent finding that a broker has not responded. */
+  public void addMissingBroker(String broker, String cause) {
+    Finding finding =
+        FindingDraft.of(Code.NOT_ACCEPTING, new DetailsLink("cluster", "cluster status"))
+            .subject(broker)
+            .text("Broker " + broker + " is missing from this overview: " + cause)
+            .build(broker, Optional.empty());
+    add(broker, JsonRequests.MAPPER.valueToTree(finding));
+  }
+
+  /** Returns the merged findings, urgent ones first. */
+  public List<ObjectNode> list() {
+    return byId.values().stream().sorted(Comparator.comparing(it -> !isUrgent(it))).toList();
+  }
+
+  /** Whether no finding is urgent. */
+  public boolean isWell() {
+    return byId.values().stream().noneMatch(ClusterFindings::isUrgent);
+  }
+
+  private static ObjectNode merge(ObjectNode first, ObjectNode next) {
+    ObjectNode sum = (isUrgent(next) && !isUrgent(first) ? next : first).deepCopy();
+    sum.putArray("brokers")
+        .addAll(first.withArrayProperty("brokers"))
+        .addAll(next.withArrayProperty("brokers"));
+    if (first.has(COUNT) || next.has(COUNT)) {
+      mergeCounts(sum, first.path(COUNT).asLong(0), next.path(COUNT).asLong(0));
+    }
+    Stream.of(first, next)
+        .filter(it -> it.has(SINCE))
+        .map(it -> it.path(SINCE).asString())
+        .min(Comparator.comparing(Instant::parse))
+        .ifPresent(since -> sum.put(SINCE, since));
+    return sum.put("command", sum.path("command").asString().replaceFirst(" --broker \\S+$", ""));
+  }
+
+  private static void mergeCounts(ObjectNode sum, long first, long next) {
+    Optional<Code> summed = codeOf(sum).filter(it -> it.scope() == Finding.Scope.SUMMED);
+    sum.put(COUNT, summed.isPresent() ? first + next : Math.max(first, next));
+    summed
+        .flatMap(code ->
+            CountedFindingTexts.of(
+                code,
+                sum.path("subject").stringValueOpt().orElse(null),
+                sum.path("topic").stringValueOpt().orElse(null),
+                first + next))
+        .ifPresent(text -> sum.put(TEXT, text));
+  }
+
+  private static Optional<Code> codeOf(JsonNode finding) {
+    String name = finding.path("code").asString("");
+    return Stream.of(Code.values()).filter(it -> it.name().equals(name)).findFirst();
+  }
+
+  private static boolean isUrgent(JsonNode finding) {
+    return finding.path("severity").asString("").equals(Finding.Severity.ACT.name());
+  }
+}

@@ -1,0 +1,100 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.server.overview.Finding.Severity;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects the data of a {@link Finding}, which describes the values. The code, the subject, the
+ * topic and the qualifier identify the finding on all brokers. Not thread-safe.
+ */
+final class FindingDraft {
+
+  private final Code code;
+  private final DetailsLink link;
+  private @Nullable String subject;
+  private @Nullable String topic;
+  private String qualifier = "";
+  private @Nullable Long count;
+  private @Nullable Long sinceMs;
+  private @Nullable String text;
+  private boolean urgent = true;
+
+  private FindingDraft(Code code, DetailsLink link) {
+    this.code = code;
+    this.link = link;
+  }
+
+  static FindingDraft of(Code code, DetailsLink link) {
+    return new FindingDraft(code, link);
+  }
+
+  FindingDraft subject(@Nullable String subject) {
+    this.subject = subject;
+    return this;
+  }
+
+  FindingDraft topic(String topic) {
+    this.topic = topic;
+    return this;
+  }
+
+  /** Distinguishes findings with the same code and subject by something other than a topic. */
+  FindingDraft qualifier(String qualifier) {
+    this.qualifier = qualifier;
+    return this;
+  }
+
+  FindingDraft count(@Nullable Long count) {
+    this.count = count;
+    return this;
+  }
+
+  FindingDraft since(@Nullable Long sinceMs) {
+    this.sinceMs = sinceMs;
+    return this;
+  }
+
+  /** Sets the text. The default is the text that {@link CountedFindingTexts} has for the code. */
+  FindingDraft text(String text) {
+    this.text = text;
+    return this;
+  }
+
+  /** Lowers the code's severity to {@code LOOK} unless the condition holds. */
+  FindingDraft urgentOnlyIf(boolean condition) {
+    this.urgent = condition;
+    return this;
+  }
+
+  /**
+   * Returns the finding of a broker.
+   *
+   * @param nameInCommand the value of {@code --broker} in the command; empty to omit the option
+   */
+  Finding build(String broker, Optional<String> nameInCommand) {
+    return new Finding(
+        FindingIds.of(
+            code,
+            broker,
+            Objects.requireNonNullElse(subject, ""),
+            Objects.requireNonNullElse(topic, qualifier),
+            link.page()),
+        code,
+        code.kind(),
+        urgent ? code.severity() : Severity.LOOK,
+        count,
+        subject,
+        topic,
+        sinceMs == null ? null : Instant.ofEpochMilli(sinceMs),
+        text != null
+            ? text
+            : CountedFindingTexts.of(code, subject, topic, Objects.requireNonNull(count))
+                .orElseThrow(),
+        link.page(),
+        "./mq " + nameInCommand.map(link::commandFor).orElse(link.command()));
+  }
+}
