@@ -3,6 +3,7 @@ package io.escrowmq.commandline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.spi.storage.TimeSource;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -39,6 +40,41 @@ final class TableCommandTest {
   }
 
   @Test
+  void lowersTheTimeForSentMessagesOnlyAfterAConfirmation(@TempDir Path directory)
+      throws SQLException {
+    String url = "jdbc:h2:file:" + directory.resolve("bank");
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement sql = connection.createStatement()) {
+      createOutboxWithKeptMessages(sql);
+      assertThat(CliRun.of("table", "keep-sent", "7d", "--url", url).code()).isEqualTo(ExitCode.OK);
+
+      CliRun shorter = CliRun.of("table", "keep-sent", "1h", "--url", url);
+      assertThat(shorter.code()).isEqualTo(ExitCode.FAILED);
+      assertThat(shorter.out()).startsWith("5 kept messages will be deleted");
+      assertThat(CliRun.of("table", "owners", "--url", url).out())
+          .contains("keep-sent 7d 0h, kept messages: 35");
+
+      assertThat(CliRun.of("table", "keep-sent", "off", "--yes", "--url", url).out())
+          .startsWith("35 kept messages will be deleted");
+      assertThat(CliRun.of("table", "owners", "--url", url).out()).contains("keep-sent off");
+
+      sql.execute("drop table escrow_outbox_sent");
+      assertThat(CliRun.of("table", "keep-sent", "1h", "--url", url).code())
+          .isEqualTo(ExitCode.NOT_FOUND);
+    }
+  }
+
+  /** Keeps 5 messages of two hours ago, and 30 new ones. */
+  private static void createOutboxWithKeptMessages(Statement sql) throws SQLException {
+    sql.execute(CliRun.of("ddl", "--vendor", "h2").out());
+    sql.execute("insert into escrow_outbox_relay values ('lease', 's', 1, 1, 1, 0, 'a')");
+    long nowMs = TimeSource.system().nowMs();
+    sql.execute(
+        "insert into escrow_outbox_sent values ('a', 1, 's', 1, 0, 1, %s, 5, X'00'), ('a', 2, 's', 2, 1, 2, %s, 30, X'00')"
+            .formatted(nowMs - 7_200_000, nowMs));
+  }
+
+  @Test
   void printsSqlOnlyForValidNames() {
     assertThat(CliRun.of("table", "release-broker", "b", "--schema", "mq", "--print").out())
         .contains("update mq.escrow_outbox set state = 'new' where state = 'broker:b';");
@@ -46,6 +82,8 @@ final class TableCommandTest {
             List.of(
                 CliRun.of("table", "release-broker", "b'", "--print"),
                 CliRun.of("table", "move", "outbox", "--to", "staging", "--print"),
+                CliRun.of("table", "keep-sent", "31d", "--print"),
+                CliRun.of("table", "keep-sent", "24", "--print"),
                 CliRun.of("table", "move", "outbox", "--print")))
         .map(CliRun::code)
         .containsOnly(ExitCode.USAGE);

@@ -25,11 +25,14 @@ final class BrokerBindings {
   private final RelayConnection connection;
   private final OutboxTable table;
   private final RelayLease lease;
+  private final KeepSentPolicy keepSent;
 
-  BrokerBindings(RelayConnection connection, OutboxTable table, RelayLease lease) {
+  BrokerBindings(
+      RelayConnection connection, OutboxTable table, RelayLease lease, KeepSentPolicy keepSent) {
     this.connection = connection;
     this.table = table;
     this.lease = lease;
+    this.keepSent = keepSent;
   }
 
   /**
@@ -51,7 +54,7 @@ final class BrokerBindings {
     if (from.equals(lease.soleBroker())) {
       lease.setSoleBroker(to);
     }
-    if (table.keepSentMs() > 0) {
+    if (keepSent.keepMs() > 0) {
       connection.update(
           "update " + table.sentTableName() + " set broker = ? where broker = ?",
           List.of(to, from));

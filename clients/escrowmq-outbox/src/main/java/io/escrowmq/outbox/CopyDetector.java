@@ -28,6 +28,7 @@ final class CopyDetector {
   private final RelayConnection connection;
   private final OutboxTable table;
   private final RelayLease lease;
+  private final KeepSentPolicy keepSent;
   private final RelayContext context;
 
   /** Whether this process has used the recorded server; it then follows every failover. */
@@ -41,17 +42,19 @@ final class CopyDetector {
       RelayConnection connection,
       OutboxTable table,
       RelayLease lease,
+      KeepSentPolicy keepSent,
       RelayContext context) {
     this.brokers = brokers;
     this.connection = connection;
     this.table = table;
     this.lease = lease;
+    this.keepSent = keepSent;
     this.context = context;
   }
 
   boolean isRefused() throws SQLException {
     if (original == null) {
-      original = table.keepSentMs() == 0 || lease.attribute(OwnerRows.DATABASE).equals(server());
+      original = keepSent.nextKeepMs() == 0 || lease.attribute(OwnerRows.DATABASE).equals(server());
     }
     return !original && lease.attribute(OwnerRows.DATABASE).equals(COPY);
   }
@@ -63,7 +66,7 @@ final class CopyDetector {
 
   /** Returns whether the relay may claim its sources. Call once a second, with the lease. */
   boolean confirmOriginal() throws SQLException {
-    if (table.keepSentMs() == 0) {
+    if (keepSent.keepMs() == 0) {
       return true;
     }
     String server = server();

@@ -36,6 +36,7 @@ final class KeptBatchStore {
   private final String table;
   private final RowStore rows;
   private final RelayLease lease;
+  private final KeepSentPolicy policy;
   private final RelayContext context;
   private long nextExpiryMs;
 
@@ -51,17 +52,19 @@ final class KeptBatchStore {
       OutboxTable outbox,
       RowStore rows,
       RelayLease lease,
+      KeepSentPolicy policy,
       RelayContext context) {
     this.connection = connection;
     this.outbox = outbox;
     this.table = outbox.sentTableName();
     this.rows = rows;
     this.lease = lease;
+    this.policy = policy;
     this.context = context;
   }
 
   long keepMs() {
-    return outbox.keepSentMs();
+    return policy.keepMs();
   }
 
   boolean isEnabled() {
@@ -206,7 +209,7 @@ final class KeptBatchStore {
   }
 
   boolean isExpiryDue() {
-    return isEnabled() && context.nowMs() >= nextExpiryMs;
+    return (isEnabled() || policy.deletesAll()) && context.nowMs() >= nextExpiryMs;
   }
 
   /**

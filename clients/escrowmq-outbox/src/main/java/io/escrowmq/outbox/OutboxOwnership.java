@@ -96,13 +96,14 @@ final class OutboxOwnership {
       RelayConnection connection,
       OutboxTable table,
       RelayLease lease,
+      BrokerBindings bindings,
       RelayContext context) {
     this.brokers = brokers;
     this.connection = connection;
     this.table = table;
     this.lease = lease;
     this.context = context;
-    this.bindings = new BrokerBindings(connection, table, lease);
+    this.bindings = bindings;
     this.self = TableOwner.reachedAt(brokers.login().nameServers());
     this.startedAtMs = context.wallClockMs();
   }
@@ -290,6 +291,11 @@ final class OutboxOwnership {
     lease.setAttribute(USER, brokers.login().user());
     table.guard().update(this, true, lease.attribute(USER));
     return true;
+  }
+
+  /** Whether the brokers accept this relay's user for the table, as far as the table shows. */
+  boolean isRelayingUser() {
+    return List.of("", brokers.login().user()).contains(lease.attribute(USER));
   }
 
   /** Returns the reason why {@link #admits} has returned false, if an operator should know it. */

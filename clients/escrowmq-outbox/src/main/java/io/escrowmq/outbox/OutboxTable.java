@@ -13,6 +13,7 @@ import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.KeepSentRow;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.TableLocator;
 import java.sql.Connection;
@@ -37,7 +38,6 @@ public final class OutboxTable {
       "nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body";
 
   private static final int DEFAULT_MAX_BODY_BYTES = 4 << 20;
-  private static final Duration MAX_KEEP_SENT = Duration.ofDays(30);
   private static final MessageIdGenerator IDS = new MessageIdGenerator();
   private static final String PARAMETERS = "?, ?, ?, ?, ?, ?, ?, ?";
   private static final String VALUES = "values (" + PARAMETERS + ")";
@@ -84,17 +84,15 @@ public final class OutboxTable {
   }
 
   /**
-   * Returns a copy whose relay keeps sent batches in the table {@code escrow_outbox_sent}, and
-   * sends them again if a broker's store goes back in time. Use the same time in all instances.
+   * Returns a copy whose relay makes the table keep sent batches in {@code escrow_outbox_sent}.
+   * They are sent again if a broker's store goes back in time. The relay records the time in the
+   * table, unless the table has a longer one, and the relays of all instances obey the table. Only
+   * {@code mq table keep-sent} lowers the time.
    *
    * @param time from 1 second to 30 days; longer than the age of any backup that may be restored
    */
   public OutboxTable keepingSent(Duration time) {
-    if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(MAX_KEEP_SENT) > 0) {
-      throw new IllegalArgumentException(
-          "sent batches can be kept for 1 second to 30 days, not for " + time);
-    }
-    return new OutboxTable(schema, maxBodyBytes, time.toMillis());
+    return new OutboxTable(schema, maxBodyBytes, KeepSentRow.checkedMs(time));
   }
 
   /**
@@ -188,7 +186,7 @@ public final class OutboxTable {
     return schema.qualify(ApplicationTable.OUTBOX);
   }
 
-  /** Returns 0 if sent batches are not kept. */
+  /** Returns this instance's setting, or 0. {@link KeepSentPolicy} has the time that applies. */
   long keepSentMs() {
     return keepSentMs;
   }

@@ -2,6 +2,7 @@ package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Lease;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.KeepSentRow;
 import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class RelayLease {
   private final RelayContext context;
   private final Set<String> registeredBrokers = new HashSet<>();
   private volatile Map<String, Entry> entries = Map.of();
+  private @Nullable Entry previousLease;
   private long unchangedSinceMs;
   private volatile long vacantAtMs;
   private long epoch;
@@ -44,10 +46,14 @@ final class RelayLease {
   private long heartbeat;
   private @Nullable String soleBroker;
 
+  /** The text of {@link KeepSentRow} at the beginning of the epoch. */
+  private String keepSent = "";
+
   /**
    * A row. In a broker's row, the holder is the last relay that was allowed to append.
    *
-   * @param inheritedBatch the fingerprint of the broker's last batch before that relay's appends
+   * @param inheritedBatch the fingerprint of the broker's last batch before that relay's appends;
+   *     in the lease's row, the holder again, unless the holder is of an earlier release
    */
   private record Entry(
       String source,
@@ -75,37 +81,60 @@ final class RelayLease {
   }
 
   /**
-   * Begins a new epoch if the lease is free, has expired, or belongs to this relay, and if the
-   * table belongs to this relay's cluster.
+   * Reads the rows, and returns whether the table belongs to this relay's cluster. Otherwise frees
+   * the lease if this relay has it.
    */
-  boolean tryAcquire(Admission admission) throws SQLException {
-    Entry before = entries.get(LEASE);
+  boolean read(Admission admission) throws SQLException {
+    previousLease = entries.get(LEASE);
     load();
-    // A move changes the epoch, so the update below fails if the owner has changed since this read.
+    // A move changes the epoch, so an acquisition fails if the owner has changed since this read.
     if (!admission.admits()) {
-      if (isHeld()) {
-        release();
-      }
+      releaseIfHeld();
       return false;
     }
+    if (holder != NO_HOLDER && !entries.containsKey(LEASE)) {
+      insertIfAbsent(LEASE, newSource());
+      load();
+    }
+    return true;
+  }
+
+  /** Whether the lease is free, has expired, or belongs to this relay. Call after {@link #read}. */
+  boolean isAvailable() throws SQLException {
     if (holder == NO_HOLDER) {
       return false;
     }
+    Entry current = entry(LEASE);
+    if (!current.equals(previousLease)) {
+      unchangedSinceMs = context.nowMs();
+    }
+    boolean foreign = current.holder() != NO_HOLDER && current.holder() != holder;
+    if (!foreign || previousLease == null || current.equals(previousLease)) {
+      vacantAtMs = context.nowMs();
+    }
+    return !foreign || context.nowMs() - unchangedSinceMs >= TIMEOUT_MS;
+  }
+
+  /** Whether this relay could replace a holder that ignores the table's time for sent batches. */
+  boolean isHeldByEarlierRelease() {
     Entry current = entries.get(LEASE);
-    if (current == null) {
-      insertIfAbsent(LEASE, newSource());
-      load();
-      current = entry(LEASE);
-    }
-    if (isHeldByOther(before, current)) {
-      return false;
-    }
+    return holder != NO_HOLDER
+        && current != null
+        && current.holder() > NO_HOLDER
+        && current.inheritedBatch() != current.holder();
+  }
+
+  /** Begins a new epoch, unless the lease has changed since the last read. */
+  boolean tryAcquire() throws SQLException {
+    Entry current = entry(LEASE);
     epoch = Math.max(highestEpoch, current.epoch()) + 1;
     highestEpoch = epoch;
     heartbeat = current.heartbeat() + 1;
     registeredBrokers.clear();
     if (update(
-            "holder = ?, epoch = ?, heartbeat = ? where heartbeat = ? and " + HELD,
+            "holder = ?, inherited_batch = ?, epoch = ?, heartbeat = ? where heartbeat = ? and "
+                + HELD,
+            holder,
             holder,
             epoch,
             heartbeat,
@@ -118,33 +147,29 @@ final class RelayLease {
     // The previous holder may have changed the sole broker since the first read.
     load();
     soleBroker = entry(LEASE).soleBroker();
+    keepSent = attribute(KeepSentRow.NAME);
     return true;
   }
 
-  private boolean isHeldByOther(@Nullable Entry before, Entry current) {
-    if (!current.equals(before)) {
-      unchangedSinceMs = context.nowMs();
-    }
-    boolean foreign = current.holder() != NO_HOLDER && current.holder() != holder;
-    if (!foreign || before == null || current.equals(before)) {
-      vacantAtMs = context.nowMs();
-    }
-    return foreign && context.nowMs() - unchangedSinceMs < TIMEOUT_MS;
-  }
-
-  /** Returns false if another relay has the lease, or the database has gone back in time. */
+  /**
+   * Returns false if another relay has the lease, the database has gone back in time, or the
+   * table's time for sent batches has changed.
+   */
   boolean renew() throws SQLException {
     int rows =
         update(
-            "heartbeat = heartbeat + 1 where holder = ? and epoch = ? and heartbeat = ?",
+            "heartbeat = heartbeat + 1 where holder = ? and epoch = ? and heartbeat = ? and "
+                + countIs(0, "name = '" + KeepSentRow.NAME + "' and sole_broker <> ?"),
             holder,
             epoch,
-            heartbeat);
+            heartbeat,
+            // Oracle takes an empty text for null.
+            keepSent.isEmpty() ? "-" : keepSent);
     heartbeat++;
     return rows == 1 + registeredBrokers.size();
   }
 
-  /** Returns when {@link #tryAcquire} last saw no sign of another live holder. Thread-safe. */
+  /** Returns when {@link #isAvailable} last saw no sign of another live holder. Thread-safe. */
   long vacantAtMs() {
     return vacantAtMs;
   }
@@ -167,14 +192,18 @@ final class RelayLease {
     return connection.dialect().existsLocked(table, heldRow(values));
   }
 
+  /** Like {@link #heldCondition} without the lock, for an update of the lease's own table. */
+  String heldConditionInOwnTable(List<@Nullable Object> values) {
+    return countIs(1, heldRow(values));
+  }
+
   /**
-   * Like {@link #heldCondition} without the lock, for an update of the lease's own table. MySQL
-   * lets an update read its table only through a materialized derived table, which the count
+   * MySQL lets an update read its table only through a materialized derived table, which the count
    * enforces.
    */
-  String heldConditionInOwnTable(List<@Nullable Object> values) {
-    return "(select n from (select count(*) n from %s where %s) held) = 1"
-        .formatted(table, heldRow(values));
+  private String countIs(int rows, String condition) {
+    return "(select n from (select count(*) n from %s where %s) counted) = %s"
+        .formatted(table, condition, rows);
   }
 
   /**
@@ -306,21 +335,29 @@ final class RelayLease {
 
   /** Fails if another session has changed the attribute since the last read. */
   void setAttribute(String name, String value) throws SQLException {
+    requireHeld(trySetAttribute(name, value) ? 1 : 0);
+  }
+
+  /** Returns false if another session has changed the attribute since the last read. */
+  boolean trySetAttribute(String name, String value) throws SQLException {
     String before = attribute(name);
     if (before.equals(value)) {
-      return;
+      return true;
     }
     if (!entries.containsKey(name)) {
       // Earlier libraries send a wake-up for the source of each row.
-      insertIfAbsent(name, origin());
+      insertIfAbsent(name, entries.containsKey(LEASE) ? origin() : "none");
     }
-    requireHeld(
+    int rows =
         update(
             "sole_broker = ? where name = ? and (sole_broker is null or sole_broker = ?)",
             value,
             name,
-            before));
-    load();
+            before);
+    if (rows > 0) {
+      load();
+    }
+    return rows > 0;
   }
 
   /** Returns the heartbeat of any holder as of the last read. */
@@ -332,8 +369,10 @@ final class RelayLease {
     return !entries.containsKey(LEASE) || entries.get(LEASE).holder() == NO_HOLDER;
   }
 
-  private boolean isHeld() throws SQLException {
-    return !isFree() && entry(LEASE).holder() == holder;
+  void releaseIfHeld() throws SQLException {
+    if (!isFree() && entry(LEASE).holder() == holder) {
+      release();
+    }
   }
 
   boolean hasRow(String name) {

@@ -31,6 +31,7 @@ final class RelayStateMachine {
   private final OutboxBrokers brokers;
   private final RelayConnection connection;
   private final RowStore store;
+  private final KeepSentPolicy keepSent;
   private final KeptBatchStore kept;
   private final Function<String, SentBatchLog> sentLogs;
   private final RelayLease lease;
@@ -56,9 +57,11 @@ final class RelayStateMachine {
     this.connection = connection;
     this.store = new RowStore(connection, table);
     this.lease = new RelayLease(connection, table, holder, context);
-    this.kept = new KeptBatchStore(connection, table, store, lease, context);
-    this.ownership = new OutboxOwnership(brokers, connection, table, lease, context);
-    this.copies = new CopyDetector(brokers, connection, table, lease, context);
+    this.keepSent = new KeepSentPolicy(connection, table, lease, context);
+    this.kept = new KeptBatchStore(connection, table, store, lease, keepSent, context);
+    BrokerBindings bindings = new BrokerBindings(connection, table, lease, keepSent);
+    this.ownership = new OutboxOwnership(brokers, connection, table, lease, bindings, context);
+    this.copies = new CopyDetector(brokers, connection, table, lease, keepSent, context);
     this.sentLogs =
         broker ->
             logs.computeIfAbsent(
@@ -99,7 +102,7 @@ final class RelayStateMachine {
       if (current.hasRejected()) {
         retrier.retryIfDue();
       }
-    } else if (lease.tryAcquire(() -> ownership.admits() && !copies.isRefused())) {
+    } else if (tryAcquire()) {
       beginEpoch();
     } else {
       if (current != null) {
@@ -115,8 +118,21 @@ final class RelayStateMachine {
     nextPollMs = context.nowMs() + RelayLease.RENEWAL_INTERVAL_MS;
   }
 
+  private boolean tryAcquire() throws SQLException {
+    if (!lease.read(() -> ownership.admits() && !copies.isRefused())) {
+      return false;
+    }
+    if (!lease.isAvailable() && !(ownership.isRelayingUser() && keepSent.displacesHolder())) {
+      keepSent.raiseIfDue();
+      return false;
+    }
+    keepSent.requireAccess();
+    return lease.tryAcquire();
+  }
+
   private void beginEpoch() throws SQLException {
     dispatcher = null;
+    keepSent.onAcquired();
     if (ownership.onAcquired()) {
       logs.clear();
     }

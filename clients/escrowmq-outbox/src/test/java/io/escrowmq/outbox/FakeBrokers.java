@@ -47,6 +47,7 @@ final class FakeBrokers implements OutboxBrokers {
   volatile Optional<Boolean> sourceInUse = Optional.of(false);
   final Map<String, String> formerNames = new HashMap<>();
   volatile boolean reconciles = true;
+  volatile long keepSentMs;
   volatile Runnable beforeReconciliation = () -> {};
   final List<Loss> losses = Collections.synchronizedList(new ArrayList<>());
 
@@ -257,6 +258,7 @@ final class FakeBrokers implements OutboxBrokers {
           if (!position.isHeldBy(lease) || position.sequence() != request.sequence()) {
             return NotCompared.FENCED;
           }
+          keepSentMs = request.keepSentMs();
           losses.addAll(request.losses());
           return new Compared(
               request.batches().stream()

@@ -81,7 +81,7 @@ abstract class OutboxContract {
     database.send(keyed("0", "row"));
     try (RelayConnection connection = new RelayConnection(database.pool(Callable::call))) {
       RelayLease former = new RelayLease(connection, TABLE, -1, relay.context);
-      assertThat(former.tryAcquire(() -> true)).isTrue();
+      assertThat(former.read(() -> true) && former.tryAcquire()).isTrue();
       RowStore store = new RowStore(connection, TABLE);
       List<OutboxRow> rows = store.read(RowStates.NEW, 0, 1);
       brokers.down.add("a");

@@ -266,10 +266,37 @@ abstract class RecoveryContract {
     Runnable restore = brokers.backup();
     send("2");
     restore.run();
+    // A relay of an earlier release ignores this row.
+    database.execute("delete from escrow_outbox_relay where name = 'keep-sent'");
     takeOver(OutboxTable.create());
     send("3", "4");
     takeOver(KEEPING);
     assertDelivered("1", "3", "4", "2");
+  }
+
+  @Test
+  void aRelayWithoutTheSettingKeepsAndReplaysTheBatches() throws Exception {
+    send("1");
+    Runnable restore = brokers.backup();
+    takeOver(OutboxTable.create());
+    send("2", "3");
+    restore.run();
+    send("4");
+    assertDelivered("1", "2", "3", "4");
+    assertReported(LossKind.BROKER_REPLAYED);
+  }
+
+  @Test
+  void theHolderObeysAChangedTimeAtItsNextHeartbeat() throws Exception {
+    send("1");
+    new SteppedRelay(
+            database.pool(Callable::call), KEEPING.keepingSent(Duration.ofDays(1)), brokers)
+        .run(100);
+    relay.run(1_000);
+    assertThat(brokers.keepSentMs).isEqualTo(Duration.ofDays(1).toMillis());
+    relay.step(Duration.ofHours(2).toMillis());
+    assertThat(relay.machine.isLeader()).isTrue();
+    assertThat(database.column("select batch_number from escrow_outbox_sent")).containsExactly("1");
   }
 
   @Test
@@ -338,6 +365,7 @@ abstract class RecoveryContract {
 
   @Test
   void reportsAPeriodWithoutTheTable() throws Exception {
+    relay.run(100);
     database.execute("drop table escrow_outbox_sent");
     takeOver(OutboxTable.create());
     send("1");

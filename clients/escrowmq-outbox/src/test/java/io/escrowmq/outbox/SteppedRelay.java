@@ -26,12 +26,14 @@ final class SteppedRelay implements ClientClock {
   }
 
   SteppedRelay(DataSource pool, OutboxTable table, OutboxBrokers brokers) {
+    this(pool, table, brokers, HOLDERS.incrementAndGet());
+  }
+
+  SteppedRelay(DataSource pool, OutboxTable table, OutboxBrokers brokers, long holder) {
     context = new RelayContext("test", this, Runnable::run);
     connection = new RelayConnection(pool);
     admin = new OutboxAdmin(pool, table, this);
-    machine =
-        new RelayStateMachine(
-            brokers, connection, table, admin, HOLDERS.incrementAndGet(), context);
+    machine = new RelayStateMachine(brokers, connection, table, admin, holder, context);
   }
 
   /** Advances the clock, and takes one step unless the relay is paused within a step. */

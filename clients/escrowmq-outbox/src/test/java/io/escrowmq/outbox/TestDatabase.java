@@ -70,6 +70,17 @@ final class TestDatabase implements AutoCloseable {
     return arguments;
   }
 
+  /** Returns a pool of H2 connections whose user may use only these tables. */
+  DataSource poolOfUserWith(String tables) throws SQLException {
+    execute("create user neighbour password ''");
+    execute("grant select, insert, update, delete on " + tables + " to neighbour");
+    return intercept(
+        DataSource.class,
+        this,
+        "getConnection",
+        unused -> DriverManager.getConnection(url.replaceFirst(";.*", ""), "neighbour", ""));
+  }
+
   static TestDatabase h2(String mode, DatabaseVendor vendor) throws SQLException {
     return new TestDatabase("jdbc:h2:mem:" + UUID.randomUUID() + ";MODE=" + mode, vendor);
   }

@@ -2,17 +2,24 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.OptionParsing;
+import io.escrowmq.server.files.DurationParser;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.owners.ApplicationDatabase;
 import io.escrowmq.storage.jdbc.owners.OwnerScripts;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.KeepSentRow;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,7 +32,8 @@ import picocli.CommandLine.Spec;
 /** {@code mq table}: the owners of the tables in an application's database. Needs no server. */
 @Command(
     name = "table",
-    description = "Shows and changes the cluster that an application's tables belong to.")
+    description =
+        "Shows and changes the cluster that an application's tables belong to, and the time for which an outbox keeps sent messages.")
 final class TableCommand extends ParentCommand {
   private static final String PRINT_HELP =
       "Print the SQL instead of running it, as for Oracle and SQL Server";
@@ -82,9 +90,12 @@ final class TableCommand extends ParentCommand {
     }
   }
 
-  @Command(name = "owners", description = "Lists the tables with their clusters.")
+  @Command(
+      name = "owners",
+      description = "Lists the tables with their clusters, and the outbox's kept messages.")
   int owners(@Mixin DatabaseOptions database) {
-    Map<String, String> owners = database.open().owners();
+    ApplicationDatabase tables = database.open();
+    Map<String, String> owners = tables.owners();
     if (owners.isEmpty()) {
       throw new CliException(
           ExitCode.NOT_FOUND,
@@ -93,7 +104,81 @@ final class TableCommand extends ParentCommand {
     }
     owners.forEach((table, cluster) ->
         out().printf("%-8s %s%n", table, cluster.isEmpty() ? "unclaimed" : cluster));
+    if (owners.containsKey("outbox")) {
+      printKeptMessages(tables);
+    }
     return ExitCode.OK;
+  }
+
+  private void printKeptMessages(ApplicationDatabase tables) {
+    OptionalLong timeMs = tables.keepSentMs();
+    long kept = tables.keptMessages(Long.MAX_VALUE);
+    if (timeMs.isPresent() || kept > 0) {
+      String time = timeMs.isPresent() ? timeText(timeMs.getAsLong()) : "not recorded";
+      out().printf("keep-sent %s, kept messages: %s%n", time, kept);
+    }
+  }
+
+  private static String timeText(long timeMs) {
+    return timeMs == 0 ? "off" : JsonText.age(Duration.ofMillis(timeMs));
+  }
+
+  @Command(
+      name = "keep-sent",
+      description = {
+        "Sets the time for which the outbox keeps sent messages. Every relay obeys it.",
+        "A shorter time deletes the older messages, and needs a confirmation.",
+        "First lower or remove the setting keep-sent in all instances, which would raise the time again."
+      })
+  int keepSent(
+      @Parameters(paramLabel = "TIME", description = "From 1s to 30d, or off") String time,
+      @Option(names = "--print", description = PRINT_HELP) boolean print,
+      @Mixin ConfirmationOption confirmation,
+      @Mixin DatabaseOptions database) {
+    long timeMs =
+        time.equals("off")
+            ? 0
+            : OptionParsing.parse(
+                database.command, () -> KeepSentRow.checkedMs(DurationParser.parseAge(time)));
+    List<String> script = database.script(it -> it.keepSent(timeMs));
+    if (print) {
+      return print(script);
+    }
+    ApplicationDatabase tables = database.open();
+    if (timeMs > 0 && !tables.hasSentTable()) {
+      throw new CliException(
+          ExitCode.NOT_FOUND,
+          "the database has no table escrow_outbox_sent",
+          "Create the table with the script of './mq ddl recovery', or check --url and --schema.");
+    }
+    confirmIfShorter(tables, timeMs, confirmation);
+    if (tables.run(script).getLast() == 0) {
+      throw new CliException(
+          ExitCode.NOT_FOUND,
+          "no relay has used this outbox yet",
+          "Start the application or the server's relay first, or check --url and --schema.");
+    }
+    out()
+        .println(
+            "keep-sent is "
+                + timeText(timeMs)
+                + ". An instance with a longer setting raises it again");
+    return ExitCode.OK;
+  }
+
+  private void confirmIfShorter(
+      ApplicationDatabase tables, long timeMs, ConfirmationOption confirmation) {
+    OptionalLong formerMs = tables.keepSentMs();
+    long expired =
+        tables.keptMessages(timeMs == 0 ? Long.MAX_VALUE : TimeSource.system().nowMs() - timeMs);
+    // A relay of an earlier release keeps messages without recording its time.
+    if (formerMs.isPresent() ? timeMs < formerMs.getAsLong() : expired > 0) {
+      out()
+          .printf(
+              "%s kept messages will be deleted, and cannot be sent again if a broker loses them%n",
+              expired);
+      confirmation.require("set keep-sent to " + timeText(timeMs) + "?", "keep-sent is unchanged");
+    }
   }
 
   @Command(

@@ -31,7 +31,7 @@ public final class OutboxReconciler {
   static final String BOTH_REWOUND =
       "The broker's store and the sender's database both went back, so neither knows the messages of this period. Reconcile the receivers' records with the sender's.";
   private static final String NOT_KEPT =
-      "The broker has lost messages that the relay has not kept. Send them again from the sender's records, and set or raise escrowmq.client.recovery.keep-sent in all instances.";
+      "The broker has lost messages that the relay has not kept. Send them again from the sender's records, and set or raise escrowmq.client.recovery.keep-sent.";
 
   /** A relay has stopped if two of its reports are missing. */
   private static final long MAX_SILENCE_MS = 12_000;

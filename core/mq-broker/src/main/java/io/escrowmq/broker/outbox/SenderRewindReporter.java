@@ -48,7 +48,7 @@ public final class SenderRewindReporter {
 
   private static final long RETENTION_MS = Duration.ofDays(30).toMillis();
   private static final String NOT_LISTED =
-      "The sender's database may have lost the transactions of this period's messages, which the broker cannot list. Reconcile the topics' messages with the sender's records, and set or raise escrowmq.client.recovery.keep-sent in all instances.";
+      "The sender's database may have lost the transactions of this period's messages, which the broker cannot list. Reconcile the topics' messages with the sender's records, and set or raise escrowmq.client.recovery.keep-sent.";
   private static final Logger LOG = LoggerFactory.getLogger(SenderRewindReporter.class);
 
   private final Storage storage;

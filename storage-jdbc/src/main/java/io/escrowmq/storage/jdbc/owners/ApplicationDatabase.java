@@ -4,9 +4,11 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.jdbc.database.JdbcUrl;
 import io.escrowmq.storage.jdbc.database.PrimaryConnector;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.InboxOwnerRow;
 import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.KeepSentRow;
 import io.escrowmq.tables.internal.OwnerRows;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.TableLocator;
@@ -16,6 +18,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.TreeMap;
 
@@ -66,6 +69,35 @@ public final class ApplicationDatabase {
 
   private static String cluster(Connection connection, String query) throws SQLException {
     return TableOwner.parse(Sql.on(connection).text(query).orElse("")).cluster();
+  }
+
+  /** Returns the outbox's time for sent batches; 0 if keeping is off, and empty if it has none. */
+  public OptionalLong keepSentMs() {
+    String query =
+        "select sole_broker from %s where name = '%s'"
+            .formatted(schema.qualify("escrow_outbox_relay"), KeepSentRow.NAME);
+    return connect(connection -> Sql.on(connection).text(query)).stream()
+        .mapToLong(KeepSentRow::parse)
+        .findFirst();
+  }
+
+  /** Whether the table of sent batches exists. */
+  public boolean hasSentTable() {
+    return connect(it -> exists(it, ApplicationTable.OUTBOX_SENT.tableName()));
+  }
+
+  /** Returns the number of kept messages that were sent at or before a time since the epoch. */
+  public long keptMessages(long sentUpToMs) {
+    return countKept("sent_at_ms <= ?", sentUpToMs);
+  }
+
+  private long countKept(String condition, Object value) {
+    String query =
+        "select sum(message_count) from %s where %s"
+            .formatted(schema.qualify(ApplicationTable.OUTBOX_SENT), condition);
+    return hasSentTable()
+        ? connect(it -> Sql.on(it).query(query, row -> row.getLong(1), value).getFirst())
+        : 0;
   }
 
   /** Gives a copied intake a source of its own. */

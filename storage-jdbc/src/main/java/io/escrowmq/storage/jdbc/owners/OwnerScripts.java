@@ -4,6 +4,7 @@ import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.InboxOwnerRow;
 import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.KeepSentRow;
 import io.escrowmq.tables.internal.OwnerRows;
 import io.escrowmq.tables.internal.TableOwner;
 import java.util.HexFormat;
@@ -22,10 +23,25 @@ public record OwnerScripts(TableSchema schema) {
     return List.of(
         "update %s set %s".formatted(relay, OwnerRows.REVOKE_LEASE),
         "delete from %s where name = '%s'".formatted(relay, OwnerRows.DATABASE),
-        "insert into %1$s (name, source_id, epoch, holder, heartbeat) select '%2$s', source_id, 0, 0, 0 from %1$s where name = 'lease' and not exists (select 1 from %1$s where name = '%2$s')"
-            .formatted(relay, OwnerRows.OWNER),
-        "update %s set sole_broker = '%s' where name = '%s'"
-            .formatted(relay, ownerText(cluster), OwnerRows.OWNER));
+        insertAttribute(OwnerRows.OWNER),
+        updateAttribute(OwnerRows.OWNER, ownerText(cluster)));
+  }
+
+  /** The holder of the lease deletes the batches that are older. 0 turns keeping off. */
+  public List<String> keepSent(long timeMs) {
+    return List.of(
+        insertAttribute(KeepSentRow.NAME),
+        updateAttribute(KeepSentRow.NAME, Long.toString(timeMs)));
+  }
+
+  private String insertAttribute(String name) {
+    return "insert into %1$s (name, source_id, epoch, holder, heartbeat) select '%2$s', source_id, 0, 0, 0 from %1$s where name = 'lease' and not exists (select 1 from %1$s where name = '%2$s')"
+        .formatted(schema.qualify("escrow_outbox_relay"), name);
+  }
+
+  private String updateAttribute(String name, String text) {
+    return "update %s set sole_broker = '%s' where name = '%s'"
+        .formatted(schema.qualify("escrow_outbox_relay"), text, name);
   }
 
   public List<String> moveJournal(String cluster) {

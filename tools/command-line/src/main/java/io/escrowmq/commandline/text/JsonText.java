@@ -31,10 +31,11 @@ public final class JsonText {
    * dash if the value is missing.
    */
   public static String age(JsonNode ms) {
-    if (!ms.isNumber()) {
-      return "-";
-    }
-    Duration it = Duration.ofMillis(ms.asLong());
+    return ms.isNumber() ? age(Duration.ofMillis(ms.asLong())) : "-";
+  }
+
+  /** Formats a duration with its two largest units. */
+  public static String age(Duration it) {
     if (it.toHours() > 0) {
       return it.toDays() > 0
           ? it.toDays() + "d " + it.toHoursPart() + "h"

@@ -1,0 +1,165 @@
+package io.escrowmq.outbox;
+
+import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.KeepSentRow;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how long sent batches are kept. The time belongs to the table: an instance's setting only
+ * raises it, and every holder of the lease obeys it. A change ends the holder's epoch, so the time
+ * is constant within an epoch. Not thread-safe.
+ */
+final class KeepSentPolicy {
+  private static final Logger log = LoggerFactory.getLogger(KeepSentPolicy.class);
+
+  /** The pause after an attempt that may keep failing, and that other relays do not depend on. */
+  private static final long RETRY_INTERVAL_MS = 60_000;
+
+  private final RelayConnection connection;
+  private final OutboxTable table;
+  private final RelayLease lease;
+  private final RelayContext context;
+  private long keepMs;
+  private boolean deletesAll;
+  private long nextRaiseMs;
+  private long nextDisplacementMs;
+
+  KeepSentPolicy(
+      RelayConnection connection, OutboxTable table, RelayLease lease, RelayContext context) {
+    this.connection = connection;
+    this.table = table;
+    this.lease = lease;
+    this.context = context;
+  }
+
+  /** Returns the time of the current epoch; 0 if batches are not kept. */
+  long keepMs() {
+    return keepMs;
+  }
+
+  /** Whether keeping was turned off, so that the remaining batches expire in this epoch. */
+  boolean deletesAll() {
+    return deletesAll;
+  }
+
+  /** Whether an operator has turned keeping off, as of the last read. */
+  boolean isTurnedOff() {
+    return nextKeepMs() == 0 && lease.attribute(KeepSentRow.NAME).equals(KeepSentRow.OFF);
+  }
+
+  /** Returns the time of an epoch that would begin now. */
+  long nextKeepMs() {
+    return Math.max(table.keepSentMs(), recordedMs());
+  }
+
+  private long recordedMs() {
+    return KeepSentRow.parse(lease.attribute(KeepSentRow.NAME));
+  }
+
+  /** Records this instance's setting if the table has a shorter time. Needs no lease. */
+  void raiseIfDue() {
+    if (context.nowMs() < nextRaiseMs) {
+      return;
+    }
+    try {
+      raise();
+    } catch (SQLException e) {
+      // An instance without a relay may have no right to change the table.
+      nextRaiseMs = context.nowMs() + RETRY_INTERVAL_MS;
+      log.warn(
+          "outbox {}: keep-sent cannot be recorded in the table, so other relays do not obey it: {}",
+          context.name(),
+          RelayContext.describe(e));
+    }
+  }
+
+  private void raise() throws SQLException {
+    if (table.keepSentMs() <= recordedMs()) {
+      return;
+    }
+    Optional<SQLException> missing = probe().filter(SqlErrors::isMissingTable);
+    if (missing.isPresent()) {
+      throw missing.get();
+    }
+    if (lease.trySetAttribute(KeepSentRow.NAME, Long.toString(table.keepSentMs()))) {
+      log.info(
+          "outbox {}: the table keeps sent batches for {}",
+          context.name(),
+          Duration.ofMillis(table.keepSentMs()));
+    }
+  }
+
+  /**
+   * Whether to take the lease from a live holder of an earlier release, which obeys only its own
+   * setting. A relay that then reaches no broker returns the lease, and leaves it for a minute.
+   */
+  boolean displacesHolder() {
+    if (nextKeepMs() == 0
+        || !lease.isHeldByEarlierRelease()
+        || context.nowMs() < nextDisplacementMs) {
+      return false;
+    }
+    nextDisplacementMs = context.nowMs() + RETRY_INTERVAL_MS;
+    return true;
+  }
+
+  /** Fails, and leaves the lease to other instances, if this relay cannot keep the batches. */
+  void requireAccess() throws SQLException {
+    Optional<SQLException> failure = nextKeepMs() == 0 ? Optional.empty() : probe();
+    if (failure.isEmpty()) {
+      raise();
+    } else if (table.keepSentMs() == 0 && isDropped(failure.get())) {
+      lease.setAttribute(KeepSentRow.NAME, KeepSentRow.OFF);
+      log.warn(
+          "outbox {}: the table {} was dropped, so sent batches are no longer kept",
+          context.name(),
+          table.sentTableName());
+    } else {
+      SQLException cause = failure.get();
+      lease.releaseIfHeld();
+      throw new SQLException(
+          "the outbox keeps sent batches, but this instance cannot use %s. Grant its database user select, insert, update and delete on that table, or start an instance that has them. The cause is: %s"
+              .formatted(table.sentTableName(), cause.getMessage()),
+          cause.getSQLState(),
+          cause.getErrorCode(),
+          cause);
+    }
+  }
+
+  /** Oracle reports a table without permissions as missing. */
+  private boolean isDropped(SQLException failure) throws SQLException {
+    return SqlErrors.isMissingTable(failure) && connection.dialect() != Dialect.ORACLE;
+  }
+
+  /** Fixes the time for the epoch that has just begun. */
+  void onAcquired() {
+    long previousMs = keepMs;
+    keepMs = nextKeepMs();
+    deletesAll = isTurnedOff() && probe().isEmpty();
+    if (keepMs != previousMs && keepMs > table.keepSentMs()) {
+      log.info(
+          "outbox {}: sent batches are kept for {}, as the table requires; './mq table keep-sent' lowers the time",
+          context.name(),
+          Duration.ofMillis(keepMs));
+    }
+  }
+
+  /** Returns the failure of statements that change no row of the table of sent batches. */
+  private Optional<SQLException> probe() {
+    String sent = table.sentTableName();
+    try {
+      connection.update(
+          "insert into %1$s select * from %1$s where 1 = 0".formatted(sent), List.of());
+      connection.update("delete from " + sent + " where 1 = 0", List.of());
+      return Optional.empty();
+    } catch (SQLException e) {
+      return Optional.of(e);
+    }
+  }
+}
