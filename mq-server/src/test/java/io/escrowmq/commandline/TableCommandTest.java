@@ -64,6 +64,36 @@ final class TableCommandTest {
     }
   }
 
+  @Test
+  void aMoveDeletesKeptMessagesOnlyAfterAConfirmation(@TempDir Path directory) throws SQLException {
+    String url = "jdbc:h2:file:" + directory.resolve("bank");
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement sql = connection.createStatement()) {
+      createOutboxWithKeptMessages(sql);
+      sql.execute(
+          "insert into escrow_outbox_relay values ('positions', 's', 0, 0, 0, 0, 'former'), ('database', 's', 0, 0, 0, 0, 'hash')");
+      CliRun unconfirmed =
+          CliRun.of("table", "move", "outbox", "--to", CLUSTER, "--drop-kept", "--url", url);
+      assertThat(unconfirmed.code()).isEqualTo(ExitCode.FAILED);
+      assertThat(unconfirmed.out()).startsWith("35 kept messages will be deleted");
+      assertThat(CliRun.of("table", "owners", "--url", url).out()).contains("outbox   unclaimed");
+
+      assertThat(CliRun.of("table", "move", "outbox", "--to", CLUSTER, "--url", url).out())
+          .contains("35 kept messages will be sent again", CLUSTER);
+      assertThat(
+              sql.executeQuery(
+                      "select 1 from escrow_outbox_relay where name = 'positions' and sole_broker is null and source_id = 'moved:former'")
+                  .next())
+          .as("the former cluster is hidden from a relay of 1.1.0, which would delete the batches")
+          .isTrue();
+      assertThat(CliRun.of("table", "release-broker", "a", "--url", url).out())
+          .contains("35 kept messages of that broker");
+
+      CliRun.of("table", "move", "outbox", "--to", CLUSTER, "--drop-kept", "--yes", "--url", url);
+      assertThat(sql.executeQuery("select 1 from escrow_outbox_sent").next()).isFalse();
+    }
+  }
+
   /** Keeps 5 messages of two hours ago, and 30 new ones. */
   private static void createOutboxWithKeptMessages(Statement sql) throws SQLException {
     sql.execute(CliRun.of("ddl", "--vendor", "h2").out());

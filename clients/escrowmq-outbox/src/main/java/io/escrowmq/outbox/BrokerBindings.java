@@ -1,9 +1,12 @@
 package io.escrowmq.outbox;
 
+import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +20,12 @@ final class BrokerBindings {
 
   /** Followed by a broker's name: the attribute with the id of its shard. */
   private static final String SHARD = "shard:";
+
+  /** Begins the broker's name of a former cluster's batches that the current cluster has too. */
+  static final String COPIED_BATCHES = "copied:";
+
+  /** Followed by the former origin: the source of the row of positions while a move is applied. */
+  private static final String MOVING = "moving:";
 
   /** The shard is last, because it shows that a renaming is incomplete. */
   private static final List<String> ROW_PREFIXES =
@@ -70,18 +79,99 @@ final class BrokerBindings {
     log.info("{}: broker {} was renamed to {}, and keeps its rows", table.name(), from, to);
   }
 
-  /** Forgets the former cluster, whose kept batches the new cluster would otherwise receive. */
-  void clear() throws SQLException {
+  /** Returns the cluster that the rows of brokers refer to; empty if there is none. */
+  String cluster() {
+    String cluster = lease.attribute(OwnerRows.POSITIONS);
+    String source = lease.sourceOf(OwnerRows.POSITIONS);
+    if (!cluster.isEmpty()) {
+      return cluster;
+    }
+    if (source.startsWith(OwnerRows.MOVED)) {
+      return source.substring(OwnerRows.MOVED.length());
+    }
+    return source.startsWith(MOVING) ? "of an unfinished move" : "";
+  }
+
+  /** Returns the brokers' names of the batches that a new cluster may need. */
+  List<String> brokersWithBatches() throws SQLException {
+    if (!keepSent.mayHaveBatches()) {
+      return List.of();
+    }
+    return connection
+        .query(
+            "select distinct broker from " + table.sentTableName(),
+            List.of(),
+            row -> row.getString(1))
+        .stream()
+        .filter(broker -> !broker.startsWith(OwnerRows.TEST_BATCHES))
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the brokers that this table has recorded. */
+  Set<String> formerBrokers() throws SQLException {
+    Set<String> names = new HashSet<>(brokersWithBatches());
+    names.addAll(lease.namesAfter(OwnerRows.SENT));
+    return names;
+  }
+
+  /** Gives the table a source that no broker knows, once for each move. Returns the former one. */
+  String beginMove() throws SQLException {
+    if (!lease.attribute(OwnerRows.POSITIONS).isEmpty()
+        || !lease.sourceOf(OwnerRows.POSITIONS).startsWith(MOVING)) {
+      lease.clearAttribute(OwnerRows.POSITIONS, MOVING + lease.origin());
+    }
+    String formerOrigin = lease.sourceOf(OwnerRows.POSITIONS).substring(MOVING.length());
+    if (formerOrigin.equals(lease.origin())) {
+      lease.renewOrigin();
+    }
+    return formerOrigin;
+  }
+
+  /** Deletes the record of each broker's last batch, which must not outlast that kept batch. */
+  void forgetLastBatches() throws SQLException {
+    deleteRows(OwnerRows.SENT);
+  }
+
+  /**
+   * Forgets the former cluster. Its remaining batches stay until they expire, under names that no
+   * broker has.
+   *
+   * @param prefix begins these names
+   */
+  void clear(String prefix) throws SQLException {
+    String formerOrigin = beginMove();
     moveRows(RowStates.NEW, "like", RowStates.ASSIGNED + "%");
     lease.setSoleBroker(null);
-    if (table.keepSentMs() > 0) {
-      connection.update("delete from " + table.sentTableName(), List.of());
+    for (String broker : brokersWithBatches()) {
+      if (!isSetAside(broker)) {
+        renameBatches(broker, prefix + JournalKeys.hash(formerOrigin, broker));
+      }
     }
-    for (String prefix : ROW_PREFIXES) {
-      connection.update(
-          "delete from " + table.relayTableName() + " where name like ?", List.of(prefix + "%"));
+    for (String rows : ROW_PREFIXES) {
+      deleteRows(rows);
     }
-    lease.renewOrigin();
+  }
+
+  /** Whether a name is that of a former cluster's batches. */
+  static boolean isSetAside(String broker) {
+    return broker.startsWith(COPIED_BATCHES) || broker.startsWith(OwnerRows.TEST_BATCHES);
+  }
+
+  private void renameBatches(String from, String to) throws SQLException {
+    List<@Nullable Object> values = new ArrayList<>(List.of(to, from));
+    connection.update(
+        "update "
+            + table.sentTableName()
+            + " set broker = ? where broker = ? and "
+            + lease.heldCondition(values),
+        values);
+  }
+
+  private void deleteRows(String prefix) throws SQLException {
+    connection.update(
+        "delete from " + table.relayTableName() + " where name like ?", List.of(prefix + "%"));
+    lease.load();
   }
 
   private void moveRows(String to, String operator, String from) throws SQLException {

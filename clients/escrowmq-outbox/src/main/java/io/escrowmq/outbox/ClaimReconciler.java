@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClaimReconciler {
   private static final Logger log = LoggerFactory.getLogger(ClaimReconciler.class);
-  private static final int MAX_COMPARED_BATCHES = 200;
+  static final int MAX_COMPARED_BATCHES = 200;
 
   private final OutboxBrokers brokers;
   private final RowStore store;

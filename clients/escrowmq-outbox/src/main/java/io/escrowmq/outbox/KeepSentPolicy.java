@@ -3,6 +3,7 @@ package io.escrowmq.outbox;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.KeepSentRow;
+import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -121,15 +122,18 @@ final class KeepSentPolicy {
           context.name(),
           table.sentTableName());
     } else {
-      SQLException cause = failure.get();
-      lease.releaseIfHeld();
-      throw new SQLException(
-          "the outbox keeps sent batches, but this instance cannot use %s. Grant its database user select, insert, update and delete on that table, or start an instance that has them. The cause is: %s"
-              .formatted(table.sentTableName(), cause.getMessage()),
-          cause.getSQLState(),
-          cause.getErrorCode(),
-          cause);
+      throw refusal(failure.get());
     }
+  }
+
+  private SQLException refusal(SQLException cause) throws SQLException {
+    lease.releaseIfHeld();
+    return new SQLException(
+        "the outbox keeps sent batches, but this instance cannot use %s. Grant its database user select, insert, update and delete on that table, or start an instance that has them. The cause is: %s"
+            .formatted(table.sentTableName(), cause.getMessage()),
+        cause.getSQLState(),
+        cause.getErrorCode(),
+        cause);
   }
 
   /** Oracle reports a table without permissions as missing. */
@@ -148,6 +152,25 @@ final class KeepSentPolicy {
           context.name(),
           Duration.ofMillis(keepMs));
     }
+  }
+
+  /** Whether batches may have been kept, even if only by a relay of an earlier release. */
+  boolean mayHaveBatches() throws SQLException {
+    if (keepMs > 0 || isTurnedOff()) {
+      return keepMs > 0;
+    }
+    Optional<SQLException> failure = probe();
+    if (failure.isPresent() && !SqlErrors.isMissingTable(failure.get()) && wasKeeping()) {
+      throw refusal(failure.get());
+    }
+    return failure.isEmpty();
+  }
+
+  /** Only relays that keep batches write the row of the database, which a move replaces. */
+  private boolean wasKeeping() {
+    return lease.hasRow(OwnerRows.DATABASE)
+        || (lease.attribute(OwnerRows.POSITIONS).isEmpty()
+            && lease.sourceOf(OwnerRows.POSITIONS).startsWith(OwnerRows.MOVED));
   }
 
   /** Returns the failure of statements that change no row of the table of sent batches. */

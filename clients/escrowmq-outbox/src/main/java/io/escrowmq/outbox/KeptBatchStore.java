@@ -71,11 +71,13 @@ final class KeptBatchStore {
     return keepMs() > 0;
   }
 
-  /** Returns a broker's batches below a number, newest first. */
+  /** Like {@link #read}, and empty if this epoch keeps no batches. */
   List<KeptBatch> before(String broker, long number, int limit) throws SQLException {
-    if (!isEnabled()) {
-      return List.of();
-    }
+    return isEnabled() ? read(broker, number, limit) : List.of();
+  }
+
+  /** Returns a broker's batches below a number, newest first. */
+  List<KeptBatch> read(String broker, long number, int limit) throws SQLException {
     Dialect dialect = connection.dialect();
     String sql =
         "select %s from %s where broker = ? and batch_number < ? order by batch_number desc"
@@ -236,7 +238,8 @@ final class KeptBatchStore {
                 Collectors.groupingBy(Expired::broker, Collectors.summarizingLong(Expired::number)))
             .entrySet()) {
       String broker = numbers.getKey();
-      long maxSentAtMs = reconciled.test(broker) ? cutoffMs : cutoffMs - MAX_OUTAGE_MS;
+      boolean punctual = reconciled.test(broker) || BrokerBindings.isSetAside(broker);
+      long maxSentAtMs = punctual ? cutoffMs : cutoffMs - MAX_OUTAGE_MS;
       deleted +=
           delete(broker, numbers.getValue().getMin(), numbers.getValue().getMax(), maxSentAtMs);
     }

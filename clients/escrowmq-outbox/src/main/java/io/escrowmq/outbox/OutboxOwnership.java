@@ -21,9 +21,6 @@ import org.slf4j.LoggerFactory;
 final class OutboxOwnership {
   private static final Logger log = LoggerFactory.getLogger(OutboxOwnership.class);
 
-  /** The attribute with the id of the cluster that the rows of brokers refer to. */
-  private static final String POSITIONS = "positions";
-
   /** The attribute with the user whose claim a broker has last accepted. */
   private static final String USER = "user";
 
@@ -58,6 +55,17 @@ final class OutboxOwnership {
     POSSIBLE,
     REQUESTED,
     RUNNING
+  }
+
+  /** The effect of a new owner on the rows of brokers. */
+  enum Change {
+    NONE,
+    /** The rows were deleted. */
+    CLEARED,
+    /** A {@link KeptBatchTransfer} must follow, to a cluster at the former one's address. */
+    REPLACED_WITH_BATCHES,
+    /** A {@link KeptBatchTransfer} must follow. */
+    MOVED_WITH_BATCHES
   }
 
   /** The facts that this relay has learned since the table's owner has last changed. */
@@ -226,37 +234,52 @@ final class OutboxOwnership {
     return false;
   }
 
-  /** Records this relay's cluster as the owner. Returns whether the brokers' rows were deleted. */
-  boolean onAcquired() throws SQLException {
+  /** Records this relay's cluster as the owner, unless kept batches must be offered to it first. */
+  Change onAcquired() throws SQLException {
     comparison.heartbeat = lease.heartbeat();
-    TableOwner recorded = comparison.recorded;
     TableOwner own = self.withCluster(Objects.toString(comparison.cluster, ""));
-    String former = lease.attribute(POSITIONS);
-    boolean changed =
-        !own.cluster().isEmpty() && !former.isEmpty() && !former.equals(own.cluster());
-    // A cluster that has lost its whole store still needs the kept batches.
-    boolean moved = changed && !own.hasAddressOf(recorded);
-    if (moved) {
-      bindings.clear();
-    }
-    if (changed) {
+    String former = bindings.cluster();
+    Change change = Change.NONE;
+    if (!own.cluster().isEmpty() && !former.isEmpty() && !former.equals(own.cluster())) {
       log.warn(
           "outbox {}: the table passes from the cluster {} to the cluster {}",
           context.name(),
           former,
           own.cluster());
-    }
-    if (!own.cluster().isEmpty()) {
+      change = changeCluster(own);
+    } else if (!own.cluster().isEmpty()) {
       record(own);
     }
     takeover = Takeover.NONE;
     table.guard().update(this, true, lease.attribute(USER));
-    return moved;
+    return change;
+  }
+
+  private Change changeCluster(TableOwner own) throws SQLException {
+    boolean sameAddress = own.hasAddressOf(comparison.recorded);
+    // A test must neither receive the messages of other runs nor pass on its own.
+    boolean test = own.isTest() || comparison.recorded.isTest();
+    if (!test && !bindings.brokersWithBatches().isEmpty()) {
+      // As after an operator's move, so that any relay of this cluster continues the transfer.
+      lease.setAttribute(OwnerRows.OWNER, new TableOwner(own.cluster(), "").text());
+      readOwner();
+      return sameAddress ? Change.REPLACED_WITH_BATCHES : Change.MOVED_WITH_BATCHES;
+    }
+    if (!sameAddress) {
+      bindings.clear(OwnerRows.TEST_BATCHES);
+    }
+    record(own);
+    return sameAddress ? Change.NONE : Change.CLEARED;
+  }
+
+  /** Records that the rows of brokers refer to the owner's cluster, after a transfer. */
+  void recordCluster() throws SQLException {
+    record(self.withCluster(comparison.recorded.cluster()));
   }
 
   private void record(TableOwner own) throws SQLException {
     lease.setAttribute(OwnerRows.OWNER, own.replacing(comparison.recorded).text());
-    lease.setAttribute(POSITIONS, own.cluster());
+    lease.setAttribute(OwnerRows.POSITIONS, own.cluster());
     readOwner();
   }
 
@@ -274,15 +297,11 @@ final class OutboxOwnership {
    * Returns false if the epoch must end, because the broker is of another cluster or was renamed.
    */
   boolean onClaimed(String broker, Claim claim) throws SQLException {
+    if (!isOfOwner(claim)) {
+      return false;
+    }
     if (claim.store().isPresent()) {
       StoreIdentity store = claim.store().get();
-      readOwner();
-
-      boolean expected = List.of("", store.clusterId()).contains(comparison.recorded.cluster());
-      comparison.setCluster(store.clusterId());
-      if (!expected) {
-        return false;
-      }
       record(self.withCluster(store.clusterId()));
       if (!bindings.bind(broker, store.shardId(), claim.listed())) {
         return false;
@@ -291,6 +310,17 @@ final class OutboxOwnership {
     lease.setAttribute(USER, brokers.login().user());
     table.guard().update(this, true, lease.attribute(USER));
     return true;
+  }
+
+  /** Returns false if the broker that has answered is of another cluster than the table. */
+  boolean isOfOwner(Claim claim) {
+    if (claim.store().isEmpty()) {
+      return true;
+    }
+    String cluster = claim.store().get().clusterId();
+    readOwner();
+    comparison.setCluster(cluster);
+    return List.of("", cluster).contains(comparison.recorded.cluster());
   }
 
   /** Whether the brokers accept this relay's user for the table, as far as the table shows. */

@@ -246,6 +246,11 @@ final class RelayLease {
     return byBroker().apply(broker);
   }
 
+  /** Returns the lease at a broker that has no row. */
+  Lease atOrigin() throws SQLException {
+    return new Lease(origin(), epoch, HexFormat.of().toHexDigits(holder));
+  }
+
   /** Returns a snapshot of the lease at each broker, for any thread. */
   Function<String, Lease> byBroker() throws SQLException {
     Map<String, Entry> known = entries;
@@ -318,6 +323,21 @@ final class RelayLease {
   String attribute(String name) {
     Entry row = entries.get(name);
     return row == null ? "" : Objects.toString(row.soleBroker(), "");
+  }
+
+  /** Returns a row's source as of the last read; empty if the table has no such row. */
+  String sourceOf(String name) {
+    Entry row = entries.get(name);
+    return row == null ? "" : row.source();
+  }
+
+  /** Empties an attribute, and stores a text as the source of its row. */
+  void clearAttribute(String name, String source) throws SQLException {
+    List<@Nullable Object> values = new ArrayList<>(List.of(source, name));
+    String clauses =
+        "sole_broker = null, source_id = ? where name = ? and " + heldConditionInOwnTable(values);
+    requireHeld(update(clauses, values.toArray()));
+    load();
   }
 
   /** Returns the rest of the names of the attributes with this prefix and value. */
@@ -401,7 +421,8 @@ final class RelayLease {
     return entry;
   }
 
-  private void load() throws SQLException {
+  /** Reads all rows again. */
+  void load() throws SQLException {
     Map<String, Entry> loaded = new TreeMap<>();
     connection
         .queryAnyServer(

@@ -1,12 +1,14 @@
 package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
+import io.escrowmq.outbox.OutboxOwnership.Change;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +38,14 @@ final class RelayStateMachine {
   private final Function<String, SentBatchLog> sentLogs;
   private final RelayLease lease;
   private final Map<String, SentBatchLog> logs = new HashMap<>();
+  private final BrokerBindings bindings;
   private final OutboxOwnership ownership;
   private final CopyDetector copies;
   private final BacklogReporter reporter;
   private final RejectedRowRetrier retrier;
   private final RelayContext context;
   private volatile @Nullable RowDispatcher dispatcher;
+  private volatile @Nullable KeptBatchTransfer transfer;
   private volatile @Nullable String problem;
   private long nextPollMs;
   private long lastContactMs;
@@ -59,7 +63,7 @@ final class RelayStateMachine {
     this.lease = new RelayLease(connection, table, holder, context);
     this.keepSent = new KeepSentPolicy(connection, table, lease, context);
     this.kept = new KeptBatchStore(connection, table, store, lease, keepSent, context);
-    BrokerBindings bindings = new BrokerBindings(connection, table, lease, keepSent);
+    this.bindings = new BrokerBindings(connection, table, lease, keepSent);
     this.ownership = new OutboxOwnership(brokers, connection, table, lease, bindings, context);
     this.copies = new CopyDetector(brokers, connection, table, lease, keepSent, context);
     this.sentLogs =
@@ -83,6 +87,7 @@ final class RelayStateMachine {
         dispatch(current);
         return current.waitMs(TICK_MS);
       }
+      advanceTransfer();
     } catch (SQLException | RuntimeException | OutOfMemoryError e) {
       context.failures().incrementAndGet();
       log.debug("outbox {}: the relay has failed", context.name(), e);
@@ -97,11 +102,8 @@ final class RelayStateMachine {
 
   private void poll() throws SQLException {
     RowDispatcher current = dispatcher;
-    if (current != null && lease.renew()) {
-      current.poll();
-      if (current.hasRejected()) {
-        retrier.retryIfDue();
-      }
+    if ((current != null || transfer != null) && lease.renew()) {
+      pollRows();
     } else if (tryAcquire()) {
       beginEpoch();
     } else {
@@ -109,6 +111,7 @@ final class RelayStateMachine {
         log.info("outbox {}: another instance has taken the lease", context.name());
       }
       dispatcher = null;
+      transfer = null;
       copies.restart();
       setRefusal(
           copies.isRefused() && ownership.problem() == null
@@ -116,6 +119,16 @@ final class RelayStateMachine {
               : ownership.problem());
     }
     nextPollMs = context.nowMs() + RelayLease.RENEWAL_INTERVAL_MS;
+  }
+
+  private void pollRows() throws SQLException {
+    RowDispatcher current = dispatcher;
+    if (current != null) {
+      current.poll();
+      if (current.hasRejected()) {
+        retrier.retryIfDue();
+      }
+    }
   }
 
   private boolean tryAcquire() throws SQLException {
@@ -132,8 +145,10 @@ final class RelayStateMachine {
 
   private void beginEpoch() throws SQLException {
     dispatcher = null;
+    transfer = null;
     keepSent.onAcquired();
-    if (ownership.onAcquired()) {
+    Change change = ownership.onAcquired();
+    if (change == Change.CLEARED) {
       logs.clear();
     }
     if (!copies.confirmOriginal()) {
@@ -141,10 +156,32 @@ final class RelayStateMachine {
           "the database server has changed, and no broker has confirmed yet that this database is not a copy");
       return;
     }
+    if (change == Change.MOVED_WITH_BATCHES || change == Change.REPLACED_WITH_BATCHES) {
+      boolean sameAddress = change == Change.REPLACED_WITH_BATCHES;
+      transfer =
+          new KeptBatchTransfer(
+              brokers, ownership, bindings, kept, sentLogs, lease, context, sameAddress);
+      return;
+    }
     dispatcher = new RowDispatcher(brokers, store, sentLogs, lease, ownership, context);
     lastContactMs = context.nowMs();
     if (problem == null) {
       log.info("outbox {}: this instance has taken the lease", context.name());
+    }
+  }
+
+  /** After a broker's failure, another instance may try. */
+  private void advanceTransfer() throws SQLException {
+    KeptBatchTransfer current = transfer;
+    try {
+      if (current != null && current.advance()) {
+        logs.clear();
+        endEpoch(0);
+      }
+    } catch (CompletionException e) {
+      context.failures().incrementAndGet();
+      setProblem("the new cluster must compare the kept batches: " + RelayContext.describe(e));
+      resign();
     }
   }
 
@@ -190,11 +227,15 @@ final class RelayStateMachine {
       current.flush();
       current.clearSoleBroker();
       lease.release();
+    } else if (transfer != null) {
+      endEpoch(RelayLease.RENEWAL_INTERVAL_MS + RETRY_INTERVAL_MS);
+      lease.release();
     }
   }
 
   private void endEpoch(long pauseMs) {
     dispatcher = null;
+    transfer = null;
     nextPollMs = context.nowMs() + pauseMs;
   }
 
@@ -245,7 +286,7 @@ final class RelayStateMachine {
 
   boolean isBusy() {
     RowDispatcher current = dispatcher;
-    return current != null && current.isBusy();
+    return transfer != null || (current != null && current.isBusy());
   }
 
   @Nullable String problem() {

@@ -134,6 +134,7 @@ final class FakeBrokers implements OutboxBrokers {
     String from = names.get(0);
     Map.copyOf(positions)
         .forEach((key, position) -> positions.put(to + key.substring(from.length()), position));
+    Set.copyOf(batches).forEach(batch -> batches.add(Map.entry(to, batch.getValue())));
     formerNames.put(to, from);
     down.add(from);
     names = List.of(to);

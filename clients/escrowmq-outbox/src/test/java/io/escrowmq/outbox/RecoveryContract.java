@@ -83,7 +83,7 @@ abstract class RecoveryContract {
   }
 
   @Test
-  void keptBatchesFollowARenamedBrokerButNotAMovedTable() throws Exception {
+  void keptBatchesFollowARenamedBrokerAndAMovedTable() throws Exception {
     database.send(OutboxContract.keyed("0", "first"));
     relay.run(2_000);
     brokers.rename("a-0");
@@ -96,7 +96,26 @@ abstract class RecoveryContract {
     database.execute("update escrow_outbox_relay set sole_broker = 'second@' where name = 'owner'");
     database.send(OutboxContract.keyed("0", "second"));
     new SteppedRelay(database.pool(Callable::call), KEEPING, other).run(5_000);
-    assertThat(other.bodies()).containsExactly("second");
+    assertThat(other.bodies()).containsExactly("first", "second");
+  }
+
+  @Test
+  void aCopyOfTheClusterReceivesOnlyTheBatchesThatItLacks() throws Exception {
+    send("1", "2");
+    Runnable copy = brokers.backup();
+    send("3");
+    relay.machine.resign();
+    copy.run();
+    brokers.cluster = "staging";
+    database.execute(
+        "update escrow_outbox_relay set sole_broker = 'staging@' where name = 'owner'");
+    commit("4");
+    takeOver(KEEPING);
+
+    assertDelivered("1", "2", "3", "4");
+    assertThat(brokers.losses)
+        .extracting(Loss::kind, Loss::messages)
+        .containsExactly(tuple(LossKind.BROKER_REPLAYED, 1L));
   }
 
   @Test

@@ -8,9 +8,11 @@ import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.OptionParsing;
 import io.escrowmq.server.files.DurationParser;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.owners.ApplicationDatabase;
 import io.escrowmq.storage.jdbc.owners.OwnerScripts;
+import io.escrowmq.storage.jdbc.owners.OwnerScripts.KeptBatches;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.KeepSentRow;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -112,10 +115,23 @@ final class TableCommand extends ParentCommand {
 
   private void printKeptMessages(ApplicationDatabase tables) {
     OptionalLong timeMs = tables.keepSentMs();
-    long kept = tables.keptMessages(Long.MAX_VALUE);
-    if (timeMs.isPresent() || kept > 0) {
+    OptionalLong kept = countIfPermitted(() -> tables.keptMessages(Long.MAX_VALUE));
+    if (timeMs.isPresent() || kept.orElse(0) > 0) {
       String time = timeMs.isPresent() ? timeText(timeMs.getAsLong()) : "not recorded";
-      out().printf("keep-sent %s, kept messages: %s%n", time, kept);
+      out()
+          .printf(
+              "keep-sent %s, kept messages: %s%n",
+              time, kept.isPresent() ? kept.getAsLong() : "unknown");
+    }
+  }
+
+  /** A command that deletes no kept message works without a permission on their table. */
+  private OptionalLong countIfPermitted(LongSupplier count) {
+    try {
+      return OptionalLong.of(count.getAsLong());
+    } catch (StorageException e) {
+      out().println("the kept messages cannot be counted: " + e.getMessage());
+      return OptionalLong.empty();
     }
   }
 
@@ -185,7 +201,8 @@ final class TableCommand extends ParentCommand {
       name = "move",
       description = {
         "Moves a table with its unsent messages to another cluster.",
-        "First stop the processes that use the table with the former cluster."
+        "First stop the processes that use the table with the former cluster.",
+        "An outbox also sends its kept messages again, with their ids, unless the new cluster has them."
       })
   int move(
       @Parameters(paramLabel = "TABLE", description = "outbox, journal, inbox or intake")
@@ -196,17 +213,27 @@ final class TableCommand extends ParentCommand {
               description =
                   "The cluster's id, as the refused application reports it. An intake instead goes to the next server that starts")
           Optional<String> cluster,
+      @Option(
+              names = "--drop-kept",
+              description =
+                  "Delete the outbox's kept messages instead, because the former cluster has delivered them all")
+          boolean dropKept,
       @Option(names = "--print", description = PRINT_HELP) boolean print,
+      @Mixin ConfirmationOption confirmation,
       @Mixin DatabaseOptions database) {
     if (cluster.isPresent() == (table == Table.INTAKE)) {
       throw CliException.usage(
           "an outbox, a journal or an inbox needs --to, and an intake takes none",
           "Copy the command from the error of the refused process.");
     }
+    if (dropKept && table != Table.OUTBOX) {
+      throw CliException.usage("only an outbox has kept messages", "Remove --drop-kept.");
+    }
+    KeptBatches kept = dropKept ? KeptBatches.DROP : KeptBatches.OFFER;
     List<String> script =
         database.script(it ->
             switch (table) {
-              case OUTBOX -> it.moveOutbox(cluster.orElseThrow());
+              case OUTBOX -> it.moveOutbox(cluster.orElseThrow(), kept);
               case JOURNAL -> it.moveJournal(cluster.orElseThrow());
               case INBOX -> it.moveInbox(cluster.orElseThrow());
               case INTAKE -> it.moveIntake();
@@ -214,7 +241,11 @@ final class TableCommand extends ParentCommand {
     if (print) {
       return print(script);
     }
-    boolean recorded = database.open().run(script).getLast() > 0;
+    ApplicationDatabase tables = database.open();
+    if (table == Table.OUTBOX && !announceKeptMessages(tables, kept, confirmation)) {
+      script = database.script(it -> it.moveOutbox(cluster.orElseThrow(), KeptBatches.NONE));
+    }
+    boolean recorded = tables.run(script).getLast() > 0;
     out()
         .println(
             cluster
@@ -222,6 +253,31 @@ final class TableCommand extends ParentCommand {
                 .map(id -> "the table belongs to the cluster " + id)
                 .orElse("the table goes to the next cluster that uses it"));
     return ExitCode.OK;
+  }
+
+  /** Says what the move does with the kept messages, and returns false if there are none. */
+  private boolean announceKeptMessages(
+      ApplicationDatabase tables, KeptBatches kept, ConfirmationOption confirmation) {
+    if (kept == KeptBatches.DROP) {
+      long messages = tables.keptMessages(Long.MAX_VALUE);
+      if (messages > 0) {
+        out()
+            .printf(
+                "%s kept messages will be deleted. Those that the former cluster has not delivered are lost%n",
+                messages);
+        confirmation.require("delete them, and move the table?", "the table was not moved");
+      }
+      return messages > 0;
+    }
+    OptionalLong messages = countIfPermitted(tables::offeredMessages);
+    boolean any = messages.orElse(1) > 0;
+    if (any) {
+      out()
+          .printf(
+              "%s kept messages will be sent again with their ids, unless the new cluster has them. Inboxes drop repeats; a receiver without an inbox processes them again%n",
+              messages.isPresent() ? messages.getAsLong() : "any");
+    }
+    return any;
   }
 
   @Command(
@@ -239,14 +295,22 @@ final class TableCommand extends ParentCommand {
     if (print) {
       return print(script);
     }
+    ApplicationDatabase tables = database.open();
+    long kept = countIfPermitted(() -> tables.keptMessagesOf(broker)).orElse(0);
     // The first statement only revokes the lease.
-    if (database.open().run(script).stream().skip(1).allMatch(rows -> rows == 0)) {
+    if (tables.run(script).stream().skip(1).allMatch(rows -> rows == 0)) {
       throw new CliException(
           ExitCode.NOT_FOUND,
           "the outbox does not wait for the broker " + broker,
           "Copy the name from the relay's problem.");
     }
     out().println("the outbox no longer waits for the broker " + broker);
+    if (kept > 0) {
+      out()
+          .printf(
+              "%s kept messages of that broker are not sent to other brokers. They are sent again if a broker of that name is added before they expire%n",
+              kept);
+    }
     return ExitCode.OK;
   }
 

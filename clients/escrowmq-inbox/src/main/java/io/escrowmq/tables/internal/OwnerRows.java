@@ -5,6 +5,18 @@ public final class OwnerRows {
   /** The row whose column {@code sole_broker} has the {@link TableOwner}. */
   public static final String OWNER = "owner";
 
+  /** The row with the id of the cluster that the rows of brokers refer to. */
+  public static final String POSITIONS = "positions";
+
+  /**
+   * Followed by that id: the column {@code source_id} of {@link #POSITIONS} after a move. A relay
+   * of 1.1.0 deletes the kept batches if it finds a former cluster in the usual column.
+   */
+  public static final String MOVED = "moved:";
+
+  /** Begins the broker's name of the kept batches that a test has left. No cluster gets them. */
+  public static final String TEST_BATCHES = "test:";
+
   /** The row that identifies the database server, or marks the table as a refused copy. */
   public static final String DATABASE = "database";
 

@@ -131,15 +131,17 @@ public record TableOwner(String cluster, String address) {
     String cause =
         "the %s belongs to the cluster %s, but this process is connected to "
             .formatted(kind, recorded.cluster);
-    return cluster.isEmpty()
-        ? cause + "a server without a cluster id. Correct the server address, or upgrade the server"
-        : cause
-            + "the cluster %s. Correct the server address or the database URL. To move the table%s, run './mq table move %s --to %s --url JDBC_URL'"
-                .formatted(
-                    cluster,
-                    kind.equals("inbox") ? "" : " with its unsent messages",
-                    kind,
-                    cluster);
+    if (cluster.isEmpty()) {
+      return cause
+          + "a server without a cluster id. Correct the server address, or upgrade the server";
+    }
+    String remedy =
+        "the cluster %s. Correct the server address or the database URL. To move the table%s, run './mq table move %s --to %s --url JDBC_URL'"
+            .formatted(
+                cluster, kind.equals("inbox") ? "" : " with its unsent messages", kind, cluster);
+    String kept =
+        ". With keep-sent, the relay then sends the kept messages again, unless this cluster has them; add --drop-kept if the former cluster has delivered them all";
+    return cause + remedy + (kind.equals("outbox") ? kept : "");
   }
 
   private boolean isOnThisHost() {

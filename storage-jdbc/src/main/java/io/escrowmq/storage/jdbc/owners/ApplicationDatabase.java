@@ -91,6 +91,18 @@ public final class ApplicationDatabase {
     return countKept("sent_at_ms <= ?", sentUpToMs);
   }
 
+  /** Returns the number of kept messages that a relay offers to a new cluster. */
+  public long offeredMessages() {
+    return keepSentMs().equals(OptionalLong.of(0))
+        ? 0
+        : countKept("broker not like ?", OwnerRows.TEST_BATCHES + "%");
+  }
+
+  /** Returns the number of kept messages that were sent to a broker. */
+  public long keptMessagesOf(String broker) {
+    return countKept("broker = ?", broker);
+  }
+
   private long countKept(String condition, Object value) {
     String query =
         "select sum(message_count) from %s where %s"

@@ -7,6 +7,7 @@ import io.escrowmq.tables.internal.JournalTable;
 import io.escrowmq.tables.internal.KeepSentRow;
 import io.escrowmq.tables.internal.OwnerRows;
 import io.escrowmq.tables.internal.TableOwner;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -17,14 +18,35 @@ import java.util.List;
  */
 public record OwnerScripts(TableSchema schema) {
 
-  /** The relay of the new cluster resets the brokers' positions, so a wrong id destroys nothing. */
-  public List<String> moveOutbox(String cluster) {
+  /** What a move does with the kept batches of an outbox. */
+  public enum KeptBatches {
+    /** The outbox is known to have none. */
+    NONE,
+    /** The next relay sends those that the new cluster lacks. */
+    OFFER,
+    DROP
+  }
+
+  /**
+   * The relay of the new cluster resets the brokers' positions, so a wrong id destroys nothing
+   * except dropped batches.
+   */
+  public List<String> moveOutbox(String cluster, KeptBatches kept) {
     String relay = schema.qualify("escrow_outbox_relay");
-    return List.of(
-        "update %s set %s".formatted(relay, OwnerRows.REVOKE_LEASE),
-        "delete from %s where name = '%s'".formatted(relay, OwnerRows.DATABASE),
-        insertAttribute(OwnerRows.OWNER),
-        updateAttribute(OwnerRows.OWNER, ownerText(cluster)));
+    List<String> script = new ArrayList<>();
+    script.add("update %s set %s".formatted(relay, OwnerRows.REVOKE_LEASE));
+    if (kept == KeptBatches.DROP) {
+      script.add("delete from " + schema.qualify(ApplicationTable.OUTBOX_SENT));
+    } else if (kept == KeptBatches.OFFER) {
+      // Only relays that keep batches write the row of the database.
+      script.add(
+          "update %1$s set source_id = concat('%2$s', sole_broker), sole_broker = null where name = '%3$s' and sole_broker is not null and (select n from (select count(*) n from %1$s where name = '%4$s') keeping) = 1"
+              .formatted(relay, OwnerRows.MOVED, OwnerRows.POSITIONS, OwnerRows.DATABASE));
+    }
+    script.add("delete from %s where name = '%s'".formatted(relay, OwnerRows.DATABASE));
+    script.add(insertAttribute(OwnerRows.OWNER));
+    script.add(updateAttribute(OwnerRows.OWNER, ownerText(cluster)));
+    return script;
   }
 
   /** The holder of the lease deletes the batches that are older. 0 turns keeping off. */
