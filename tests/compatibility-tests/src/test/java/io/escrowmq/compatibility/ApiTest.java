@@ -15,9 +15,11 @@ import japicmp.model.JApiField;
 import japicmp.model.JApiMethod;
 import japicmp.model.JApiParameter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,8 +70,12 @@ final class ApiTest {
             api.artifact())
         .isEqualTo(
             FIRST_RELEASES.containsKey(api) && !Api.releases().contains(FIRST_RELEASES.get(api)));
+    Set<ByteBuffer> compared = new HashSet<>();
     for (Path baseline : baselines) {
-      compare(api, baseline, built);
+      // Releases with the same API have equal files.
+      if (compared.add(ByteBuffer.wrap(Files.readAllBytes(baseline)))) {
+        compare(api, baseline, built);
+      }
     }
   }
 

@@ -56,12 +56,16 @@ final class StoredDataIT {
   private static final String MARIADB = Engine.MARIADB.title() + ".zip";
   private static final String RAFT = Engine.RAFT.title() + ".zip";
 
-  /** Stores that CI leaves out, because it opens those of the releases before and after them. */
+  /**
+   * Stores that CI leaves out, because it opens those of the releases before and after them.
+   * 469a517 has the formats of 1.1.0.
+   */
   private static final Pattern CAMPAIGN_ONLY =
       Pattern.compile(
           "1\\.0\\.0/(commitlog|rocksdb|raft|postgresql|backup)\\.zip|38ff35a/(h2|rocksdb|postgresql-plain|backup)\\.zip|(df7d1d2|57d92cc|eed5859)/postgresql\\.zip"
               + "|764c6ad/(h2|rocksdb|postgresql|raft|backup)\\.zip|b0e0422/(h2|rocksdb|postgresql-plain|backup)\\.zip|f31c938/h2\\.zip"
-              + "|ab151b0/(commitlog|rocksdb|raft|postgresql|postgresql-shards|backup)\\.zip|1\\.0\\.0/(h2|postgresql-plain)\\.zip");
+              + "|ab151b0/(commitlog|rocksdb|raft|postgresql|postgresql-shards|backup)\\.zip|1\\.0\\.0/(h2|postgresql-plain)\\.zip"
+              + "|469a517/.*");
 
   static List<Path> stores() throws IOException {
     return packed(file -> Stream.of(BACKUP, MARIADB, RAFT).noneMatch(file::endsWith));

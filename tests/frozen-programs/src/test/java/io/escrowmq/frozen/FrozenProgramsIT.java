@@ -27,6 +27,9 @@ final class FrozenProgramsIT {
   /** With one queue, an application's last message follows any duplicate. */
   private static final List<String> SETTINGS = List.of("--escrowmq.topics.default-queues=1");
 
+  /** CI leaves these programs out, because those of 469a5174 have all their habits. */
+  private static final String CAMPAIGN_ONLY = "81264f81";
+
   @AutoClose private static DevPostgres postgres;
   @AutoClose private static ServerProcess server;
 
@@ -40,7 +43,11 @@ final class FrozenProgramsIT {
 
   static List<String> releases() throws IOException {
     try (Stream<Path> folders = Files.list(RELEASES)) {
-      return folders.map(it -> it.getFileName().toString()).sorted().toList();
+      return folders
+          .map(it -> it.getFileName().toString())
+          .filter(it -> !it.equals(CAMPAIGN_ONLY) || Boolean.getBoolean("escrowmq.campaign"))
+          .sorted()
+          .toList();
     }
   }
 

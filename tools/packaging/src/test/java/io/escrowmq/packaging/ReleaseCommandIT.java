@@ -131,6 +131,8 @@ final class ReleaseCommandIT {
     assertThat(tree.resolve(legacy + ".jar")).hasContent("new code");
     assertThat(tree.resolve(installed.replace("1.9.0", "1.0.0") + ".pom"))
         .hasContent(POM.formatted("1.0.0"));
+    assertThat(tree.resolve(installed.replace("1.9.0", "1.1.1-SNAPSHOT") + ".jar"))
+        .hasContent("new code");
     assertThat(tree.resolve(legacy + ".pom")).hasContent(POM.formatted("0.1.0-SNAPSHOT"));
 
     Files.writeString(maven, "#!/bin/sh\n");
