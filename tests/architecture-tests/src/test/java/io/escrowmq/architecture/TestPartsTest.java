@@ -65,7 +65,7 @@ final class TestPartsTest {
   void everyDrillRunsOnceOnEachDatabase() throws IOException {
     String help = read("tools/packaging/src/main/dist/lib/help.txt");
     List<String> drills =
-        find("(?m)^ {6}([a-z-]+) ", find("(?s)== test --production(.*?)\n== ", help).getFirst());
+        find("(?m)^ {6}([a-z0-9-]+) ", find("(?s)== test --production(.*?)\n== ", help).getFirst());
     for (String options : List.of("--on postgresql", "--on mysql")) {
       assertThat(parts)
           .filteredOn(part -> part.options().equals(options))

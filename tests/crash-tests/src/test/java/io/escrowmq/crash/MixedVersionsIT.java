@@ -16,13 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Updates a cluster of a release, one member at a time and under load. Build the releases, and name
- * their {@code mq-server.jar}: the latest with {@code -Descrowmq.latest.jar}, and one without
- * record batches with {@code -Descrowmq.earlier.jar}.
+ * their {@code mq-server.jar}: the latest with {@code -Descrowmq.latest.jar}, the last one without
+ * a catalog with {@code -Descrowmq.ab151b06.jar}, and one without record batches with {@code
+ * -Descrowmq.earlier.jar}.
  */
 final class MixedVersionsIT {
 
   private static final String EARLIER_JAR = "escrowmq.earlier.jar";
   private static final String LATEST_JAR = "escrowmq.latest.jar";
+  private static final String WITHOUT_CATALOG_JAR = "escrowmq.ab151b06.jar";
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final long PAUSE_MS = 200;
   private static final int MESSAGES_PER_STEP = 200;
@@ -36,8 +38,18 @@ final class MixedVersionsIT {
   @Tag("campaign")
   @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void anUpdateFromTheLatestReleaseLosesNothing() throws Exception {
-    try (ReplicatedServers servers =
-        ReplicatedServers.startRelease(releaseJar(LATEST_JAR), directory)) {
+    updateUnderMixedLoad(releaseJar(LATEST_JAR));
+  }
+
+  @Test
+  @Tag("campaign")
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void anUpdateFromTheLastReleaseWithoutACatalogLosesNothing() throws Exception {
+    updateUnderMixedLoad(releaseJar(WITHOUT_CATALOG_JAR));
+  }
+
+  private void updateUnderMixedLoad(Path release) throws Exception {
+    try (ReplicatedServers servers = ReplicatedServers.startRelease(release, directory)) {
       servers.awaitWell();
       servers.createTopics();
       try (MixedLoad singles = new MixedLoad(servers.nameServers(), ledger, 1, PAUSE_MS);

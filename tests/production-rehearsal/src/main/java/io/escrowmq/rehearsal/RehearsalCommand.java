@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -96,8 +97,9 @@ public final class RehearsalCommand implements Callable<Integer> {
           Site.install(
               tree.toAbsolutePath(), installed, directory, product, substitutions, cleanup);
       Progress.heading("Starting the applications");
-      new Rehearsal(site, new Load(site, !drills.getFirst().beginsOnRelease(), cleanup))
-          .run(drills);
+      boolean repairs =
+          drills.getFirst().installedRelease().map(ReleaseBuild::hasRepairs).orElse(true);
+      new Rehearsal(site, new Load(site, repairs, cleanup)).run(drills);
     } catch (Exception e) {
       failed = true;
       throw e;
@@ -133,14 +135,17 @@ public final class RehearsalCommand implements Callable<Integer> {
 
   /** Returns the built tree with which the servers are installed. */
   private Path firstVersion(List<Drill> drills) throws IOException, InterruptedException {
-    if (drills.stream().skip(1).anyMatch(Drill::beginsOnRelease)) {
-      throw usageError("rolling-update can only be the first drill");
+    for (Drill drill : drills.subList(1, drills.size())) {
+      if (drill.installedRelease().isPresent()) {
+        throw usageError(drill.name() + " can only be the first drill");
+      }
     }
+    Optional<ReleaseBuild> installed = drills.getFirst().installedRelease();
     if (release == null) {
-      return drills.getFirst().beginsOnRelease() ? ReleaseBuild.fromHistory(tree) : tree;
+      return installed.isPresent() ? installed.get().fromHistory(tree) : tree;
     }
-    if (!drills.getFirst().beginsOnRelease()) {
-      throw usageError("--release needs the drill rolling-update");
+    if (installed.isEmpty()) {
+      throw usageError("--release needs the drill rolling-update or update-ab151b06");
     }
     if (!Files.exists(release.resolve(ReleaseBuild.SERVER_JAR))) {
       throw usageError("--release must name a built checkout, with " + ReleaseBuild.SERVER_JAR);
@@ -149,11 +154,11 @@ public final class RehearsalCommand implements Callable<Integer> {
   }
 
   private Drill drill(String name) {
-    return Drill.all(tree).stream()
+    return Drill.known(tree).stream()
         .filter(drill -> drill.name().equals(name))
         .findFirst()
         .orElseThrow(
-            () -> usageError("there is no drill '" + name + "', only " + names(Drill.all(tree))));
+            () -> usageError("there is no drill '" + name + "', only " + names(Drill.known(tree))));
   }
 
   private static String names(List<Drill> drills) {

@@ -37,7 +37,7 @@ public final class BankWorkload implements Workload {
         site.applications(), service -> site.applicationDatabases().url(service.database()));
   }
 
-  /** Restarts the services with the settings that the previous release's servers do not support. */
+  /** Restarts the services with the settings that the servers of ab151b06 do not support. */
   public void enableRepairs() throws Exception {
     applications.forEach(application -> application.process().close());
     launcher.enableRepairs();
