@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class GrpcAuthenticator {
 
   private static final Metadata.Key<String> CLIENT_ID = headerKey("x-mq-client-id");
-  private static final Metadata.Key<String> LANGUAGE = headerKey("x-mq-language");
-  private static final Metadata.Key<String> VERSION = headerKey("x-mq-client-version");
+  static final Metadata.Key<String> LANGUAGE = headerKey("x-mq-language");
+  static final Metadata.Key<String> VERSION = headerKey("x-mq-client-version");
 
   /** The maximum length of the headers with the client's id, language and version. */
   private static final int MAX_HEADER_CHARS = 255;

@@ -43,10 +43,12 @@ final class RouteCalls {
         QueryRouteResponse.newBuilder().setStatus(GrpcStatuses.OK);
     for (TopicBroker broker : brokers(request.getTopic(), request.getEndpoints(), from)) {
       TopicConfig topic = broker.topic();
+      var types =
+          ClientMessageTypes.parsable(AcceptedMessageTypes.acceptedBy(topic), from.headers());
       for (int queue = 0; queue < Math.max(topic.readQueues(), topic.writeQueues()); queue++) {
         response.addMessageQueues(
             queue(request.getTopic(), broker, queue, permission(topic, queue))
-                .addAllAcceptMessageTypes(AcceptedMessageTypes.acceptedBy(topic)));
+                .addAllAcceptMessageTypes(types));
       }
     }
     return response.build();

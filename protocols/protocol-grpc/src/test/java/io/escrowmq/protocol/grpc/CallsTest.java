@@ -36,6 +36,8 @@ import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls of producers and consumers, one by one, against a real broker. */
 final class CallsTest {
@@ -65,6 +67,43 @@ final class CallsTest {
     assertThat(queue.getBroker().getEndpoints()).isEqualTo(client.endpoints());
     assertThat(queue.getAcceptMessageTypesList())
         .contains(MessageType.NORMAL, MessageType.TRANSACTION);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JAVA, 5.0.7, false",
+    "JAVA, 5.1.0, false",
+    "JAVA, 5.2.0, true",
+    "JAVA, 5.2.1-SNAPSHOT, true",
+    "JAVA, 5.10.0, true",
+    "JAVA, 6.0.0, true",
+    "DOTNET, 5.1.0, false",
+    "DOTNET, 5.2.0-rc1, false",
+    "DOTNET, unknown, false",
+    "DOTNET, 5.2.1+37cbdf60, true",
+    "HTTP, 1.0.8, true",
+    "GO, 5.1.4, true",
+    "PYTHON, 5.1.1, true"
+  })
+  void aRouteListsOnlyTheMessageTypesThatTheClientCanParse(
+      String language, String version, boolean priority) {
+    client.headers.put(GrpcAuthenticator.LANGUAGE, language);
+    client.headers.put(GrpcAuthenticator.VERSION, version);
+    List<MessageType> expected =
+        List.of(
+            MessageType.NORMAL,
+            MessageType.FIFO,
+            MessageType.DELAY,
+            MessageType.TRANSACTION,
+            MessageType.PRIORITY);
+
+    QueryRouteResponse route =
+        client.calls().queryRoute(QueryRouteRequest.newBuilder().setTopic(named("t")).build());
+
+    assertThat(route.getMessageQueuesList())
+        .hasSize(2)
+        .extracting(MessageQueue::getAcceptMessageTypesList)
+        .containsOnly(priority ? expected : expected.subList(0, 4));
   }
 
   @Test
