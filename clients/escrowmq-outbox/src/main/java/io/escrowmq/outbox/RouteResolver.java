@@ -32,11 +32,11 @@ final class RouteResolver {
    *
    * @param permanent whether the topic is missing. An unwritable topic is usually under maintenance
    */
-  record Result(@Nullable Route route, boolean permanent, String reason) {}
+  record Result(@Nullable Route route, int queuesHash, boolean permanent, String reason) {}
 
   private record Lookup(CompletableFuture<Result> future, long startMs) {
     Result result() {
-      return future.getNow(new Result(null, false, "the name servers have not answered"));
+      return future.getNow(new Result(null, 0, false, "the name servers have not answered"));
     }
   }
 
@@ -100,10 +100,11 @@ final class RouteResolver {
     CompletableFuture<Result> future =
         brokers
             .route(topic)
-            .thenApply(route -> new Result(route, false, ""))
+            .thenApply(route -> new Result(route, route.queuesHash(), false, ""))
             .exceptionally(failure ->
                 new Result(
                     null,
+                    0,
                     failure.getCause() instanceof ClientException cause
                         && Wire.code(cause) == ProtocolCodes.NO_TOPIC,
                     RelayContext.describe(failure)));

@@ -1,16 +1,18 @@
 package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
+import io.escrowmq.outbox.RowReassigner.BrokerState;
 import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * Passes rows to the brokers during one epoch of the lease.
@@ -63,6 +65,8 @@ final class RowDispatcher {
   /** Whether a scan since the last release has found less than a batch of new rows. */
   private boolean caughtUp;
 
+  private record Assignment(String broker, String layout) {}
+
   RowDispatcher(
       OutboxBrokers brokers,
       RowStore store,
@@ -79,24 +83,29 @@ final class RowDispatcher {
     this.context = context;
     this.routes = new RouteResolver(brokers, context);
     this.scanner = new RowScanner(store);
-    this.router = new RowRouter(store, scanner, lease, routes, this::awaitsReconciliation, context);
+    AssignedLayouts layouts = new AssignedLayouts();
+    this.router =
+        new RowRouter(store, scanner, lease, routes, layouts, this::awaitsFormerBroker, context);
     this.releaser = new RowReleaser(store, router, lease);
-    this.reassigner = new RowReassigner(store, router);
-    readStates();
+    this.reassigner = new RowReassigner(store, router, layouts, readStates());
   }
 
   /**
    * Finds the rows that other sessions have moved: a former holder or an operator. Oracle and
    * Galera do not lock the lease, so a former holder's last statement can commit after a takeover.
+   *
+   * @return the lowest id of each broker's assigned rows
    */
-  private void readStates() throws SQLException {
+  private Map<String, Long> readStates() throws SQLException {
     scanner.verifyFloors();
     router.readStates();
     releaser.readStates();
-    for (String broker : store.firstIds(RowStates.ASSIGNED).keySet()) {
+    Map<String, Long> firstIds = store.firstIds(RowStates.ASSIGNED);
+    for (String broker : firstIds.keySet()) {
       session(broker).setHasAssignedRows(true);
     }
     context.wake();
+    return firstIds;
   }
 
   /** Looks for changes that have caused no wake-up. */
@@ -169,8 +178,8 @@ final class RowDispatcher {
     return sessions.values().stream().anyMatch(BrokerSession::hasLostBatches);
   }
 
-  private boolean awaitsReconciliation(RoutedRow routed) {
-    boolean waits = false;
+  private boolean awaitsFormerBroker(RoutedRow routed) {
+    boolean waits = reassigner.delays(routed.row().topic());
     for (BrokerSession session : sessions.values()) {
       waits |= session.sent().delays(routed.row().topic(), routed.target().layout());
     }
@@ -178,12 +187,21 @@ final class RowDispatcher {
   }
 
   private void reassign() throws SQLException {
-    Optional<RowReassigner.Move> move =
-        reassigner.next(broker -> sessions.containsKey(broker) && sessions.get(broker).isReady());
+    Optional<RowReassigner.Move> move = reassigner.next(this::stateOf);
     if (move.isPresent()) {
       assign(move.get().rows(), move.get().state());
       context.signal();
     }
+  }
+
+  private BrokerState stateOf(String broker) {
+    BrokerSession session = sessions.get(broker);
+    if (session != null && session.isReady()) {
+      return BrokerState.READY;
+    }
+    return session == null || session.problem().isPresent()
+        ? BrokerState.FAILING
+        : BrokerState.BUSY;
   }
 
   private boolean releaseResolvedIfDue() throws SQLException {
@@ -231,10 +249,6 @@ final class RowDispatcher {
         lease.setSoleBroker(listed.get(0));
       }
       openUnlistedSessions(listed);
-      if (session(listed.get(0)).sent().kept().isEnabled()) {
-        // The rows of a shard that a restore has removed must not hold up all topics.
-        reassigner.check(listed);
-      }
     }
     for (String broker : listed) {
       session(broker);
@@ -303,12 +317,17 @@ final class RowDispatcher {
   }
 
   private void assign(List<RoutedRow> rows, String from) throws SQLException {
-    Map<String, List<RoutedRow>> byBroker =
-        rows.stream().collect(Collectors.groupingBy(row -> row.target().broker()));
-    for (Map.Entry<String, List<RoutedRow>> group : byBroker.entrySet()) {
-      router.move(
-          RoutedRow.rows(group.getValue()), from, RowStates.ASSIGNED + group.getKey(), null);
-      session(group.getKey()).setHasAssignedRows(true);
+    Map<Assignment, List<OutboxRow>> groups = new LinkedHashMap<>();
+    for (RoutedRow row : rows) {
+      groups
+          .computeIfAbsent(
+              new Assignment(row.target().broker(), row.layout()), it -> new ArrayList<>())
+          .add(row.row());
+    }
+    for (Map.Entry<Assignment, List<OutboxRow>> group : groups.entrySet()) {
+      String broker = group.getKey().broker();
+      router.move(group.getValue(), from, RowStates.ASSIGNED + broker, group.getKey().layout());
+      session(broker).setHasAssignedRows(true);
     }
   }
 

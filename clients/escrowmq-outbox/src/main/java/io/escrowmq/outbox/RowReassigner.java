@@ -1,75 +1,127 @@
 package io.escrowmq.outbox;
 
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /**
- * Finds the rows that are assigned to their key's former broker after a resize. No assigned row may
- * be sent until these rows have moved, or a later row of the key could pass them. A row moves only
- * when its former broker is known not to have stored the row.
+ * Finds the rows that are assigned by another layout than their topic's, as after a resize or a
+ * restore, and whose key belongs to another broker. No assigned row may be sent during the search,
+ * or a later row of the key could pass them. A row moves only when its former broker is known not
+ * to have stored the row; while that broker fails, only the row's topic waits.
  */
 final class RowReassigner {
 
   private final RowStore store;
   private final RowRouter router;
+  private final AssignedLayouts layouts;
+
+  /** The brokers whose stored layouts remain to be read, each with the last id that was read. */
+  private final NavigableMap<String, Long> unread = new TreeMap<>();
 
   /** The brokers whose rows remain to be checked, each with the last checked id. */
   private final NavigableMap<String, Long> unchecked = new TreeMap<>();
 
-  private int seenLayoutChanges;
+  /** For each failing broker, the topics of the rows that must leave it. */
+  private final Map<String, Set<String>> waitingTopics = new HashMap<>();
+
+  private int seenChanges;
 
   /** Rows that must leave their state for that of their target. */
   record Move(List<RoutedRow> rows, String state) {}
 
-  RowReassigner(RowStore store, RowRouter router) {
-    this.store = store;
-    this.router = router;
+  /** What is known about the rows that are assigned to a broker. */
+  enum BrokerState {
+    /** The broker has stored none of them. */
+    READY,
+    /** A request is about to show which of them the broker has stored. */
+    BUSY,
+    FAILING
   }
 
   /**
-   * Checks the rows of these brokers although no route has changed. An earlier epoch may have
-   * assigned the rows by a layout that a restore has undone.
+   * Creates the reassigner of an epoch.
+   *
+   * @param firstIds for each broker, the lowest id that an earlier epoch has assigned to it
    */
-  void check(List<String> brokers) throws SQLException {
-    Map<String, Long> firstIds = new TreeMap<>(store.firstIds(RowStates.ASSIGNED));
-    firstIds.keySet().retainAll(brokers);
-    firstIds.forEach((broker, id) -> unchecked.put(broker, id - 1));
+  RowReassigner(
+      RowStore store, RowRouter router, AssignedLayouts layouts, Map<String, Long> firstIds) {
+    this.store = store;
+    this.router = router;
+    this.layouts = layouts;
+    firstIds.forEach((broker, id) -> unread.put(broker, id - 1));
   }
 
   boolean isPending() {
-    return !unchecked.isEmpty() || seenLayoutChanges != router.layoutChanges();
+    return !unread.isEmpty() || !unchecked.isEmpty() || seenChanges != layouts.changes();
+  }
+
+  /** Whether a failing broker has a row of the topic that later rows must not pass. */
+  boolean delays(String topic) {
+    return waitingTopics.values().stream().anyMatch(topics -> topics.contains(topic));
   }
 
   /**
-   * Checks one page. Returns empty if no page is left, or if a route or a broker must be awaited.
-   *
-   * @param isReady whether a broker has stored none of the rows in the table
+   * Reads or checks one page. Returns empty if no page is left, or if a route or a broker must be
+   * awaited.
    */
-  Optional<Move> next(Predicate<String> isReady) throws SQLException {
-    if (seenLayoutChanges != router.layoutChanges()) {
-      store.firstIds(RowStates.ASSIGNED).forEach((broker, id) -> unchecked.put(broker, id - 1));
-      seenLayoutChanges = router.layoutChanges();
+  Optional<Move> next(Function<String, BrokerState> states) throws SQLException {
+    if (!unread.isEmpty()) {
+      return Optional.of(readLayouts(unread.firstKey()));
     }
-    Map.Entry<String, Long> first = unchecked.firstEntry();
-    if (first == null) {
+    if (seenChanges != layouts.changes()
+        || waitingTopics.keySet().stream().map(states).anyMatch(BrokerState.READY::equals)) {
+      store.firstIds(RowStates.ASSIGNED).forEach((broker, id) -> unchecked.put(broker, id - 1));
+      waitingTopics.clear();
+      seenChanges = layouts.changes();
+    }
+    return unchecked.isEmpty()
+        ? Optional.empty()
+        : check(unchecked.firstKey(), states.apply(unchecked.firstKey()));
+  }
+
+  private Move readLayouts(String broker) throws SQLException {
+    String state = RowStates.ASSIGNED + broker;
+    List<RowStore.LayoutGroup> groups = store.layouts(state, unread.getOrDefault(broker, 0L));
+    groups.forEach(group -> layouts.onStored(group.topic(), group.layout()));
+    if (groups.stream().mapToLong(RowStore.LayoutGroup::rows).sum() < RowStore.MAX_GROUPED_ROWS) {
+      unread.remove(broker);
+    } else {
+      groups.forEach(group -> unread.merge(broker, group.lastId(), Math::max));
+    }
+    return new Move(List.of(), state);
+  }
+
+  private Optional<Move> check(String broker, BrokerState brokerState) throws SQLException {
+    String state = RowStates.ASSIGNED + broker;
+    List<OutboxRow> page =
+        store.read(state, unchecked.getOrDefault(broker, 0L), RowStore.MAX_PAGE_ROWS);
+    Optional<List<RoutedRow>> found = router.misplaced(page, broker);
+    if (found.isEmpty()) {
       return Optional.empty();
     }
-    String broker = first.getKey();
-    String state = RowStates.ASSIGNED + broker;
-    List<OutboxRow> page = store.read(state, first.getValue(), RowStore.MAX_PAGE_ROWS);
-    Optional<List<RoutedRow>> movable =
-        router.misplaced(page, broker).filter(rows -> rows.isEmpty() || isReady.test(broker));
+    List<RoutedRow> misplaced = found.get();
+    if (!misplaced.isEmpty() && brokerState != BrokerState.FAILING) {
+      // The page is read again, because the move can fail.
+      return brokerState == BrokerState.READY
+          ? Optional.of(new Move(misplaced, state))
+          : Optional.empty();
+    }
+    for (RoutedRow routed : misplaced) {
+      waitingTopics.computeIfAbsent(broker, absent -> new HashSet<>()).add(routed.row().topic());
+    }
     if (page.isEmpty()) {
       unchecked.remove(broker);
-    } else if (movable.filter(List::isEmpty).isPresent()) {
-      // A page with misplaced rows is read again, because their move can fail.
+    } else {
       unchecked.put(broker, page.get(page.size() - 1).id());
     }
-    return movable.map(rows -> new Move(rows, state));
+    return Optional.of(new Move(List.of(), state));
   }
 }

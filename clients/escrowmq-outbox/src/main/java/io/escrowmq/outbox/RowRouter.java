@@ -30,14 +30,11 @@ final class RowRouter {
   private final RowScanner scanner;
   private final RelayLease lease;
   private final RouteResolver routes;
-  private final Predicate<RoutedRow> awaitsReconciliation;
+  private final AssignedLayouts layouts;
+  private final Predicate<RoutedRow> awaitsFormerBroker;
   private final RelayContext context;
   private final Map<String, Deferral> deferrals = new TreeMap<>();
 
-  /** The layout version last used for each resized topic. */
-  private final Map<String, Integer> layouts = new HashMap<>();
-
-  private int layoutChanges;
   private boolean hasRejected;
 
   private record Deferral(long firstId, long retryAtMs, String reason) {}
@@ -49,13 +46,15 @@ final class RowRouter {
       RowScanner scanner,
       RelayLease lease,
       RouteResolver routes,
-      Predicate<RoutedRow> awaitsReconciliation,
+      AssignedLayouts layouts,
+      Predicate<RoutedRow> awaitsFormerBroker,
       RelayContext context) {
     this.store = store;
     this.scanner = scanner;
     this.lease = lease;
     this.routes = routes;
-    this.awaitsReconciliation = awaitsReconciliation;
+    this.layouts = layouts;
+    this.awaitsFormerBroker = awaitsFormerBroker;
     this.context = context;
   }
 
@@ -108,15 +107,14 @@ final class RowRouter {
     for (OutboxRow row : rows) {
       if (triage.admit(row)) {
         RouteResolver.Result result = Objects.requireNonNull(results.get().get(row.topic()));
-        Route route = result.route();
-        RoutedRow next = route == null ? null : routed(row, route);
+        RoutedRow next = routed(row, result);
         if (next == null) {
           triage.refuse(row, result.permanent(), result.reason());
-        } else if (awaitsReconciliation.test(next)) {
+        } else if (awaitsFormerBroker.test(next)) {
           triage.refuse(
               row,
               false,
-              "the topic has lost a resize, and not all of its former brokers have answered since");
+              "the topic's layout has changed, and not all of its former brokers have answered since");
         } else {
           routed.add(next);
         }
@@ -126,18 +124,16 @@ final class RowRouter {
     return Optional.of(routed);
   }
 
-  private RoutedRow routed(OutboxRow row, Route route) {
-    OutboxBrokers.Target target = route.targetOf(row.properties());
-    if (target.layout() != layouts.getOrDefault(row.topic(), OutboxBrokers.FIRST_LAYOUT)) {
-      layouts.put(row.topic(), target.layout());
-      layoutChanges++;
+  /** Returns null if the row's topic has no route. */
+  private @Nullable RoutedRow routed(OutboxRow row, RouteResolver.Result result) {
+    Route route = result.route();
+    if (route == null) {
+      return null;
     }
-    return new RoutedRow(row, target);
-  }
-
-  /** Returns how often a topic's route has had another layout version than before. */
-  int layoutChanges() {
-    return layoutChanges;
+    OutboxBrokers.Target target = route.targetOf(row.properties());
+    String layout = AssignedLayouts.textOf(target.layout(), result.queuesHash());
+    layouts.onRouted(row.topic(), layout);
+    return new RoutedRow(row, target, layout);
   }
 
   /**
@@ -150,11 +146,11 @@ final class RowRouter {
         .map(results -> {
           List<RoutedRow> found = new ArrayList<>();
           for (OutboxRow row : rows) {
-            Route route = Objects.requireNonNull(results.get(row.topic())).route();
-            if (route == null) {
-              layouts.remove(row.topic()); // so that the topic's next route counts as a change
+            RoutedRow next = routed(row, Objects.requireNonNull(results.get(row.topic())));
+            if (next == null) {
+              layouts.onUnchecked(row.topic());
             } else {
-              found.add(routed(row, route));
+              found.add(next);
             }
           }
           found.removeIf(it -> it.target().queue() < 0 || it.target().broker().equals(broker));

@@ -8,7 +8,10 @@ final class RowStates {
   /** The row has not been sent, except possibly to the sole broker that the lease names. */
   static final String NEW = "new";
 
-  /** Followed by the name of the only broker that may have stored the row. */
+  /**
+   * Followed by the name of the only broker that may have stored the row. The column {@code reason}
+   * has the layout that has chosen the broker.
+   */
   static final String ASSIGNED = "broker:";
 
   /** Followed by the row's topic, which is temporarily unavailable. */

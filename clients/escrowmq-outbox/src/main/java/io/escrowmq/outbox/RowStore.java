@@ -28,6 +28,9 @@ final class RowStore {
   /** The largest result of {@link #ids}, which occupies about 4 MB. */
   static final int MAX_LISTED_IDS = 100_000;
 
+  /** The number of rows that one call of {@link #layouts} reads. */
+  static final int MAX_GROUPED_ROWS = 20_000;
+
   /** The reasons that name a missing topic or permission. Brokers send no code with a refusal. */
   private static final String IS_RETRIABLE =
       "(reason like 'topic % does not exist%' or reason like 'user %')";
@@ -54,6 +57,9 @@ final class RowStore {
     }
   }
 
+  /** The rows of one topic with one stored layout, which is null for an earlier release. */
+  record LayoutGroup(String topic, @Nullable String layout, long rows, long lastId) {}
+
   RowStore(RelayConnection connection, OutboxTable table) {
     this.connection = connection;
     this.table = table.name();
@@ -65,20 +71,32 @@ final class RowStore {
 
   /** Returns the first rows of a state above an id, in the order of ids. */
   List<OutboxRow> read(String state, long afterId, int limit) throws SQLException {
+    List<@Nullable Object> values = new ArrayList<>();
+    return select(rowsAfter(state, afterId, values), values, limit);
+  }
+
+  /** Groups the first rows of a broker's state above an id. */
+  List<LayoutGroup> layouts(String state, long afterId) throws SQLException {
+    List<@Nullable Object> values = new ArrayList<>();
+    String sql =
+        "select topic, reason, count(*), max(id) from (select topic, reason, id from %s%s) assigned group by topic, reason"
+            .formatted(rowsAfter(state, afterId, values), dialect().limit(MAX_GROUPED_ROWS));
+    return connection.query(
+        sql,
+        values,
+        row -> new LayoutGroup(row.getString(1), row.getString(2), row.getLong(3), row.getLong(4)));
+  }
+
+  private String rowsAfter(String state, long afterId, List<@Nullable Object> values)
+      throws SQLException {
+    values.addAll(List.of(state, afterId));
+    if (dialect() != Dialect.POSTGRESQL) {
+      return "%s where state = ? and id > ? order by %s"
+          .formatted(dialect().byState(table), dialect().orderWithinState());
+    }
     // With an equality, PostgreSQL may follow the primary key through the rows of all states.
-    return dialect() == Dialect.POSTGRESQL
-        ? select(
-            table,
-            "(state, id) > (?, ?) and state <= ?",
-            List.of(state, afterId, state),
-            "state, id",
-            limit)
-        : select(
-            dialect().byState(table),
-            "state = ? and id > ?",
-            List.of(state, afterId),
-            dialect().orderWithinState(),
-            limit);
+    values.add(state);
+    return table + " where (state, id) > (?, ?) and state <= ? order by state, id";
   }
 
   /**
@@ -124,7 +142,8 @@ final class RowStore {
       condition += " and reason = ?";
       values.add(reason);
     }
-    return select(dialect().byId(table), condition, values, "id + 0", MAX_PAGE_ROWS);
+    return select(
+        dialect().byId(table) + " where " + condition + " order by id + 0", values, MAX_PAGE_ROWS);
   }
 
   /**
@@ -136,20 +155,14 @@ final class RowStore {
       return read(RowStates.BLOCKED + keyHash, 0, MAX_PAGE_ROWS);
     }
     List<@Nullable Object> values = new ArrayList<>();
+    String condition = hasKeyOf(RowStates.BLOCKED, rows, values);
     return select(
-        dialect().byState(table),
-        hasKeyOf(RowStates.BLOCKED, rows, values),
+        dialect().byState(table) + " where " + condition + " order by state, id",
         values,
-        "state, id",
         MAX_PAGE_ROWS);
   }
 
-  private List<OutboxRow> select(
-      String from,
-      String condition,
-      List<? extends @Nullable Object> values,
-      String order,
-      int limit)
+  private List<OutboxRow> select(String clauses, List<? extends @Nullable Object> values, int limit)
       throws SQLException {
     Dialect dialect = dialect();
     String sql =
@@ -159,11 +172,7 @@ final class RowStore {
             + " case when body_bytes <= "
             + MAX_INLINE_BODY_BYTES
             + " then body end from "
-            + from
-            + " where "
-            + condition
-            + " order by "
-            + order
+            + clauses
             + dialect.limit(limit);
     List<OutboxRow> rows = connection.query(sql, values, RowStore::rowOf);
     return !rows.isEmpty() && connection.correctIsolation()

@@ -161,18 +161,22 @@ final class FakeBrokers implements OutboxBrokers {
           if (unavailableTopics.contains(topic)) {
             throw new IllegalStateException("no route");
           }
-          return properties ->
-              new Target(
-                  all.get(
-                      Math.floorMod(
-                          PropertyCodec.find(properties, PropertyCodec.ORDERING_KEY)
-                              .orElse("0")
-                              .hashCode(),
-                          all.size())),
-                  0,
-                  version);
+          return new KeyRoute(all, version);
         },
         network);
+  }
+
+  private record KeyRoute(List<String> brokers, int version) implements Route {
+    @Override
+    public Target targetOf(String properties) {
+      String key = PropertyCodec.find(properties, PropertyCodec.ORDERING_KEY).orElse("0");
+      return new Target(brokers.get(Math.floorMod(key.hashCode(), brokers.size())), 0, version);
+    }
+
+    @Override
+    public int queuesHash() {
+      return brokers.hashCode();
+    }
   }
 
   @Override

@@ -157,12 +157,13 @@ abstract class OutboxContract {
     assertThat(relay.machine.problem()).isNull();
     assertThat(brokers.bodiesAt("b")).hasSize(RowStore.MAX_PAGE_ROWS);
     brokers.down.add("b");
-    brokers.names = List.of("a");
     database.send(keyed("0", "passes"));
 
     relay = new SteppedRelay(database, brokers);
     relay.run(4_000);
-    assertThat(brokers.bodiesAt("a")).hasSize(1_025 - RowStore.MAX_PAGE_ROWS).endsWith("passes");
+    assertThat(brokers.bodiesAt("a")).containsExactly("passes");
+    brokers.names = List.of("a");
+    relay.run(2_000);
     assertThat(relay.machine.problem()).startsWith("broker b: down").contains("renamed or removed");
     assertThat(brokers.lastReport.waitingRows()).isGreaterThanOrEqualTo(RowStore.MAX_PAGE_ROWS);
 

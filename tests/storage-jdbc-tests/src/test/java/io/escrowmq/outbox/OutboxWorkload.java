@@ -115,6 +115,8 @@ public final class OutboxWorkload implements Workload {
           new SteppedRelay(
               database.pool(Callable::call), TABLE.keepingSent(Duration.ofDays(1)), brokers);
       Runnable restore = brokers.backup();
+      insert(1, "t", "n");
+      run.execute("update escrow_outbox set state = 'broker:a'");
       run.measure(
           "keep",
           () -> {

@@ -105,6 +105,14 @@ public interface OutboxBrokers {
      * does not depend on which brokers are reachable.
      */
     Target targetOf(String properties);
+
+    /**
+     * Returns a hash of the route's queues. It tells two layouts apart that have the same version,
+     * as after a restore or for a topic that was created again.
+     */
+    default int queuesHash() {
+      return 0;
+    }
   }
 
   /**

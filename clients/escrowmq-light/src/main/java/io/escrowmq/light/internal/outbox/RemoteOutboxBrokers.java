@@ -86,8 +86,24 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
 
   @Override
   public CompletableFuture<Route> route(String topic) {
-    return wire.withLayout(
-        topic, (queues, layout) -> properties -> targetOf(properties, queues, layout));
+    return wire.<Route>withLayout(topic, QueueRoute::new);
+  }
+
+  private record QueueRoute(List<QueueName> queues, int layout) implements Route {
+    @Override
+    public Target targetOf(String properties) {
+      return RemoteOutboxBrokers.targetOf(properties, queues, layout);
+    }
+
+    /** The hash is stored, so it must be equal in all processes. */
+    @Override
+    public int queuesHash() {
+      int hash = 1;
+      for (QueueName queue : queues) {
+        hash = 31 * (31 * hash + queue.broker().hashCode()) + queue.id();
+      }
+      return hash;
+    }
   }
 
   @Override
