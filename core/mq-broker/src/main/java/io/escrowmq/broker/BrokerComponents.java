@@ -6,6 +6,7 @@ import io.escrowmq.broker.admin.ClusterConfiguration;
 import io.escrowmq.broker.admin.TransactionConflicts;
 import io.escrowmq.broker.admin.UncheckedBrokerAdmin;
 import io.escrowmq.broker.catalog.PlacedTopic;
+import io.escrowmq.broker.checkpoints.HoldService;
 import io.escrowmq.broker.devices.DevicePublisher;
 import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.forwarding.ForwardReceiver;
@@ -110,7 +111,11 @@ final class BrokerComponents {
     outboxes = new OutboxComponents(core, sending);
     reading =
         new ReadComponents(
-            core, sending.redelivery, this::readsAsStream, outboxes.senders::longestKeepSentMs);
+            core,
+            sending.redelivery,
+            this::readsAsStream,
+            outboxes.senders::longestKeepSentMs,
+            outboxes.states);
     deviceSupport = devices();
     rates = new CounterRates(core.counters(), time);
     links = linkFactory.create(core, sending, reading, deviceSupport, random);
@@ -385,6 +390,17 @@ final class BrokerComponents {
     core.delivery().start();
     core.coordinator().recordSpansWith(runtime.spans());
     features.forEach(BrokerFeature::start);
+    scheduleTasks(addedQueues);
+    core.clock().start(core.storage());
+    LOG.info(
+        "broker {} of cluster {} serves {} topics and {} consumer groups",
+        core.settings().name(),
+        core.settings().cluster(),
+        core.topicManager().count(),
+        core.registry().table().count());
+  }
+
+  private void scheduleTasks(AddedQueueInitializer addedQueues) {
     BrokerSettings settings = core.settings();
     long scanMs = settings.timings().memberScan().toMillis();
     periodicTaskRunner.every(scanMs, "scanning the clients", this::scanClients);
@@ -393,7 +409,7 @@ final class BrokerComponents {
     periodicTaskRunner.every(
         settings.timings().retention().toMillis(),
         "removing old messages",
-        () -> core.applyRetention(cleaner, sagas, sending.redelivery.cancelled()));
+        () -> core.applyRetention(cleaner, sagas, sending.redelivery.cancelled(), reading.holds));
     periodicTaskRunner.nowAndEvery(
         UserTable.KEY_CHECK_INTERVAL_MS,
         "encrypting users' secrets",
@@ -407,16 +423,11 @@ final class BrokerComponents {
         core.topicManager().layouts()::update);
     outboxes.schedule(periodicTaskRunner);
     periodicTaskRunner.every(
+        HoldService.UPDATE_INTERVAL_MS, "releasing held messages", reading.holds::update);
+    periodicTaskRunner.every(
         AddedQueueInitializer.RETRY_INTERVAL_MS,
         "starting groups in added queues",
         () -> addedQueues.retry(core.catalog().image()));
-    core.clock().start(core.storage());
-    LOG.info(
-        "broker {} of cluster {} serves {} topics and {} consumer groups",
-        settings.name(),
-        settings.cluster(),
-        core.topicManager().count(),
-        core.registry().table().count());
   }
 
   private void appended(QueueId queue) {

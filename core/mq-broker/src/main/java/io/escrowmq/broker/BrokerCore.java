@@ -3,6 +3,7 @@ package io.escrowmq.broker;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.catalog.ClusterCatalog;
+import io.escrowmq.broker.checkpoints.HoldService;
 import io.escrowmq.broker.delays.DelayRescheduler;
 import io.escrowmq.broker.delays.DelayedDelivery;
 import io.escrowmq.broker.devices.DeviceAdmin;
@@ -292,7 +293,8 @@ public record BrokerCore(
   }
 
   /** Deletes data whose retention has expired. Blocks. */
-  void applyRetention(TopicCleaner topics, SagaEngine sagas, CancelledRetries cancelledRetries) {
+  void applyRetention(
+      TopicCleaner topics, SagaEngine sagas, CancelledRetries cancelledRetries, HoldService holds) {
     if (storage.maintenance().clock().isEmpty()) {
       retentionClock.persist();
       if (!clock.isTrusted()) {
@@ -310,9 +312,9 @@ public record BrokerCore(
     sagas.deleteEndedBefore(retentionClock.storedBefore(SagaEngine.RETENTION));
     new ResendRetention(storage, topicManager).run();
     cancelledRetries.deleteObsolete();
-    recovery
-        .events()
-        .deleteSettledBefore(retentionClock.storedBefore(RecoveryEventService.RETENTION));
+    long settledBeforeMs = retentionClock.storedBefore(RecoveryEventService.RETENTION);
+    holds.deleteSettledBefore(settledBeforeMs);
+    recovery.events().deleteSettledBefore(settledBeforeMs);
   }
 
   private static TopicManager loadTopics(

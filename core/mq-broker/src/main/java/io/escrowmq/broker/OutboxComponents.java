@@ -3,8 +3,10 @@ package io.escrowmq.broker;
 import io.escrowmq.broker.outbox.OutboxReconciler;
 import io.escrowmq.broker.outbox.OutboxService;
 import io.escrowmq.broker.outbox.RelayRegistry;
+import io.escrowmq.broker.outbox.SenderConfirmations;
 import io.escrowmq.broker.outbox.SenderRegistry;
 import io.escrowmq.broker.outbox.SenderRewindReporter;
+import io.escrowmq.broker.outbox.SenderStates;
 import io.escrowmq.spi.storage.TimeSource;
 
 /** Creates and wires the components that serve outbox relays. */
@@ -12,6 +14,7 @@ final class OutboxComponents {
 
   final OutboxService service;
   final SenderRegistry senders;
+  final SenderStates states;
   private final SenderRewindReporter senderRewinds;
 
   OutboxComponents(BrokerCore core, SendComponents sending) {
@@ -20,6 +23,12 @@ final class OutboxComponents {
     senders = new SenderRegistry(core.storage(), relays, time);
     senderRewinds =
         new SenderRewindReporter(core.storage(), core.runtime(), relays, core.recovery());
+    states =
+        new SenderStates(
+            core.storage().tables(),
+            core.runtime().peers().self(),
+            new SenderConfirmations(time),
+            senderRewinds);
     OutboxReconciler reconciler =
         new OutboxReconciler(
             core.storage().tables(), time, senders, senderRewinds, core.recovery());
@@ -31,6 +40,7 @@ final class OutboxComponents {
             core.runtime(),
             relays,
             senders,
+            states,
             reconciler);
   }
 

@@ -2,6 +2,7 @@ package io.escrowmq.broker;
 
 import io.escrowmq.broker.checkpoints.CheckpointService;
 import io.escrowmq.broker.checkpoints.GroupRewinder;
+import io.escrowmq.broker.checkpoints.HoldService;
 import io.escrowmq.broker.checkpoints.ReplayTracker;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.consuming.ResentMessageMover;
@@ -15,12 +16,17 @@ import io.escrowmq.broker.offsets.DeliveryHorizon;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.StartOffsets;
 import io.escrowmq.broker.operating.StoredRequestModes;
+import io.escrowmq.broker.outbox.SenderStates;
 import io.escrowmq.broker.pop.PopService;
+import io.escrowmq.broker.recovery.QueueHoldRow;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.topics.GroupRateLimiter;
 import io.escrowmq.broker.topics.ReadChecks;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
 
@@ -34,6 +40,7 @@ public final class ReadComponents {
   final MembershipService membershipService;
   final BrokerOffsetService offsetService;
   final ResentMessageMover resentMessageMover;
+  final HoldService holds;
   private final BrokerCore core;
   private final StartOffsets startOffsets;
 
@@ -41,12 +48,15 @@ public final class ReadComponents {
       BrokerCore core,
       RedeliveryService redelivery,
       BiPredicate<String, String> readsAsStream,
-      LongSupplier keepSentMs) {
+      LongSupplier keepSentMs,
+      SenderStates senders) {
     this.core = core;
     TimeSource time = core.runtime().time();
     ReplayTracker replays =
         new ReplayTracker(core.storage(), core.topicManager(), core.offsets(), core.recovery());
     core.offsets().history().setReplaySkips(replays::skipsInReplay);
+    holds =
+        new HoldService(core.storage(), time, core.offsets(), core.recovery(), replays, senders);
     checks =
         new ReadChecks(
             core.registry().table(),
@@ -59,9 +69,10 @@ public final class ReadComponents {
                 core.topicManager().layouts(),
                 core.storage().tables(),
                 core.runtime(),
-                OffsetTable::storedIn),
+                ReadComponents::finishedOffsets),
             new RetryFilterSource(
-                replays, core.storage(), time, core.topicManager(), redelivery.cancelled()));
+                replays, core.storage(), time, core.topicManager(), redelivery.cancelled()),
+            holds);
     startOffsets =
         new StartOffsets(core.storage(), checks, core.offsets(), core.rewinds().guard(), time);
     deliveries = new DeliveryTracker(time);
@@ -81,6 +92,11 @@ public final class ReadComponents {
             core.offsets(),
             core.registry().consumers().modes(),
             redelivery.cancelled());
+  }
+
+  private static Map<QueueId, Long> finishedOffsets(Tables tables, String group, String topic) {
+    return QueueHoldRow.belowBlocking(
+        tables, group, topic, OffsetTable.storedIn(tables, group, topic));
   }
 
   private PullService createPullService(RedeliveryService redelivery) {
@@ -118,6 +134,12 @@ public final class ReadComponents {
   private CheckpointService createCheckpointService(
       ReplayTracker replays, RedeliveryService redelivery) {
     TimeSource time = core.runtime().time();
+    holds.setListeners(
+        (group, offsets) -> {
+          redelivery.sendBacks().forget(group);
+          pullService.changes().afterReset(group, offsets);
+        },
+        pullService::appended);
     GroupRewinder rewinder =
         new GroupRewinder(
             core.storage().log(),
@@ -127,14 +149,18 @@ public final class ReadComponents {
             core.shardHistory(),
             core.recovery(),
             replays,
-            (group, offsets) -> {
-              redelivery.sendBacks().forget(group);
-              pullService.changes().afterReset(group, offsets);
-            },
+            holds,
             core.rewinds()::report);
     CheckpointService service =
         new CheckpointService(
-            core.storage(), time, core.idGenerator(), checks, core.recovery(), replays, rewinder);
+            core.storage(),
+            time,
+            core.idGenerator(),
+            checks,
+            core.recovery(),
+            replays,
+            holds,
+            rewinder);
     core.offsets().setResetRecorder(service);
     return service;
   }

@@ -363,7 +363,7 @@ final class CheckpointScenariosTest {
     second.consume("e");
 
     assertThat(database.entries()).isEqualTo("abcde");
-    assertThat(event().state()).isEqualTo(RecoveryEvent.State.REPAIRED);
+    assertThat(event().state()).isEqualTo(RecoveryEvent.State.DETECTED); // no outbox
     assertThat(event().repaired()).containsEntry(RepairKind.MESSAGES_REREAD, 2L);
   }
 
@@ -602,7 +602,7 @@ final class CheckpointScenariosTest {
     instance.consume("c");
 
     assertThat(database.entries()).isEqualTo("abc");
-    assertThat(event().state()).isEqualTo(RecoveryEvent.State.REPAIRED);
+    assertThat(event().state()).isEqualTo(RecoveryEvent.State.DETECTED); // no outbox
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.recovery.HoldDecision;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.spi.protocol.access.PermissionChecker;
@@ -44,7 +45,8 @@ final class CheckedRecoveryEvents implements RecoveryEvents {
     permissionChecker.requireRole(Role.LOOK, READ);
     MessagePage page = events.messages(id, afterMessageId, limit);
     return new MessagePage(
-        permissionChecker.filterAllowed(page.messages(), this::denial), page.next());
+        permissionChecker.filterAllowed(page.messages(), it -> denial(it.message().topic())),
+        page.next());
   }
 
   @Override
@@ -52,6 +54,22 @@ final class CheckedRecoveryEvents implements RecoveryEvents {
     permissionChecker.requireRole(Role.LOOK, READ);
     requireAllMessages(id);
     permissionChecker.runAsAuthor(() -> events.recordExport(id));
+  }
+
+  @Override
+  public HoldPage held(String id, String cursor, int limit) {
+    permissionChecker.requireRole(Role.LOOK, READ);
+    HoldPage page = events.held(id, cursor, limit);
+    return new HoldPage(
+        permissionChecker.filterAllowed(page.messages(), it -> denial(it.message().topic())),
+        page.next());
+  }
+
+  @Override
+  public long decide(String id, HoldDecision decision) {
+    permissionChecker.requireRole(Role.OPERATE, "decide on held messages");
+    requireAllMessages(id);
+    return permissionChecker.asAuthor(() -> events.decide(id, decision));
   }
 
   @Override
@@ -63,17 +81,24 @@ final class CheckedRecoveryEvents implements RecoveryEvents {
 
   /** A reconciliation with a partial list would miss transfers. */
   private void requireAllMessages(String id) {
-    Optional<String> after =
-        permissionChecker.hasDeniedTopics() ? Optional.of("") : Optional.empty();
-    while (after.isPresent()) {
+    if (!permissionChecker.hasDeniedTopics()) {
+      return;
+    }
+    for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
       MessagePage page = events.messages(id, after.get(), PAGE_SIZE);
-      page.messages().forEach(it -> permissionChecker.throwIfRejected(denial(it)));
+      page.messages()
+          .forEach(it -> permissionChecker.throwIfRejected(denial(it.message().topic())));
+      after = page.next();
+    }
+    for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
+      HoldPage page = events.held(id, after.get(), PAGE_SIZE);
+      page.messages()
+          .forEach(it -> permissionChecker.throwIfRejected(denial(it.message().topic())));
       after = page.next();
     }
   }
 
-  private Optional<String> denial(ListedMessage listed) {
-    return permissionChecker.messageDenial(
-        listed.message().topic(), List.of(), PermissionChecker.READ);
+  private Optional<String> denial(String topic) {
+    return permissionChecker.messageDenial(topic, List.of(), PermissionChecker.READ);
   }
 }

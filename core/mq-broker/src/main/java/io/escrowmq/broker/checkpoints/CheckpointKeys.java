@@ -17,7 +17,9 @@ enum CheckpointKeys {
   /** The {@link QueueResets} of a queue. */
   RESETS("resets@"),
   /** The end of a queue's replay. */
-  REPLAY("replay@");
+  REPLAY("replay@"),
+  /** An outbox source that is not confirmed since the group's return; see {@link SenderChecks}. */
+  SENDER("sender@");
 
   static final String TABLE = "inbox-checkpoints";
   private static final int HASH_BYTES = 16;
@@ -26,6 +28,16 @@ enum CheckpointKeys {
 
   CheckpointKeys(String kind) {
     this.kind = kind;
+  }
+
+  static String groupOf(Bytes key) {
+    return key.asUtf8().split("@", -1)[1];
+  }
+
+  /** Returns the queue in a key of {@link #of(String, QueueId)}. */
+  static QueueId queueOf(Bytes key) {
+    String[] parts = key.asUtf8().split("@", -1);
+    return new QueueId(parts[2], Integer.parseInt(parts[3]));
   }
 
   Bytes prefix() {

@@ -47,6 +47,7 @@ public final class CheckpointService implements ResetRecorder {
   private final ReadChecks checks;
   private final RecoveryLog recovery;
   private final ReplayTracker replays;
+  private final HoldService holds;
   private final GroupRewinder rewinder;
 
   /** The databases of each group. A group's map is also the lock of its requests. */
@@ -59,6 +60,7 @@ public final class CheckpointService implements ResetRecorder {
       ReadChecks checks,
       RecoveryLog recovery,
       ReplayTracker replays,
+      HoldService holds,
       GroupRewinder rewinder) {
     this.storage = storage;
     this.time = time;
@@ -66,6 +68,7 @@ public final class CheckpointService implements ResetRecorder {
     this.checks = checks;
     this.recovery = recovery;
     this.replays = replays;
+    this.holds = holds;
     this.rewinder = rewinder;
   }
 
@@ -119,12 +122,12 @@ public final class CheckpointService implements ResetRecorder {
   /** Each response has its own id, so that two histories of a database never share a checkpoint. */
   private InboxCheckpoint issue(CheckpointRequest request, CheckpointRow row) {
     GroupPositions positions = rewinder.positions(request);
-    replays.onProgress(request.group(), positions);
     long id = ByteBuffer.wrap(HashFunctions.sha256(ids.uniqueKey())).getLong() | 1;
     return new InboxCheckpoint(row.epoch(), row.sequence() + 1, id, positions.encode());
   }
 
   private CheckpointStateMachine load(CheckpointRequest request) {
+    holds.register(request.group());
     return new CheckpointStateMachine(
         storage
             .tables()
@@ -218,6 +221,7 @@ public final class CheckpointService implements ResetRecorder {
         groups.computeIfAbsent(group, _ -> new HashMap<>());
     synchronized (databases) {
       databases.clear();
+      holds.forget(group);
       replays.forget(group);
       for (CheckpointKeys kind : CheckpointKeys.values()) {
         StoreWrites.deleteRows(

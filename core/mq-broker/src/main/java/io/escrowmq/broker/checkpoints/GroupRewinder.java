@@ -8,7 +8,6 @@ import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.runtime.MessageLookups;
-import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -43,7 +43,7 @@ public final class GroupRewinder {
   private final ShardHistory history;
   private final RecoveryLog recovery;
   private final ReplayTracker replays;
-  private final BiConsumer<String, Map<QueueId, Long>> afterReset;
+  private final HoldService holds;
   private final BiConsumer<String, String> onLostIncarnation;
 
   public GroupRewinder(
@@ -54,7 +54,7 @@ public final class GroupRewinder {
       ShardHistory history,
       RecoveryLog recovery,
       ReplayTracker replays,
-      BiConsumer<String, Map<QueueId, Long>> afterReset,
+      HoldService holds,
       BiConsumer<String, String> onLostIncarnation) {
     this.log = log;
     this.time = time;
@@ -63,7 +63,7 @@ public final class GroupRewinder {
     this.history = history;
     this.recovery = recovery;
     this.replays = replays;
-    this.afterReset = afterReset;
+    this.holds = holds;
     this.onLostIncarnation = onLostIncarnation;
   }
 
@@ -134,10 +134,12 @@ public final class GroupRewinder {
       rows.addAll(recovery.repaired(report, RepairKind.MESSAGES_REREAD, group, reread));
     }
     recovery.write(rows);
-    replays.begin(group, targets.keySet(), report);
     // Queues that do not move are reset too, which ends their leases and fences late commits.
-    StoreWrites.thenFinish(
-        () -> offsets.reset(group, targets, List::of), () -> afterReset.accept(group, targets));
+    holds.returnTo(
+        group,
+        targets,
+        refusal.isPresent() ? OptionalLong.empty() : OptionalLong.of(to.atMs()),
+        report);
   }
 
   private boolean isRead(CheckpointRequest request, QueueId queue) {

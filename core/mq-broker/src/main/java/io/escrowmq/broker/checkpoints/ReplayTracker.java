@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -108,7 +109,11 @@ public final class ReplayTracker implements ReplayFilter.Source {
     for (QueueId queue : queues) {
       Bytes key = CheckpointKeys.REPLAY.of(group, queue);
       long end = storage.log().bounds(queue).max();
-      replays.put(key, new Replay(end, report));
+      Replay replaced = replays.put(key, new Replay(end, report));
+      if (replaced != null) {
+        rows.addAll(recovery.replays().replaying(replaced.report(), group, queue, false));
+      }
+      rows.addAll(recovery.replays().replaying(report, group, queue, true));
       rows.add(
           new Mutation.Put(
               CheckpointKeys.TABLE,
@@ -119,27 +124,43 @@ public final class ReplayTracker implements ReplayFilter.Source {
     StoreWrites.inChunks(storage, rows);
   }
 
-  /** Ends the replays whose ends the group has reached. */
-  void onProgress(String group, GroupPositions positions) {
+  /** Ends the replays whose ends the group has reached, in the queues that the predicate allows. */
+  void endFinished(String group, Predicate<QueueId> mayEnd) {
+    Map<Bytes, Replay> running = replaysOf(group);
+    Map<QueueId, Long> committed = running.isEmpty() ? Map.of() : offsets.all(group);
     List<Bytes> ended = new ArrayList<>();
-    positions
-        .queues()
-        .forEach((queue, position) -> {
-          Bytes key = CheckpointKeys.REPLAY.of(group, queue);
-          Replay replay = replays.get(key);
-          if (replay != null && position.offset() >= replay.endOffset()) {
-            ended.add(key);
-          }
-        });
+    List<Mutation> rows = new ArrayList<>();
+    running.forEach((key, replay) -> {
+      QueueId queue = CheckpointKeys.queueOf(key);
+      // A queue without an offset was deleted with its topic.
+      if (committed.getOrDefault(queue, Long.MAX_VALUE) >= replay.endOffset()
+          && mayEnd.test(queue)) {
+        ended.add(key);
+        rows.addAll(recovery.replays().replaying(replay.report(), group, queue, false));
+        rows.add(new Mutation.Delete(CheckpointKeys.TABLE, key));
+      }
+    });
     if (!ended.isEmpty()) {
       offsets.flush();
-      StoreWrites.inChunks(
-          storage,
-          ended.stream()
-              .<Mutation>map(key -> new Mutation.Delete(CheckpointKeys.TABLE, key))
-              .toList());
+      StoreWrites.inChunks(storage, rows);
       ended.forEach(replays::remove);
     }
+  }
+
+  private Map<Bytes, Replay> replaysOf(String group) {
+    Bytes prefix = CheckpointKeys.REPLAY.prefix(group);
+    Map<Bytes, Replay> found = new TreeMap<>(replays);
+    found.keySet().removeIf(key -> !key.startsWith(prefix));
+    return found;
+  }
+
+  boolean isReplaying(String group) {
+    return !replaysOf(group).isEmpty();
+  }
+
+  Optional<RecoveryId> reportOf(String group, QueueId queue) {
+    return Optional.ofNullable(replays.get(CheckpointKeys.REPLAY.of(group, queue)))
+        .map(Replay::report);
   }
 
   void forget(String group) {

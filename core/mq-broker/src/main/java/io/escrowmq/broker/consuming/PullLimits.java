@@ -1,5 +1,8 @@
 package io.escrowmq.broker.consuming;
 
+import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.filter.ReplayFilter;
+import io.escrowmq.broker.filter.ReplayGate;
 import io.escrowmq.broker.layouts.LockingGroups;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.members.ConsumerGroups;
@@ -59,7 +62,47 @@ final class PullLimits {
   boolean isHeld(PendingPull pull) {
     return checks.isPaused(pull.request.consumerGroup())
         || (pull.modeLock != null && pull.modeLock.blocksPulls())
-        || pull.nextOffset >= limit(pull);
+        || pull.nextOffset >= limit(pull)
+        || (pull.nextOffset
+                >= checks.replayGate().limit(pull.request.consumerGroup(), pull.request.queue())
+            && isScreened(pull));
+  }
+
+  /** Returns the filter for one read. Only one that matches all may read stored record batches. */
+  MessageFilter filterOf(PendingPull pull) {
+    PullRequest request = pull.request;
+    MessageFilter filter =
+        checks.replays().filter(request.consumerGroup(), request.queue(), pull.filter);
+    return filter.matchesAll() && isScreened(pull) ? new ReplayFilter(filter, _ -> false) : filter;
+  }
+
+  /** A broadcasting member has no offset to which a release could return. */
+  private boolean isScreened(PendingPull pull) {
+    PullRequest request = pull.request;
+    return checks.replayGate().screens(request.consumerGroup(), request.queue())
+        && !consumers.broadcasts(request.connection(), request.consumerGroup());
+  }
+
+  /** The records that a pull may pass, and the filter for those that it receives. */
+  record ReadableRecords(List<Message> records, MessageFilter filter) {}
+
+  /** Returns the records that the pull may pass. If all are finished, the pull passes them. */
+  ReadableRecords readable(PendingPull pull, List<Message> records, MessageFilter filter) {
+    long from = pull.nextOffset;
+    List<Message> allowed = unfinished(pull, records);
+    if (!isScreened(pull)) {
+      return new ReadableRecords(allowed, filter);
+    }
+    PullRequest request = pull.request;
+    if (filter.matchesAll()) {
+      // The screening has begun since the read, whose record batches it cannot inspect.
+      return new ReadableRecords(List.of(), filter);
+    }
+    ReplayGate.Screening screening =
+        checks.replayGate().screen(request.consumerGroup(), request.queue(), from, allowed, filter);
+    return new ReadableRecords(
+        allowed.stream().takeWhile(it -> it.queueOffset() < screening.limit()).toList(),
+        screening.filter());
   }
 
   /**
@@ -67,11 +110,12 @@ final class PullLimits {
    */
   boolean mustCommit(PendingPull pull) {
     PullRequest request = pull.request;
-    return isGated(request) && gate.passesEnd(request.queue(), request.offset(), pull.nextOffset);
+    return (isGated(request) && gate.passesEnd(request.queue(), request.offset(), pull.nextOffset))
+        || (pull.nextOffset > request.offset()
+            && checks.replays().isReplaying(request.consumerGroup(), request.queue()));
   }
 
-  /** Returns the records that the pull may receive. If all are finished, the pull passes them. */
-  List<Message> readable(PendingPull pull, List<Message> records) {
+  private List<Message> unfinished(PendingPull pull, List<Message> records) {
     List<Message> allowed = belowLimit(pull, records);
     LongPredicate unacknowledged = pull.unacknowledged;
     if (unacknowledged == null || allowed.isEmpty()) {

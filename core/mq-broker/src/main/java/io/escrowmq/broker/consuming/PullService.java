@@ -387,8 +387,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   /** Performs one read and returns the queue's bounds, or null if the pull was completed. */
   private @Nullable QueueBounds readOnce(PendingPull pull, long stopNanos) {
     long offset = pull.nextOffset;
-    MessageFilter filter =
-        checks.replays().filter(pull.request.consumerGroup(), pull.request.queue(), pull.filter);
+    MessageFilter filter = pullLimits.filterOf(pull);
     MessageBatch batch =
         // A filter needs each message, so only an unfiltered pull gets the batches as stored.
         pull.acceptsStoredBatches() && filter.matchesAll()
@@ -406,12 +405,13 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         return null;
       }
       pull.recordInFlight(pull.request.offset());
-      List<Message> readable = pullLimits.readable(pull, batch.messages());
-      if (readable.isEmpty()) {
+      PullLimits.ReadableRecords readable = pullLimits.readable(pull, batch.messages(), filter);
+      if (readable.records().isEmpty()) {
         recordServed(pull, pull.nextOffset); // may have passed a gap
         return bounds;
       }
-      FilterResult filterResult = applyFilter(pull, filter, readable, stopNanos);
+      FilterResult filterResult =
+          applyFilter(pull, readable.filter(), readable.records(), stopNanos);
       recordServed(pull, filterResult.nextOffset());
       if (filterResult.matching().isEmpty()) {
         pull.nextOffset = filterResult.nextOffset();

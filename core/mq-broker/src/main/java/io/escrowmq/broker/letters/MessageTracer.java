@@ -8,6 +8,7 @@ import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.pop.PopDeliveryStatus;
+import io.escrowmq.broker.recovery.HoldRow;
 import io.escrowmq.broker.runtime.DelayedMessageLookups;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageLookups;
@@ -284,6 +285,21 @@ final class MessageTracer {
 
   /** Returns the state of a message in its own queue, regardless of its copies. */
   private Course progress(String group, Message message) {
+    return HoldRow.find(storage.tables(), group, message.queueId(), message.queueOffset())
+        .filter(it -> it.state() != HoldRow.State.RELEASED)
+        .map(it -> withheld(group, it))
+        .orElseGet(() -> progressInQueue(group, message));
+  }
+
+  private static Course withheld(String group, HoldRow row) {
+    if (row.state() != HoldRow.State.DISCARDED) {
+      return course(group, row.state() == HoldRow.State.HELD ? State.WAITING : State.PASSED);
+    }
+    Step skip = step(new RangeEvidence.Skipped("", row.changedAtMs(), "discarded after a restore"));
+    return new Course(group, State.SKIPPED, 0, List.of(skip));
+  }
+
+  private Course progressInQueue(String group, Message message) {
     if (!isUnconsumed(group, message)) {
       return byEvidence(group, message, State.CONSUMED);
     }

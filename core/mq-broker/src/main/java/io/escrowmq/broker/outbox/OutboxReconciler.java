@@ -179,7 +179,8 @@ public final class OutboxReconciler {
                   loss.sequence(),
                   loss.fromMs(),
                   time.nowMs(),
-                  false));
+                  false,
+                  0));
     }
   }
 

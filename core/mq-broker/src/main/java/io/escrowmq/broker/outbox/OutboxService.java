@@ -58,6 +58,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
   private final BrokerRuntime runtime;
   private final RelayRegistry relays;
   private final SenderRegistry senders;
+  private final SenderStates states;
   private final OutboxReconciler reconciler;
 
   public OutboxService(
@@ -67,6 +68,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
       BrokerRuntime runtime,
       RelayRegistry relays,
       SenderRegistry senders,
+      SenderStates states,
       OutboxReconciler reconciler) {
     this.writer = writer;
     this.admission = admission;
@@ -75,6 +77,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
     this.runtime = runtime;
     this.relays = relays;
     this.senders = senders;
+    this.states = states;
     this.reconciler = reconciler;
   }
 
@@ -104,6 +107,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
         List.of(listing.put()),
         () -> {
           relays.onClaimed(listing);
+          states.confirmations().onClaimed(PositionRow.keyOf(lease.source(), lease));
           if (!current.isHeldBy(lease)) {
             LOG.info(
                 "outbox {} is relayed by {} with epoch {}",
@@ -143,7 +147,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
       return new Step.Complete<>(new OutboxAppendResult.Fenced(current));
     }
     List<Refusal> refusals = new ArrayList<>();
-    List<MessageWrite> writes = admit(batch.messages(), refusals);
+    List<MessageWrite> writes = admit(batch.messages(), states.stampOf(batch).text(), refusals);
     if (!refusals.isEmpty()) {
       return new Step.Complete<>(new OutboxAppendResult.Refused(refusals));
     }
@@ -164,12 +168,14 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
             .toList(),
         () -> {
           writes.forEach(write -> write.onStored(counters));
+          onContact(batch.lease());
           return new OutboxAppendResult.Stored(next.sequence(), false);
         });
   }
 
   /** Returns the writes of the accepted messages, and adds the other messages to the refusals. */
-  private List<MessageWrite> admit(List<SendRequest> messages, List<Refusal> refusals) {
+  private List<MessageWrite> admit(
+      List<SendRequest> messages, String stamp, List<Refusal> refusals) {
     List<MessageWrite> writes = new ArrayList<>(messages.size());
     StickyQueueSelector queues = new StickyQueueSelector(admission);
     for (int i = 0; i < messages.size(); i++) {
@@ -188,6 +194,7 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
         writes.add(
             admission
                 .admit(message, topic, queues.select(message, topic), SendOrigin.INTAKE)
+                .withPropertyIfFits(BatchStamp.PROPERTY, stamp)
                 .toWrite());
       } catch (RuntimeException e) {
         BrokerException refusal = BrokerExceptions.of(e);
@@ -208,7 +215,15 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
         .admissionControl()
         .serve(() ->
             CompletableFuture.supplyAsync(
-                () -> reconciler.reconcile(lease, readOwned(lease).position(), request),
+                () -> {
+                  OutboxPosition position = readOwned(lease).position();
+                  if (position.isHeldBy(lease)
+                      && request.batches().isEmpty()
+                      && request.losses().isEmpty()) {
+                    onContact(lease);
+                  }
+                  return reconciler.reconcile(lease, position, request);
+                },
                 runtime.workers()));
   }
 
@@ -239,6 +254,9 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
                         "%s does not hold the outbox %s with epoch %s"
                             .formatted(lease.holder(), lease.source(), lease.epoch()),
                         "Claim the outbox first.");
+                  }
+                  if (report.error().isEmpty()) {
+                    onContact(lease);
                   }
                   return relays.onReport(lease, OutboxChecks.sanitized(report));
                 },
@@ -285,6 +303,10 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
     return writer
         .admissionControl()
         .serve(() -> CompletableFuture.supplyAsync(loop, runtime.workers()));
+  }
+
+  private void onContact(OutboxLease lease) {
+    states.confirmations().onContact(PositionRow.keyOf(lease.source(), lease));
   }
 
   private PositionRow readOwned(OutboxLease lease) {

@@ -54,6 +54,10 @@ record PositionRow(Bytes key, long version, String owner, OutboxPosition positio
         .toList();
   }
 
+  static List<PositionRow> readAll(Tables tables) {
+    return TableScan.all(tables, TABLE).stream().map(PositionRow::decode).toList();
+  }
+
   private static PositionRow decode(TableRow row) {
     ByteReader in = ByteReader.ofRow("the position of an outbox", row.value().toArray());
     int _ = in.rowVersion(FORMAT);

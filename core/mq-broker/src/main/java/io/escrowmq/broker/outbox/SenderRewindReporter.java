@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,7 +87,39 @@ public final class SenderRewindReporter {
 
   /** Returns the positions under which a table has continued after any number of restores. */
   Set<String> successorsOf(String positionKey) {
-    List<SenderRewindRow> all = oldestFirst();
+    return successorsOf(positionKey, oldestFirst());
+  }
+
+  /** Like {@link #successorsOf(String)}, without the sources that may be copies. */
+  Set<String> listedSuccessorsOf(String positionKey) {
+    return successorsOf(positionKey, listed());
+  }
+
+  boolean hasRewinds() {
+    return !rewinds.isEmpty();
+  }
+
+  /**
+   * Returns the last batch of each source that the databases of the undecided notices know.
+   *
+   * @param confirmedAfter whether a source has proved complete since a time, which shows a copy
+   */
+  Map<String, Long> suspectedAfter(BiPredicate<String, Long> confirmedAfter) {
+    Map<String, Long> known = new HashMap<>();
+    rewinds.forEach((notice, seenMs) -> {
+      if (!notice.listed()) {
+        lastKnownSequences(notice)
+            .forEach((key, sequence) -> {
+              if (!confirmedAfter.test(key, seenMs)) {
+                known.merge(key, sequence, Math::min);
+              }
+            });
+      }
+    });
+    return known;
+  }
+
+  private static Set<String> successorsOf(String positionKey, List<SenderRewindRow> all) {
     // A further restore can return to a predecessor.
     Set<String> keys = new HashSet<>(Set.of(positionKey));
     all.stream()
@@ -140,7 +173,7 @@ public final class SenderRewindReporter {
     return oldestFirst().stream().filter(SenderRewindRow::listed).toList();
   }
 
-  private Map<String, SenderRewindRow> lastListings() {
+  Map<String, SenderRewindRow> lastListings() {
     Map<String, SenderRewindRow> last = new TreeMap<>();
     listed().forEach(it -> last.put(it.positionKey(), it));
     return last;
@@ -176,7 +209,12 @@ public final class SenderRewindReporter {
       replace(rewind, List.of(rewind.asCopy()));
     } else {
       List<SenderRewindRow> listings = new ArrayList<>();
-      lostAfter.forEach((key, sequence) -> listings.add(rewind.listing(key, sequence)));
+      lostAfter.forEach((key, sequence) ->
+          listings.add(
+              rewind.listing(
+                  key,
+                  sequence,
+                  PositionRow.read(storage.tables(), key).position().lastBatchSequence())));
       listings.forEach(it -> list(it, listedAfter.getOrDefault(it.positionKey(), Long.MAX_VALUE)));
       affected.stream()
           .filter(key -> !running.contains(key))
@@ -214,24 +252,23 @@ public final class SenderRewindReporter {
         });
   }
 
+  /** Opens the report of a listing. Idempotent. */
+  RecoveryId report(SenderRewindRow rewind) {
+    return recovery.open(
+        RecoveryKind.SENDER_REWOUND,
+        rewind.origin(),
+        relays.descriptionOf(PositionRow.sourceOf(rewind.positionKey())),
+        rewind.successorKey(),
+        rewind.fromMs(),
+        rewind.noticedAtMs());
+  }
+
   private void list(SenderRewindRow rewind, long maxSequence) {
-    long last =
-        Math.min(
-            maxSequence,
-            PositionRow.read(storage.tables(), rewind.positionKey())
-                .position()
-                .lastBatchSequence());
+    long last = Math.min(maxSequence, rewind.lastLost());
     if (last <= rewind.sequence()) {
       return;
     }
-    RecoveryId event =
-        recovery.open(
-            RecoveryKind.SENDER_REWOUND,
-            rewind.origin(),
-            relays.descriptionOf(PositionRow.sourceOf(rewind.positionKey())),
-            rewind.successorKey(),
-            rewind.fromMs(),
-            rewind.noticedAtMs());
+    RecoveryId event = report(rewind);
     long previous = rewind.sequence();
     long previousMs = rewind.fromMs();
     // The database has no record of a batch that was not kept. Such a batch is certainly lost only

@@ -18,6 +18,7 @@ import java.util.List;
  * @param sequence that of the former source's last batch that the database knows
  * @param fromMs the time of that batch
  * @param listed whether the later batches have been reported
+ * @param lastLost the sequence of the former source's last batch at the time of the listing
  */
 record SenderRewindRow(
     String positionKey,
@@ -27,7 +28,8 @@ record SenderRewindRow(
     long sequence,
     long fromMs,
     long noticedAtMs,
-    boolean listed) {
+    boolean listed,
+    long lastLost) {
 
   static final String TABLE = "outbox-rewinds";
   private static final int FORMAT = 1;
@@ -50,25 +52,43 @@ record SenderRewindRow(
         in.int64(),
         in.int64(),
         in.int64(),
-        in.bool());
+        in.bool(),
+        // The rows of 1.1.0 end here. That release stored the lost messages without a stamp.
+        in.hasMore() ? in.int64() : 0);
   }
 
   /** Returns the record that this rewind has listed a source's batches after a sequence. */
-  SenderRewindRow listing(String lostKey, long afterSequence) {
+  SenderRewindRow listing(String lostKey, long afterSequence, long lastSequence) {
     return new SenderRewindRow(
-        lostKey, successorKey, origin, user, afterSequence, fromMs, noticedAtMs, true);
+        lostKey,
+        successorKey,
+        origin,
+        user,
+        afterSequence,
+        fromMs,
+        noticedAtMs,
+        true,
+        lastSequence);
   }
 
   /** Returns the notice that the database of the former source runs again, with all its batches. */
   SenderRewindRow reversal(long nowMs) {
     return new SenderRewindRow(
-        positionKey, positionKey, origin, user, Long.MAX_VALUE, fromMs, nowMs, false);
+        positionKey, positionKey, origin, user, Long.MAX_VALUE, fromMs, nowMs, false, 0);
   }
 
   /** Returns the record that the new source is a copy: its own successor, with all its batches. */
   SenderRewindRow asCopy() {
     return new SenderRewindRow(
-        successorKey, successorKey, origin, user, Long.MAX_VALUE, noticedAtMs, noticedAtMs, true);
+        successorKey,
+        successorKey,
+        origin,
+        user,
+        Long.MAX_VALUE,
+        noticedAtMs,
+        noticedAtMs,
+        true,
+        0);
   }
 
   boolean isReversal() {
@@ -90,7 +110,8 @@ record SenderRewindRow(
             .int64(sequence)
             .int64(fromMs)
             .int64(noticedAtMs)
-            .bool(listed);
+            .bool(listed)
+            .int64(lastLost);
     return new Mutation.Put(TABLE, key(), Bytes.wrap(value.toArray()));
   }
 }

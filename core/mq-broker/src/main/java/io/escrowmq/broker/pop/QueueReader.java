@@ -1,6 +1,7 @@
 package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.filter.ReplayGate;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.pop.PopQueueState.RedeliveryCandidate;
 import io.escrowmq.broker.runtime.MessageLookups;
@@ -266,9 +267,7 @@ final class QueueReader {
     int retries = Math.max(0, maxRetries - earlierFailuresOf(message));
     boolean deliverable = attempt <= retries;
     boolean obsolete =
-        deliverable
-            ? checks.replays().isObsoleteRetry(group, message)
-            : redelivery.cancelled().contains(group, message);
+        deliverable ? isWithheld(message) : redelivery.cancelled().contains(group, message);
     if (obsolete) {
       plan.lost.add(message.queueOffset());
     } else if (deliverable && candidate.needsIsolation(retries)) {
@@ -278,6 +277,11 @@ final class QueueReader {
     } else if (!addDeadLetter(plan, message, attempt)) {
       plan.stopped |= ordered;
     }
+  }
+
+  private boolean isWithheld(Message message) {
+    return checks.replays().isObsoleteRetry(group, message)
+        || checks.replayGate().holdsRedelivery(group, message);
   }
 
   private boolean addDeadLetter(PopPlan plan, Message message, int attempt) {
@@ -340,8 +344,12 @@ final class QueueReader {
       if (batch.messages().isEmpty()) {
         return;
       }
+      ReplayGate.Screening screening =
+          checks.replayGate().screen(group, queue, plan.cursor, batch.messages(), filter);
+      limit = Math.min(limit, screening.limit());
+      plan.end = Math.max(Math.min(plan.end, limit), plan.cursor);
       int before = plan.messages.size();
-      applyFilter(plan, filter, batch.messages(), left, limit);
+      applyFilter(plan, screening.filter(), batch.messages(), left, limit);
       left -= plan.messages.size() - before;
       // Return the messages found so far instead of keeping the consumer waiting.
       if (!plan.messages.isEmpty() || plan.full || plan.cursor >= limit) {
@@ -385,7 +393,7 @@ final class QueueReader {
   /** Returns a positive number if the consumer should pop. */
   long countAvailable(PopQueueState state, QueuePopRequest request, long now) {
     boolean gated = request.ordered() && checks.resizeGate().isResized(queue.topic());
-    return request.filter().matchesAll() && !gated
+    return request.filter().matchesAll() && !gated && !checks.replayGate().screens(group, queue)
         ? countUnread(state)
         : countMatching(state, request, now);
   }

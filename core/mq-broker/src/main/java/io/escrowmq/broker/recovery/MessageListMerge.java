@@ -1,5 +1,6 @@
 package io.escrowmq.broker.recovery;
 
+import io.escrowmq.broker.recovery.RecoveryEvents.ListedHold;
 import io.escrowmq.broker.recovery.RecoveryEvents.ListedMessage;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.TableRow;
@@ -9,33 +10,64 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Merges the message lists of an event's reports by message id, with one page of each list in
- * memory.
+ * Merges the message lists of an event's reports by message, with one page of each list in memory.
  */
 final class MessageListMerge {
 
-  private final PriorityQueue<Head> heads = new PriorityQueue<>(Comparator.comparing(Head::suffix));
+  private final PriorityQueue<Head> heads =
+      new PriorityQueue<>(Comparator.comparing(Head::message));
+  private final Function<TableRow, Bytes> messageOf;
 
-  private record Head(Bytes suffix, TableRow row, Iterator<TableRow> rest) {}
+  private record Head(Bytes message, TableRow row, Iterator<TableRow> rest) {}
 
-  private MessageListMerge() {}
+  private MessageListMerge(Function<TableRow, Bytes> messageOf) {
+    this.messageOf = messageOf;
+  }
 
-  /** Returns each message once, reading on demand. */
+  /** Returns each message that needs a person once, reading on demand. */
   static Stream<ListedMessage> read(
       ReportIndex index, List<ReportIndex.Details> lists, String afterMessageId) {
-    MessageListMerge merge = new MessageListMerge();
-    for (ReportIndex.Details list : lists) {
-      Optional<Bytes> after =
-          afterMessageId.isEmpty()
-              ? Optional.empty()
-              : Optional.of(RecoveryRows.messageKey(list.id(), afterMessageId));
-      merge.advance(index.rows(list, RecoveryRows.MESSAGE, after).iterator());
-    }
-    return Stream.iterate(merge.nextRows(), rows -> !rows.isEmpty(), _ -> merge.nextRows())
+    return new MessageListMerge(RecoveryRows::suffixOf)
+        .merge(
+            lists,
+            list ->
+                index.rows(
+                    list,
+                    RecoveryRows.MESSAGE,
+                    Optional.of(afterMessageId)
+                        .filter(it -> !it.isEmpty())
+                        .map(it -> RecoveryRows.messageKey(list.id(), it))))
         .flatMap(rows -> mostSpecific(rows).stream());
+  }
+
+  /**
+   * Returns the held copies of each message of a group, such as an original and its retry.
+   *
+   * @param after a {@link RecoveryRows#heldMessageOf}; empty to begin with the first message
+   */
+  static Stream<List<ListedHold>> readHeld(
+      ReportIndex index, List<ReportIndex.Details> lists, String after) {
+    return new MessageListMerge(RecoveryRows::heldMessageOf)
+        .merge(
+            lists,
+            list ->
+                index.rows(
+                    list,
+                    RecoveryRows.HELD,
+                    Optional.of(after)
+                        .filter(it -> !it.isEmpty())
+                        .map(it -> RecoveryRows.keyAfterHeld(list.id(), it))))
+        .map(rows -> rows.stream().map(RecoveryRows::held).toList());
+  }
+
+  private Stream<List<TableRow>> merge(
+      List<ReportIndex.Details> lists, Function<ReportIndex.Details, Stream<TableRow>> rowsOf) {
+    lists.forEach(list -> advance(rowsOf.apply(list).iterator()));
+    return Stream.iterate(nextRows(), rows -> !rows.isEmpty(), _ -> nextRows());
   }
 
   /** Several reports can list one message. */
@@ -50,7 +82,7 @@ final class MessageListMerge {
   private List<TableRow> nextRows() {
     List<TableRow> rows = new ArrayList<>();
     Head first = heads.peek();
-    while (first != null && !heads.isEmpty() && heads.element().suffix().equals(first.suffix())) {
+    while (first != null && !heads.isEmpty() && heads.element().message().equals(first.message())) {
       Head head = heads.remove();
       rows.add(head.row());
       advance(head.rest());
@@ -61,7 +93,7 @@ final class MessageListMerge {
   private void advance(Iterator<TableRow> rows) {
     if (rows.hasNext()) {
       TableRow row = rows.next();
-      heads.add(new Head(RecoveryRows.suffixOf(row), row, rows));
+      heads.add(new Head(messageOf.apply(row), row, rows));
     }
   }
 }

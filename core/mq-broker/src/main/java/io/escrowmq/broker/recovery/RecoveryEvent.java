@@ -18,21 +18,45 @@ public record RecoveryEvent(
     List<UnrepairedPeriod> unrepaired,
     long unrepairedPeriods,
     long unresolvedMessages,
+    Replays replays,
     Optional<Closure> lastClosure) {
 
   static final int MAX_PERIODS = 200;
 
   /** The progress of a recovery event. */
   public enum State {
-    /** A copy was refused, or the broker's store went back and no relay has sent anything again. */
+    /** No work for a person is known, but a loss is possible; or a copy was refused. */
     DETECTED,
-    /** All known losses are repaired. */
+    /** The repair is complete, and has proved that nothing is lost. */
     REPAIRED,
-    /** A person must reconcile messages or periods, and then close the event. */
+    /** A person must decide on messages or reconcile periods, and then close the event. */
     NEEDS_ATTENTION,
     /** An operator has closed the event. */
     CLOSED
   }
+
+  /** The knowledge about the difference that remains between the stores. */
+  public enum Loss {
+    /** There is no difference. */
+    NONE,
+    /** The difference is exactly the listed and the held messages. */
+    MESSAGES,
+    /** Beyond any listed messages, the difference in the event's period is unknown. */
+    UNKNOWN
+  }
+
+  /**
+   * The state of the groups that read messages again, or that hold messages.
+   *
+   * @param decided the messages on which operators have decided in this event
+   * @param unchecked the messages that were replayed or decided on without knowledge of their
+   *     senders' transactions
+   */
+  public record Replays(
+      Map<HeldDelivery.Reason, Long> held,
+      Map<HoldDecision.Action, Long> decided,
+      long unchecked,
+      boolean running) {}
 
   /** An operator's confirmation that the given numbers of periods and messages are reconciled. */
   public record Closure(
@@ -72,25 +96,52 @@ public record RecoveryEvent(
     return reports.stream().mapToLong(RecoveryReport::toMs).max().orElseThrow();
   }
 
-  /** Returns the closure, unless further losses were reported after it. */
+  public Map<HeldDelivery.Reason, Long> held() {
+    return replays.held();
+  }
+
+  public long heldMessages() {
+    return held().values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  public long uncheckedMessages() {
+    return replays.unchecked();
+  }
+
+  public boolean replaying() {
+    return replays.running();
+  }
+
+  /** Returns the closure, unless further losses were reported after it, or messages are held. */
   public Optional<Closure> closure() {
-    return lastClosure.filter(
-        it -> unrepairedPeriods <= it.periods() && unresolvedMessages <= it.messages());
+    return lastClosure.filter(it ->
+        unrepairedPeriods <= it.periods()
+            && unresolvedMessages <= it.messages()
+            && held().isEmpty());
+  }
+
+  /** Producers without an outbox leave no trace, so the loss of a broker's store is never known. */
+  public Loss loss() {
+    if (kind() == RecoveryKind.BROKER_REWOUND
+        || unrepairedPeriods > 0
+        || replaying()
+        || uncheckedMessages() > 0
+        || held().containsKey(HeldDelivery.Reason.SENDER_UNKNOWN)) {
+      return Loss.UNKNOWN;
+    }
+    return unresolvedMessages > 0 || !held().isEmpty() ? Loss.MESSAGES : Loss.NONE;
   }
 
   public State state() {
     if (closure().isPresent()) {
       return State.CLOSED;
     }
-    if (unrepairedPeriods > 0 || unresolvedMessages > 0) {
+    if (unrepairedPeriods > 0 || unresolvedMessages > 0 || !held().isEmpty()) {
       return State.NEEDS_ATTENTION;
     }
-    return switch (kind()) {
-      case BROKER_REWOUND ->
-          repaired.containsKey(RepairKind.MESSAGES_RESENT) ? State.REPAIRED : State.DETECTED;
-      case RECEIVER_REWOUND, SENDER_REWOUND -> State.REPAIRED;
-      case COPY_REFUSED -> State.DETECTED;
-    };
+    return loss() == Loss.NONE && kind() != RecoveryKind.COPY_REFUSED
+        ? State.REPAIRED
+        : State.DETECTED;
   }
 
   /** Whether the event needs no person, and was last reported or closed before the given time. */

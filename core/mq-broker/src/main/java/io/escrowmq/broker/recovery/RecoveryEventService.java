@@ -5,6 +5,7 @@ import io.escrowmq.broker.recovery.RecoveryEvent.Closure;
 import io.escrowmq.broker.recovery.ReportIndex.ReportGroup;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableRow;
@@ -96,12 +97,51 @@ public final class RecoveryEventService implements RecoveryEvents {
   }
 
   @Override
+  public HoldPage held(String id, String cursor, int limit) {
+    return BrokerExceptions.translate(() -> {
+      List<ListedHold> found =
+          heldIn(id)
+              .after(cursor)
+              .limit(limit + 1L)
+              .map(HeldMessageList.HeldCopies::shown)
+              .toList();
+      return found.size() <= limit
+          ? new HoldPage(found, Optional.empty())
+          : new HoldPage(
+              found.subList(0, limit),
+              Optional.of(RecoveryRows.heldMessageOf(found.get(limit - 1).message())));
+    });
+  }
+
+  private HeldMessageList heldIn(String id) {
+    ReportIndex index = log.index();
+    return new HeldMessageList(
+        index, index.find(id).map(ReportGroup::details).orElse(List.of()), log.decisions());
+  }
+
+  @Override
+  public synchronized long decide(String id, HoldDecision decision) {
+    return BrokerExceptions.translate(() ->
+        new HoldDecisionWriter(log, audit, decision)
+            .write(
+                new RecoveryId(find(id).map(RecoveryEvent::id).orElse(id)),
+                heldIn(id),
+                time.nowMs()));
+  }
+
+  @Override
   public synchronized Optional<RecoveryEvent> close(String id) {
     find(id).filter(it -> it.closure().isEmpty()).ifPresent(this::writeClosure);
     return find(id);
   }
 
   private void writeClosure(RecoveryEvent event) {
+    if (event.heldMessages() > 0) {
+      throw new BrokerException(
+          ErrorCode.ILLEGAL_OPERATION,
+          "the recovery event %s has %s held messages".formatted(event.id(), event.heldMessages()),
+          "Start their senders, or decide on them with './mq recovery release' or './mq recovery discard'.");
+    }
     Author author = Author.current();
     Closure closure =
         new Closure(
@@ -127,6 +167,7 @@ public final class RecoveryEventService implements RecoveryEvents {
           .forEach(log::delete);
     }
     log.deleteOrphans();
+    log.decisions().deleteBefore(beforeMs);
   }
 
   private Set<RecoveryId> ownIds() {
@@ -145,7 +186,7 @@ public final class RecoveryEventService implements RecoveryEvents {
     });
   }
 
-  private static RecoveryEvent count(ReportIndex index, ReportGroup group) {
+  private RecoveryEvent count(ReportIndex index, ReportGroup group) {
     Map<RepairKind, Long> repaired = new EnumMap<>(RepairKind.class);
     rows(index, group, RecoveryRows.REPAIR)
         .map(RecoveryRows::repair)
@@ -163,7 +204,22 @@ public final class RecoveryEventService implements RecoveryEvents {
             .toList(),
         rows(index, group, RecoveryRows.PERIOD).count(),
         MessageListMerge.read(index, group.details(), "").count(),
+        replaysOf(index, group),
         group.closure());
+  }
+
+  private RecoveryEvent.Replays replaysOf(ReportIndex index, ReportGroup group) {
+    Map<HoldDecision.Action, Long> decided = new EnumMap<>(HoldDecision.Action.class);
+    rows(index, group, RecoveryRows.DECISION)
+        .map(RecoveryRows::decision)
+        .forEach(it -> decided.merge(it.getKey(), it.getValue(), Long::sum));
+    return new RecoveryEvent.Replays(
+        new HeldMessageList(index, group.details(), log.decisions()).countByReason(),
+        Collections.unmodifiableMap(decided),
+        rows(index, group, RecoveryRows.UNCHECKED)
+            .mapToLong(it -> RecoveryRows.tally(it).count())
+            .sum(),
+        rows(index, group, RecoveryRows.REPLAY).findAny().isPresent());
   }
 
   private static Stream<TableRow> rows(ReportIndex index, ReportGroup group, char type) {

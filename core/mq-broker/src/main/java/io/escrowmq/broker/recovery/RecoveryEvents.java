@@ -16,6 +16,16 @@ public interface RecoveryEvents {
    */
   record MessagePage(List<ListedMessage> messages, Optional<String> next) {}
 
+  /** A held message, with the shard that holds it. */
+  record ListedHold(int shard, HeldDelivery message) {}
+
+  /**
+   * A page of held messages, in no meaningful order.
+   *
+   * @param next the cursor of the next page; empty on the last page
+   */
+  record HoldPage(List<ListedHold> messages, Optional<String> next) {}
+
   /** Returns all events, newest first. */
   List<RecoveryEvent> list();
 
@@ -39,8 +49,24 @@ public interface RecoveryEvents {
   void recordExport(String id);
 
   /**
+   * Returns the held messages, each once for a group; none for an unknown event.
+   *
+   * @param cursor empty for the first page
+   */
+  HoldPage held(String id, String cursor, int limit);
+
+  /**
+   * Decides on held messages in the name of the current author, and returns their number. Only
+   * shard 0 stores decisions, and the shards apply them within seconds.
+   *
+   * @throws io.escrowmq.spi.protocol.BrokerException if a named message is not held, or if the
+   *     number is not the expected one
+   */
+  long decide(String id, HoldDecision decision);
+
+  /**
    * Closes an event in the name of the current author. Idempotent; returns empty for an unknown
-   * event.
+   * event. Fails while the event has held messages.
    */
   Optional<RecoveryEvent> close(String id);
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -38,6 +39,9 @@ public final class RecoveryLog {
   private final PeerShards peers;
   private final TimeSource time;
   private final RecoveryEventService events;
+  private final ReplayLog replays;
+  private final HoldDecisionTable decisions;
+  private final AtomicLong revision = new AtomicLong();
   private final Map<RecoveryId, RecoveryReport> reports = new ConcurrentHashMap<>();
 
   /** The senders for which this shard may list messages. */
@@ -49,6 +53,8 @@ public final class RecoveryLog {
     this.peers = peers;
     this.time = time;
     this.events = new RecoveryEventService(this, audit, time);
+    this.replays = new ReplayLog(storage.tables(), peers.self(), this::reports);
+    this.decisions = new HoldDecisionTable(storage, peers);
     new ReportIndex(storage.tables(), PeerShards.none()).reports().forEach(this::remember);
   }
 
@@ -162,26 +168,51 @@ public final class RecoveryLog {
       Map<Bytes, TableRow> rows = storage.tables().getAll(RecoveryRows.DETAILS_TABLE, keys);
       if (!rows.isEmpty()) {
         changes.addAll(
-            changes(id, rows.values().stream().map(row -> compare(id, row, contentHashes))));
+            changes(id, rows.values().stream().flatMap(row -> compare(id, row, contentHashes))));
       }
     }
     return changes;
   }
 
-  private static Mutation compare(RecoveryId id, TableRow row, Map<String, String> contentHashes) {
+  private static Stream<Mutation> compare(
+      RecoveryId id, TableRow row, Map<String, String> contentHashes) {
     ListedMessage listed = RecoveryRows.message(row);
     UnresolvedMessage message = listed.message();
     return message.contentHash().equals(contentHashes.get(message.messageId()))
-        ? new Mutation.Delete(RecoveryRows.DETAILS_TABLE, row.key())
-        : RecoveryRows.put(
-            id,
-            new ListedMessage(
-                listed.shard(), message.withReason(UnresolvedMessage.Reason.CONTENT_DIFFERS)));
+        ? Stream.of(
+            new Mutation.Put(
+                RecoveryRows.DETAILS_TABLE,
+                RecoveryRows.sentAgainKey(id, message.messageId()),
+                Bytes.EMPTY),
+            new Mutation.Delete(RecoveryRows.DETAILS_TABLE, row.key()))
+        : Stream.of(
+            RecoveryRows.put(
+                id,
+                new ListedMessage(
+                    listed.shard(), message.withReason(UnresolvedMessage.Reason.CONTENT_DIFFERS))));
   }
 
   /** Writes any number of mutations, in several batches if necessary. Blocks. */
   public void write(List<Mutation> mutations) {
-    StoreWrites.inChunks(storage, mutations);
+    StoreWrites.inChunks(storage, mutations, revision::incrementAndGet);
+  }
+
+  /** Returns a number that changes with every {@link #write}. Does not block. */
+  public long revision() {
+    return revision.get();
+  }
+
+  /** Returns one of this shard's reports, unless it was deleted. Does not block. */
+  public Optional<RecoveryReport> report(RecoveryId id) {
+    return Optional.ofNullable(reports.get(id));
+  }
+
+  public ReplayLog replays() {
+    return replays;
+  }
+
+  public HoldDecisionTable decisions() {
+    return decisions;
   }
 
   /** Returns this shard's reports, in no order. Does not block. */

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.recovery;
 
 import io.escrowmq.broker.recovery.RecoveryEvent.Closure;
+import io.escrowmq.broker.recovery.RecoveryEvents.ListedHold;
 import io.escrowmq.broker.recovery.RecoveryEvents.ListedMessage;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
@@ -33,6 +34,16 @@ final class RecoveryRows {
   static final char PERIOD = 'P';
   static final char MESSAGE = 'M';
 
+  /** An empty row for a message that has left the list, because its sender has sent it again. */
+  static final char SENT_AGAIN = 'S';
+
+  /** An empty row for a queue that a group is reading again. */
+  static final char REPLAY = 'Q';
+
+  static final char UNCHECKED = 'U';
+  static final char HELD = 'W';
+  static final char DECISION = 'D';
+
   private static final int FORMAT = 1;
 
   /** Keeps a full batch of rows below the size limit of a batch. */
@@ -56,8 +67,36 @@ final class RecoveryRows {
   }
 
   static Bytes messageKey(RecoveryId id, String messageId) {
-    return key(
-        id, MESSAGE, messageId.length() <= MAX_ID_LENGTH_IN_KEY ? messageId : digest(messageId));
+    return key(id, MESSAGE, shortened(messageId));
+  }
+
+  static Bytes sentAgainKey(RecoveryId id, String messageId) {
+    return key(id, SENT_AGAIN, shortened(messageId));
+  }
+
+  private static String shortened(String messageId) {
+    return messageId.length() <= MAX_ID_LENGTH_IN_KEY ? messageId : digest(messageId);
+  }
+
+  static Bytes stepKey(RecoveryId id, char type, String step) {
+    return key(id, type, digest(step));
+  }
+
+  /** The copies that a group holds of one message have adjacent keys. */
+  static Bytes heldKey(RecoveryId id, HeldDelivery it) {
+    return key(id, HELD, heldMessageOf(it) + digest(it.queue() + "@" + it.offset()));
+  }
+
+  static String heldMessageOf(HeldDelivery it) {
+    return digest(it.group(), it.messageId());
+  }
+
+  static Bytes heldMessageOf(TableRow row) {
+    return Bytes.utf8(suffixOf(row).asUtf8().substring(0, RecoveryId.LENGTH));
+  }
+
+  static Bytes keyAfterHeld(RecoveryId id, String heldMessage) {
+    return key(id, HELD, shortened(heldMessage) + "~");
   }
 
   static RecoveryId idOf(TableRow row) {
@@ -131,6 +170,38 @@ final class RecoveryRows {
             .text(it.reason().name()));
   }
 
+  static Mutation.Put put(RecoveryId id, ListedHold listed) {
+    ByteWriter out = writer().number(listed.shard());
+    listed.message().writeTo(out);
+    return detailRow(heldKey(id, listed.message()), out);
+  }
+
+  static ListedHold held(TableRow row) {
+    ByteReader in = reader(row);
+    return new ListedHold(in.count(), HeldDelivery.read(in));
+  }
+
+  static Mutation.Put put(RecoveryId id, HoldDecision.Action action, String step, long count) {
+    return detailRow(stepKey(id, DECISION, step), writer().text(action.name()).number(count));
+  }
+
+  static Map.Entry<HoldDecision.Action, Long> decision(TableRow row) {
+    ByteReader in = reader(row);
+    return Map.entry(constant(in, HoldDecision.Action.class), in.number());
+  }
+
+  /** A count of messages, with the offset at which the counting continues. */
+  record Tally(long count, long nextOffset) {}
+
+  static Mutation.Put put(Bytes key, Tally tally) {
+    return detailRow(key, writer().number(tally.count()).number(tally.nextOffset()));
+  }
+
+  static Tally tally(TableRow row) {
+    ByteReader in = reader(row);
+    return new Tally(in.number(), in.number());
+  }
+
   private static Mutation.Put reportRow(Bytes key, ByteWriter value) {
     return new Mutation.Put(REPORTS_TABLE, key, Bytes.wrap(value.toArray()));
   }
@@ -195,7 +266,7 @@ final class RecoveryRows {
     return in;
   }
 
-  private static <E extends Enum<E>> E constant(ByteReader in, Class<E> type) {
+  static <E extends Enum<E>> E constant(ByteReader in, Class<E> type) {
     try {
       return Enum.valueOf(type, in.text());
     } catch (IllegalArgumentException e) {

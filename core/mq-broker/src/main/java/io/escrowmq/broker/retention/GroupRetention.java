@@ -6,6 +6,7 @@ import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.recovery.QueueHoldRow;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.PeerShards;
@@ -30,8 +31,9 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the expiring messages that consumer groups still need: those that a {@link
- * GroupRetentionPolicy} keeps, and the unfinished retries and dead letters whose originals may
- * still be stored. Callers let a topic's own limits take precedence. Thread-safe; blocks.
+ * GroupRetentionPolicy} keeps, those that a replay holds, and the unfinished retries and dead
+ * letters whose originals may still be stored. Callers let a topic's own limits take precedence.
+ * Thread-safe; blocks.
  */
 public final class GroupRetention {
 
@@ -104,6 +106,9 @@ public final class GroupRetention {
       return Map.of();
     }
     spareUnread(deletedBelow);
+    QueueHoldRow.neededOffsets(storage.tables())
+        .forEach(
+            (queue, held) -> deletedBelow.computeIfPresent(queue, (_, end) -> Math.min(end, held)));
     // A copy may be deleted together with its original. If the original is itself a copy, whose
     // deletion is not decided yet, the copy waits for the next pass.
     Map<QueueId, Long> ofOriginals = new HashMap<>(deletedBelow);

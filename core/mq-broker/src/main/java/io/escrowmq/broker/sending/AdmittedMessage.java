@@ -2,6 +2,7 @@ package io.escrowmq.broker.sending;
 
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.PropertyScan;
+import io.escrowmq.broker.messages.PropertyTrimmer;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.IdGenerator;
@@ -10,6 +11,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 
@@ -33,6 +35,14 @@ public record AdmittedMessage(
 
   public boolean isDelayed() {
     return deliverAtMs != DeliveryTimes.NOW;
+  }
+
+  /** Sets a property of the broker, unless the properties would then exceed their limit. */
+  public AdmittedMessage withPropertyIfFits(String name, String value) {
+    String text = MessageProperties.set(propertiesText, name, value);
+    return PropertyTrimmer.fits(text)
+        ? new AdmittedMessage(request, queue, scan, uniqueKey, text, deliverAtMs, encoder)
+        : this;
   }
 
   /** Encodes the message as a non-transactional message. Each call copies the body. */

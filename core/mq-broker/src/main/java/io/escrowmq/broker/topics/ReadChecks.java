@@ -1,6 +1,7 @@
 package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.filter.ReplayFilter;
+import io.escrowmq.broker.filter.ReplayGate;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerCounters;
@@ -25,6 +26,7 @@ public final class ReadChecks {
   private final BrokerCounters counters;
   private final ResizeGate resizeGate;
   private final ReplayFilter.Source replays;
+  private final ReplayGate replayGate;
 
   public ReadChecks(
       GroupTable groups,
@@ -34,7 +36,8 @@ public final class ReadChecks {
       BrokerAdmissionControl admissionControl,
       BrokerCounters counters,
       ResizeGate resizeGate,
-      ReplayFilter.Source replays) {
+      ReplayFilter.Source replays,
+      ReplayGate replayGate) {
     this.groups = groups;
     this.topics = topics;
     this.throttle = throttle;
@@ -43,6 +46,11 @@ public final class ReadChecks {
     this.counters = counters;
     this.resizeGate = resizeGate;
     this.replays = replays;
+    this.replayGate = replayGate;
+  }
+
+  public ReplayGate replayGate() {
+    return replayGate;
   }
 
   public ResizeGate resizeGate() {

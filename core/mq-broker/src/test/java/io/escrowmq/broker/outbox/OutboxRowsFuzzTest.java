@@ -30,7 +30,7 @@ final class OutboxRowsFuzzTest {
     batches.checkMutationsOf(
         new BatchRow(2, 1, 3, 4, true, List.of(new BatchRow.Entry("id", "orders", 5))));
     senders.checkMutationsOf(new SenderRow("key", "origin", "ann", 1, 2, 3, 4));
-    rewinds.checkMutationsOf(new SenderRewindRow("a/0", "b/0", "origin", "ann", 1, 2, 3, true));
+    rewinds.checkMutationsOf(new SenderRewindRow("a/0", "b/0", "origin", "ann", 1, 2, 3, true, 4));
     resends.checkMutationsOf(new ResendRow("key", new OutboxReport.Resend(7, List.of("A", "B"))));
   }
 }

@@ -44,7 +44,9 @@ final class RecoveryEventServiceTest {
 
     assertThat(event().repaired()).isEqualTo(Map.of(RepairKind.MESSAGES_RESENT, 60L));
     assertThat(event().fromMs()).isEqualTo(backupMs - 2);
-    assertThat(event().state()).isEqualTo(State.REPAIRED);
+    assertThat(List.of(event().state(), event().loss()))
+        .as("resent messages prove nothing about producers without an outbox")
+        .containsExactly(State.DETECTED, RecoveryEvent.Loss.UNKNOWN);
     assertThat(log(1).events().reportedHere()).containsExactly(event());
     assertThat(event().reports())
         .hasSize(6)

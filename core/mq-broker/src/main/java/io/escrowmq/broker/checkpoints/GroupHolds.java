@@ -1,0 +1,191 @@
+package io.escrowmq.broker.checkpoints;
+
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.outbox.SenderLosses;
+import io.escrowmq.broker.outbox.SenderStates;
+import io.escrowmq.broker.recovery.HoldRow;
+import io.escrowmq.broker.recovery.QueueHoldRow;
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The held messages and the unconfirmed senders of one group, and the returns of its offsets. Not
+ * thread-safe; blocks. After an exception the object must be replaced.
+ */
+final class GroupHolds {
+
+  /** The tolerated difference between the clocks of two servers. */
+  private static final long MAX_CLOCK_SKEW_MS = Duration.ofMinutes(5).toMillis();
+
+  private static final Logger LOG = LoggerFactory.getLogger(GroupHolds.class);
+
+  private final Storage storage;
+  private final TimeSource time;
+  private final OffsetTable offsets;
+  private final RecoveryLog recovery;
+  private final ReplayTracker replays;
+  private final SenderStates senders;
+  private final String group;
+  private final Consumer<Map<QueueId, Long>> afterReset;
+  private final SenderChecks checks;
+  private final Map<QueueId, QueueHolds> queues = new TreeMap<>();
+  private @Nullable Facts considered;
+
+  /** Changes whenever a verdict on a held message can. */
+  private record Facts(
+      SenderLosses losses, boolean recentChecks, long listRevision, long decisionRevision) {}
+
+  /** Loads the group's rows. */
+  GroupHolds(
+      Storage storage,
+      TimeSource time,
+      OffsetTable offsets,
+      RecoveryLog recovery,
+      ReplayTracker replays,
+      SenderStates senders,
+      String group,
+      Consumer<Map<QueueId, Long>> afterReset) {
+    this.storage = storage;
+    this.time = time;
+    this.offsets = offsets;
+    this.recovery = recovery;
+    this.replays = replays;
+    this.senders = senders;
+    this.group = group;
+    this.afterReset = afterReset;
+    this.checks = new SenderChecks(storage, time, senders, group);
+    QueueHoldRow.ofGroup(storage.tables(), group)
+        .forEach(it -> queues.put(it.queue(), load(it, true)));
+  }
+
+  private QueueHolds load(QueueHoldRow summary, boolean stored) {
+    return new QueueHolds(
+        storage,
+        time,
+        recovery,
+        replays,
+        messages -> new HoldRules(senders, checks, recovery, messages, !withRows().isEmpty()),
+        summary,
+        stored);
+  }
+
+  /** Whether the group has neither records nor unconfirmed senders. */
+  boolean isEmpty() {
+    return checks.isEmpty() && withRows().isEmpty();
+  }
+
+  private List<QueueHolds> withRows() {
+    return queues.values().stream().filter(QueueHolds::hasRows).toList();
+  }
+
+  QueueHolds in(QueueId queue) {
+    return queues.computeIfAbsent(queue, _ -> load(QueueHoldRow.empty(group, queue), false));
+  }
+
+  /**
+   * Returns the group to the offsets of its restored database.
+   *
+   * @param checkpointAtMs the time of those offsets; empty if the group is not to read again
+   */
+  void returnTo(Map<QueueId, Long> checkpoint, OptionalLong checkpointAtMs, RecoveryId report) {
+    checks.beginAll(report);
+    Map<QueueId, Long> targets = new TreeMap<>(checkpoint);
+    List<Mutation> rows = new ArrayList<>();
+    checkpointAtMs.ifPresent(atMs ->
+        withRows()
+            .forEach(it ->
+                targets.computeIfPresent(
+                    it.queue(),
+                    (_, offset) -> it.beforeReturn(offset, atMs - MAX_CLOCK_SKEW_MS, rows))));
+    replays.begin(group, targets.keySet(), report);
+    StoreWrites.thenFinish(
+        () -> offsets.reset(group, targets, () -> rows), () -> afterReset.accept(targets));
+  }
+
+  /** Ends the finished checks and replays, and releases the messages that need not wait. */
+  void update() {
+    if (checks.endConfirmed()) {
+      considered = null;
+    }
+    List<QueueHolds> active = withRows();
+    Map<QueueId, Long> returned = new TreeMap<>();
+    try {
+      reconsider(active, returned);
+      for (QueueHolds it : active) {
+        it.updatePass(() -> committed(it.queue()))
+            .ifPresent(offset -> reset(it.queue(), offset, List.of(), returned));
+      }
+    } finally {
+      // Readers are woken only when the records show the releases.
+      if (!returned.isEmpty()) {
+        afterReset.accept(returned);
+      }
+    }
+    replays.endFinished(group, queue -> !in(queue).awaitsReturn());
+  }
+
+  private void reconsider(List<QueueHolds> active, Map<QueueId, Long> returned) {
+    if (active.isEmpty()) {
+      return;
+    }
+    boolean held = active.stream().anyMatch(QueueHolds::hasHeldMessages);
+    Facts facts =
+        new Facts(
+            senders.losses(),
+            checks.hasRecent(),
+            recovery.revision(),
+            held ? recovery.decisions().revision() : 0);
+    if (!facts.equals(considered)) {
+      active.forEach(it -> it.reconsider(first -> beginPass(it, first, returned)));
+      considered = facts;
+    }
+  }
+
+  private void beginPass(QueueHolds holds, HoldRow first, Map<QueueId, Long> returned) {
+    QueueId queue = holds.queue();
+    long committed = committed(queue);
+    long from = Math.max(Math.min(first.offset(), committed), storage.log().bounds(queue).min());
+    LOG.info("group {} returns to offset {} of {} for released messages", group, from, queue);
+    // The replay's filter keeps dead letters from being delivered again.
+    replays.begin(
+        group, Set.of(queue), replays.reportOf(group, queue).orElse(first.reports().getLast()));
+    reset(queue, from, holds.beginPass(from, committed), returned);
+  }
+
+  private void reset(QueueId queue, long offset, List<Mutation> rows, Map<QueueId, Long> returned) {
+    offsets.reset(group, Map.of(queue, offset), () -> rows);
+    returned.put(queue, offset);
+  }
+
+  private long committed(QueueId queue) {
+    return offsets.find(group, queue).orElse(0);
+  }
+
+  /** Deletes the rows that no replay needs. A check stays while it can hold messages. */
+  void deleteSettledBefore(long timeMs) {
+    withRows().forEach(it -> it.deleteSettledBefore(timeMs));
+    if (!replays.isReplaying(group) && withRows().stream().noneMatch(QueueHolds::hasHeldMessages)) {
+      checks.endBefore(timeMs);
+    }
+  }
+
+  void deleteAll() {
+    withRows().forEach(it -> it.delete(Long.MAX_VALUE, _ -> true));
+  }
+}

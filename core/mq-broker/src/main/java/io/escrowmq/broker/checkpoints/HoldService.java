@@ -1,0 +1,228 @@
+package io.escrowmq.broker.checkpoints;
+
+import io.escrowmq.broker.filter.MessageFilter;
+import io.escrowmq.broker.filter.ReplayFilter;
+import io.escrowmq.broker.filter.ReplayGate;
+import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.outbox.SenderStates;
+import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Owns the held messages of all groups with checkpoints, and serializes each group's reads with its
+ * returns and releases. Thread-safe; blocks, except where {@link ReplayGate} says otherwise.
+ */
+public final class HoldService implements ReplayGate {
+
+  /** The interval of {@link #update}. */
+  public static final long UPDATE_INTERVAL_MS = 1_000;
+
+  private final Storage storage;
+  private final TimeSource time;
+  private final OffsetTable offsets;
+  private final RecoveryLog recovery;
+  private final ReplayTracker replays;
+  private final SenderStates senders;
+  private final Map<String, GroupSlot> groups = new ConcurrentSkipListMap<>();
+  private volatile BiConsumer<String, Map<QueueId, Long>> afterReset = (_, _) -> {};
+  private volatile Consumer<QueueId> onLimitEnded = _ -> {};
+
+  /** The lock of one group, with its state. */
+  private static final class GroupSlot {
+    private final Map<QueueId, Long> limits = new ConcurrentHashMap<>();
+    private @Nullable GroupHolds holds;
+    private boolean failed;
+
+    /** Whether the state is loaded, and has no rows. */
+    private volatile boolean empty;
+  }
+
+  /** Finds the groups with checkpoints. */
+  public HoldService(
+      Storage storage,
+      TimeSource time,
+      OffsetTable offsets,
+      RecoveryLog recovery,
+      ReplayTracker replays,
+      SenderStates senders) {
+    this.storage = storage;
+    this.time = time;
+    this.offsets = offsets;
+    this.recovery = recovery;
+    this.replays = replays;
+    this.senders = senders;
+    TableScan.all(storage.tables(), CheckpointKeys.TABLE, CheckpointKeys.LAST.prefix())
+        .forEach(row -> register(CheckpointKeys.groupOf(row.key())));
+  }
+
+  /**
+   * Connects the consumers' requests. Neither listener may wait for a read.
+   *
+   * @param reset applies a written reset to a group's waiting requests and leases
+   * @param limitEnded wakes the requests that wait in a queue
+   */
+  public void setListeners(
+      BiConsumer<String, Map<QueueId, Long>> reset, Consumer<QueueId> limitEnded) {
+    afterReset = reset;
+    onLimitEnded = limitEnded;
+  }
+
+  /** Records that a group has checkpoints. */
+  void register(String group) {
+    groups.putIfAbsent(group, new GroupSlot());
+  }
+
+  @Override
+  public boolean screens(String group, QueueId queue) {
+    GroupSlot slot = groups.get(group);
+    return slot != null
+        && (!slot.empty || senders.hasLosses() || replays.isReplaying(group, queue));
+  }
+
+  @Override
+  public Screening screen(
+      String group, QueueId queue, long fromOffset, List<Message> messages, MessageFilter filter) {
+    GroupSlot slot = groups.get(group);
+    if (slot == null || messages.isEmpty() || !screens(group, queue)) {
+      return new Screening(NO_LIMIT, filter);
+    }
+    QueueHolds.Result result =
+        call(group, slot, holds -> holds.in(queue).screen(fromOffset, messages, filter));
+    if (result.limit() != NO_LIMIT) {
+      slot.limits.put(queue, result.limit());
+    }
+    return new Screening(
+        result.limit(),
+        result.withheld().isEmpty()
+            ? filter
+            : new ReplayFilter(
+                MessageFilter.all(),
+                it -> result.withheld().contains(it.queueOffset()) || !filter.matches(it)));
+  }
+
+  @Override
+  public boolean holdsRedelivery(String group, Message message) {
+    GroupSlot slot = groups.get(group);
+    return slot != null
+        && screens(group, message.queueId())
+        && call(group, slot, holds -> holds.in(message.queueId()).holdsRedelivery(message));
+  }
+
+  @Override
+  public long limit(String group, QueueId queue) {
+    GroupSlot slot = groups.get(group);
+    return slot == null ? NO_LIMIT : slot.limits.getOrDefault(queue, NO_LIMIT);
+  }
+
+  /** See {@link GroupHolds#returnTo}. */
+  void returnTo(
+      String group, Map<QueueId, Long> checkpoint, OptionalLong checkpointAtMs, RecoveryId report) {
+    GroupSlot slot = groups.computeIfAbsent(group, _ -> new GroupSlot());
+    run(
+        group,
+        slot,
+        holds -> {
+          slot.empty = false;
+          holds.returnTo(checkpoint, checkpointAtMs, report);
+        });
+  }
+
+  /** Releases the messages that need not wait any longer. One group's failure stops no other. */
+  public void update() {
+    List<RuntimeException> failures = new ArrayList<>();
+    groups.forEach((group, slot) -> {
+      try {
+        if (!slot.empty || replays.isReplaying(group)) {
+          run(group, slot, GroupHolds::update);
+        }
+      } catch (RuntimeException e) {
+        failures.add(e);
+      }
+      for (QueueId queue : new TreeSet<>(slot.limits.keySet())) {
+        slot.limits.remove(queue);
+        onLimitEnded.accept(queue);
+      }
+    });
+    if (!failures.isEmpty()) {
+      throw failures.getFirst();
+    }
+  }
+
+  /** Deletes the rows that were settled before a wall-clock time. */
+  public void deleteSettledBefore(long timeMs) {
+    groups.forEach((group, slot) -> {
+      if (!slot.empty) {
+        run(group, slot, holds -> holds.deleteSettledBefore(timeMs));
+      }
+    });
+  }
+
+  /** Deletes the records of a group whose offsets were deleted. */
+  void forget(String group) {
+    GroupSlot slot = groups.get(group);
+    if (slot != null) {
+      run(group, slot, GroupHolds::deleteAll);
+      groups.remove(group);
+    }
+  }
+
+  private void run(String group, GroupSlot slot, Consumer<GroupHolds> action) {
+    boolean _ =
+        call(
+            group,
+            slot,
+            holds -> {
+              action.accept(holds);
+              return true;
+            });
+  }
+
+  private <T> T call(String group, GroupSlot slot, Function<GroupHolds, T> action) {
+    synchronized (slot) {
+      GroupHolds holds = slot.holds == null ? load(group, slot.failed) : slot.holds;
+      slot.holds = holds;
+      try {
+        T result = action.apply(holds);
+        slot.empty = holds.isEmpty();
+        return result;
+      } catch (RuntimeException e) {
+        slot.holds = null;
+        slot.failed = true;
+        slot.empty = false;
+        throw e;
+      }
+    }
+  }
+
+  private GroupHolds load(String group, boolean afterFailure) {
+    if (afterFailure) {
+      StoreWrites.awaitVisibility(storage); // The failed write may still be applied.
+    }
+    return new GroupHolds(
+        storage,
+        time,
+        offsets,
+        recovery,
+        replays,
+        senders,
+        group,
+        targets -> afterReset.accept(group, targets));
+  }
+}

@@ -1,0 +1,47 @@
+package io.escrowmq.broker.outbox;
+
+import io.escrowmq.codec.HashFunctions;
+import io.escrowmq.spi.storage.Message;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Names the outbox batch that brought a message. The stamp is a property of the message, so retries
+ * and dead letters keep it.
+ *
+ * @param source identifies one source at one broker name of one shard
+ */
+public record BatchStamp(String source, long sequence) {
+
+  /**
+   * RocketMQ reserves this name for its brokers, so every released client hides the property from
+   * applications, and none lets an application set it.
+   */
+  static final String PROPERTY = "DUP_INFO";
+
+  private static final int SOURCE_BYTES = 6;
+  private static final Pattern TEXT = Pattern.compile("([0-9a-f]{12})_([0-9a-f]{1,15})");
+
+  static String sourceOf(int shard, String positionKey) {
+    return HexFormat.of()
+        .formatHex(HashFunctions.sha256(shard + "/" + positionKey), 0, SOURCE_BYTES);
+  }
+
+  /** Returns the text of a message's stamp; empty if there is none. */
+  public static String textOf(Message message) {
+    return message.property(PROPERTY).filter(TEXT.asMatchPredicate()).orElse("");
+  }
+
+  public static Optional<BatchStamp> parse(String text) {
+    Matcher matcher = TEXT.matcher(text);
+    return matcher.matches()
+        ? Optional.of(new BatchStamp(matcher.group(1), Long.parseLong(matcher.group(2), 16)))
+        : Optional.empty();
+  }
+
+  String text() {
+    return source + "_" + Long.toHexString(sequence);
+  }
+}

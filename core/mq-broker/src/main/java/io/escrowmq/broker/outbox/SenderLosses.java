@@ -1,0 +1,25 @@
+package io.escrowmq.broker.outbox;
+
+import java.util.Map;
+
+/**
+ * The batches whose transactions restored senders have lost, at one moment. The keys are the
+ * sources of {@link BatchStamp}s.
+ *
+ * @param suspected for the notices that may yet turn out to be copies, the last batch that the
+ *     database knows
+ */
+public record SenderLosses(Map<String, LostRange> listed, Map<String, Long> suspected) {
+
+  /** The lost batches of one source: those after one sequence, up to and including another. */
+  public record LostRange(long after, long last) {}
+
+  public boolean isLost(BatchStamp stamp) {
+    LostRange range = listed.get(stamp.source());
+    return range != null && range.after() < stamp.sequence() && stamp.sequence() <= range.last();
+  }
+
+  public boolean isSuspected(BatchStamp stamp) {
+    return suspected.getOrDefault(stamp.source(), Long.MAX_VALUE) < stamp.sequence();
+  }
+}

@@ -1,0 +1,128 @@
+package io.escrowmq.broker.recovery;
+
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.codec.ByteReader;
+import io.escrowmq.codec.ByteWriter;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.Tables;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The summary of one group's {@link HoldRow}s in one queue. The row exists while they do.
+ *
+ * @param firstHeld the lowest offset of a held message, or {@link #NONE}
+ * @param firstBlocking the lowest offset of a message that blocks its key, or {@link #NONE}
+ */
+public record QueueHoldRow(
+    String group, QueueId queue, long firstHeld, long firstBlocking, Optional<ReleasePass> pass) {
+
+  public static final long NONE = Long.MAX_VALUE;
+
+  private static final int FORMAT = 1;
+  private static final String PREFIX = "queue@";
+
+  /**
+   * A return of the group to released messages.
+   *
+   * @param finishedBelow below this offset, the group has finished all other messages
+   * @param resetCount the number of an operator's resets before the return
+   * @param begun whether a consumer is known to have read from the first offset
+   */
+  public record ReleasePass(long fromOffset, long finishedBelow, long resetCount, boolean begun) {}
+
+  public static QueueHoldRow empty(String group, QueueId queue) {
+    return new QueueHoldRow(group, queue, NONE, NONE, Optional.empty());
+  }
+
+  /** Returns the summary that includes a further row. */
+  public QueueHoldRow including(HoldRow row) {
+    return new QueueHoldRow(
+        group,
+        queue,
+        row.state() == HoldRow.State.HELD ? Math.min(firstHeld, row.offset()) : firstHeld,
+        row.blocksKey() ? Math.min(firstBlocking, row.offset()) : firstBlocking,
+        pass);
+  }
+
+  public QueueHoldRow withPass(Optional<ReleasePass> changed) {
+    return new QueueHoldRow(group, queue, firstHeld, firstBlocking, changed);
+  }
+
+  /** Returns a group's rows. Blocks. */
+  public static List<QueueHoldRow> ofGroup(Tables tables, String group) {
+    return scan(tables, PREFIX + group + "@");
+  }
+
+  /** Returns the first offset of each queue that retention must keep for a release. Blocks. */
+  public static Map<QueueId, Long> neededOffsets(Tables tables) {
+    Map<QueueId, Long> needed = new HashMap<>();
+    for (QueueHoldRow row : scan(tables, PREFIX)) {
+      long first = Math.min(row.firstHeld, row.pass.map(ReleasePass::fromOffset).orElse(NONE));
+      needed.merge(row.queue, first, Math::min);
+    }
+    return needed;
+  }
+
+  /**
+   * Lowers a group's offsets in a topic to the messages that block their keys, so that a resize
+   * lets no later message of those keys pass in another queue. Blocks.
+   */
+  public static Map<QueueId, Long> belowBlocking(
+      Tables tables, String group, String topic, Map<QueueId, Long> committed) {
+    Map<QueueId, Long> lowered = new HashMap<>(committed);
+    for (QueueHoldRow row : scan(tables, PREFIX + group + "@" + topic + "@")) {
+      lowered.computeIfPresent(row.queue, (_, offset) -> Math.min(offset, row.firstBlocking));
+    }
+    return lowered;
+  }
+
+  private static List<QueueHoldRow> scan(Tables tables, String prefix) {
+    return TableScan.all(tables, HoldDecisionTable.TABLE, Bytes.utf8(prefix)).stream()
+        .map(QueueHoldRow::decode)
+        .toList();
+  }
+
+  private Bytes key() {
+    return Bytes.utf8(PREFIX + group + "@" + queue.topic() + "@" + queue.queue());
+  }
+
+  public Mutation put() {
+    ByteWriter out =
+        new ByteWriter()
+            .int8(FORMAT)
+            .text(group)
+            .text(queue.topic())
+            .number(queue.queue())
+            .int64(firstHeld)
+            .int64(firstBlocking)
+            .optional(
+                pass,
+                (it, to) ->
+                    to.number(it.fromOffset())
+                        .number(it.finishedBelow())
+                        .number(it.resetCount())
+                        .flag(it.begun()));
+    return new Mutation.Put(HoldDecisionTable.TABLE, key(), Bytes.wrap(out.toArray()));
+  }
+
+  public Mutation delete() {
+    return new Mutation.Delete(HoldDecisionTable.TABLE, key());
+  }
+
+  static QueueHoldRow decode(TableRow row) {
+    ByteReader in = ByteReader.ofRow("the held messages of a queue", row.value().toArray());
+    int _ = in.rowVersion(FORMAT);
+    return new QueueHoldRow(
+        in.text(),
+        new QueueId(in.text(), in.count()),
+        in.int64(),
+        in.int64(),
+        in.optional(it -> new ReleasePass(it.number(), it.number(), it.number(), it.flag())));
+  }
+}

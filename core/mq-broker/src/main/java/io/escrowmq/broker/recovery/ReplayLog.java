@@ -1,0 +1,123 @@
+package io.escrowmq.broker.recovery;
+
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.Tables;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * One shard's details about replays: their progress, and the messages that they hold. Like those of
+ * {@link RecoveryLog}, the details are idempotent mutations. Thread-safe.
+ */
+public final class ReplayLog {
+
+  private final Tables tables;
+  private final int shard;
+  private final Supplier<List<RecoveryReport>> reports;
+
+  /**
+   * The entries of the senders' lists for some messages.
+   *
+   * @param listed for each message id without a transaction, the report that lists it
+   * @param sentAgain the ids that a restored sender has sent again with the same content
+   */
+  public record SenderListings(Map<String, RecoveryId> listed, Set<String> sentAgain) {}
+
+  ReplayLog(Tables tables, int shard, Supplier<List<RecoveryReport>> reports) {
+    this.tables = tables;
+    this.shard = shard;
+    this.reports = reports;
+  }
+
+  /** Records that a group has begun to read a queue again, or has finished. */
+  public List<Mutation> replaying(RecoveryId id, String group, QueueId queue, boolean running) {
+    Bytes key = RecoveryRows.stepKey(id, RecoveryRows.REPLAY, group + "@" + queue);
+    return List.of(
+        running
+            ? new Mutation.Put(RecoveryRows.DETAILS_TABLE, key, Bytes.EMPTY)
+            : new Mutation.Delete(RecoveryRows.DETAILS_TABLE, key),
+        RecoveryRows.revision(id));
+  }
+
+  /**
+   * Counts replayed messages whose transactions cannot be checked. Blocks.
+   *
+   * @param offsets ascending; those up to the last counted one are ignored
+   */
+  public List<Mutation> unchecked(RecoveryId id, String group, QueueId queue, List<Long> offsets) {
+    if (offsets.isEmpty()) {
+      return List.of();
+    }
+    Bytes key = RecoveryRows.stepKey(id, RecoveryRows.UNCHECKED, group + "@" + queue);
+    RecoveryRows.Tally known =
+        tables
+            .get(RecoveryRows.DETAILS_TABLE, key)
+            .map(RecoveryRows::tally)
+            .orElse(new RecoveryRows.Tally(0, 0));
+    long added = offsets.stream().filter(it -> it >= known.nextOffset()).count();
+    return added == 0
+        ? List.of()
+        : List.of(
+            RecoveryRows.put(
+                key, new RecoveryRows.Tally(known.count() + added, offsets.getLast() + 1)),
+            RecoveryRows.revision(id));
+  }
+
+  /** Lists a held message. The batch also needs {@link #revision}. */
+  public Mutation held(RecoveryId id, HeldDelivery message) {
+    return RecoveryRows.put(id, new RecoveryEvents.ListedHold(shard, message));
+  }
+
+  /** Removes a message that is no longer held. The batch also needs {@link #revision}. */
+  public Mutation notHeld(RecoveryId id, HeldDelivery message) {
+    return new Mutation.Delete(RecoveryRows.DETAILS_TABLE, RecoveryRows.heldKey(id, message));
+  }
+
+  /** Marks a report's details as changed. */
+  public Mutation revision(RecoveryId id) {
+    return RecoveryRows.revision(id);
+  }
+
+  /** Looks messages up in this shard's lists of the restored senders. Blocks. */
+  public SenderListings listingsOf(List<HeldDelivery> messages) {
+    SenderListings found = new SenderListings(new HashMap<>(), new HashSet<>());
+    for (RecoveryReport report : senderReports()) {
+      Map<Bytes, String> ids = new HashMap<>();
+      for (HeldDelivery message : messages) {
+        // A message without a stamp is the listed one only if it was stored before the restore.
+        if (!message.stamp().isEmpty() || message.storedAtMs() <= report.noticedAtMs()) {
+          ids.put(RecoveryRows.messageKey(report.id(), message.messageId()), message.messageId());
+          ids.put(RecoveryRows.sentAgainKey(report.id(), message.messageId()), message.messageId());
+        }
+      }
+      Map<Bytes, TableRow> rows =
+          ids.isEmpty()
+              ? Map.of()
+              : tables.getAll(RecoveryRows.DETAILS_TABLE, List.copyOf(ids.keySet()));
+      ids.forEach((key, messageId) -> {
+        TableRow row = rows.get(key);
+        if (row != null && RecoveryRows.typeOf(row) == RecoveryRows.MESSAGE) {
+          found.listed().put(messageId, report.id());
+        } else if (row != null) {
+          found.sentAgain().add(messageId);
+        }
+      });
+    }
+    return found;
+  }
+
+  private List<RecoveryReport> senderReports() {
+    return reports.get().stream()
+        .filter(it -> it.kind() == RecoveryKind.SENDER_REWOUND)
+        .sorted(Comparator.comparingLong(RecoveryReport::noticedAtMs))
+        .toList();
+  }
+}
