@@ -204,6 +204,7 @@ final class BrokerComponents {
         sending.redelivery,
         reading.membershipService,
         core.clock(),
+        core.shardHistory(),
         core.audit(),
         core.counters());
   }

@@ -432,6 +432,30 @@ final class StreamsTest {
     assertThat(readRepartitioned(2).events().count()).isEqualTo(1);
   }
 
+  @Test
+  void aPositionIsLostIfItFollowsAnEventOfALaterIncarnation() {
+    repartition("kept");
+    String before = present().incarnation();
+    fixture.time.advanceMs(1);
+    fixture.restart();
+    fixture.time.advanceMs(1);
+    repartition("new", "newer");
+
+    assertThat(present(new ReadEvents.Position(0, before, 1)).lost()).isEmpty();
+    assertThat(present(new ReadEvents.Position(0, before, 2)).lost())
+        .containsExactly(new ReadEvents.LostPosition(0, 1));
+    assertThat(present(new ReadEvents.Position(0, present().incarnation(), 3)).lost()).isEmpty();
+    refused("must name its cursors", () -> present(new ReadEvents.Position(1, before, 1)));
+  }
+
+  private ReadEvents.Answer present(ReadEvents.Position... positions) {
+    ReadEvents.Cursor cursor = new ReadEvents.Cursor("by-key", true, 1, 0, 0, 10, 10_000);
+    ReadEvents.Options options =
+        new ReadEvents.Options(
+            List.of(), ReadEvents.Options.NO_FRONTIER, List.of(), "", true, List.of(positions));
+    return streams().events(new ReadEvents("app", ID, 0, 0, false, List.of(cursor), options));
+  }
+
   private void repartition(String... bodies) {
     Commit.Output[] events =
         Arrays.stream(bodies)

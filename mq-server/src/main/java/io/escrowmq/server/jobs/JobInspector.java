@@ -151,6 +151,10 @@ record JobInspector(
   }
 
   private String describe(TaskRow.Stop stop) {
+    if (stop.isAtRewind()) {
+      return "a task is parked at %s: %s. To reset a job, apply its script with --reset"
+          .formatted(stop.origin(), stop.cause());
+    }
     if (stop.isAtGap()) {
       return "a task is parked at %s: %s. To continue without the missing messages, an operator can run './mq streams resume %s --skip'. A longer retention of the topic prevents this loss"
           .formatted(stop.origin(), stop.cause(), job.name());

@@ -41,6 +41,9 @@ final class ActiveTask {
    */
   final List<ArrivalQueue> arrivals = new ArrayList<>();
 
+  /** The incarnations of the other brokers, by name. Empty unless the task is a partition. */
+  final Map<String, RemoteIncarnation> remotes = new HashMap<>();
+
   /** The watermarks at the time when this instance took the task. */
   private final long[] initialWatermarks;
 
@@ -86,6 +89,12 @@ final class ActiveTask {
      */
     long sentResults;
 
+    /**
+     * The stamp of the watermark checkpoint that an operator has accepted although the partition
+     * went back behind it, or 0.
+     */
+    long acceptedCheckpoint;
+
     @Nullable DroppedEvent dropped;
 
     /**
@@ -111,6 +120,7 @@ final class ActiveTask {
       copy.stop = stop;
       copy.skip = skip;
       copy.sentResults = sentResults;
+      copy.acceptedCheckpoint = acceptedCheckpoint;
       copy.dropped = dropped;
       copy.history = history == null ? null : history.copy();
       return copy;
@@ -141,6 +151,7 @@ final class ActiveTask {
     current.stop = row.stop().orElse(null);
     current.skip = row.skip();
     current.unmatched = row.unmatched();
+    current.acceptedCheckpoint = row.progress().position(acceptedCheckpointName());
     current.sentResults = reload.rewinds() ? 0 : row.progress().position(sentResultsName());
     if (!row.name().isPartition() && topology.awaitsTopic(row.name().topic())) {
       current.history = WatermarkHistory.of(row.progress());
@@ -156,6 +167,22 @@ final class ActiveTask {
       inputs.forEach(
           (step, queues) -> arrivals.add(new ArrivalQueue(step, queues, row.progress())));
     }
+    if (row.name().isPartition()) {
+      brokers.subList(1, brokers.size()).forEach(this::addRemote);
+    }
+  }
+
+  private void addRemote(String broker) {
+    List<InputQueue> queues =
+        inputs.values().stream()
+            .flatMap(List::stream)
+            .filter(it -> it.source.broker().equals(broker))
+            .toList();
+    remotes.put(broker, new RemoteIncarnation(broker, queues, row));
+  }
+
+  private String acceptedCheckpointName() {
+    return TaskRow.input("(accepted)", home);
   }
 
   private String sentResultsName() {
@@ -323,6 +350,10 @@ final class ActiveTask {
       }
     }
     arrivals.forEach(it -> it.save(positions));
+    remotes.values().forEach(it -> it.save(positions, row.commit() + 1));
+    if (current.acceptedCheckpoint != 0) {
+      positions.put(acceptedCheckpointName(), current.acceptedCheckpoint);
+    }
     if (!name().isPartition()) {
       positions.compute(
           sentResultsName(),

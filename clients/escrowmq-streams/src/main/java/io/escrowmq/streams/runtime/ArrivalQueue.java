@@ -48,8 +48,6 @@ final class ArrivalQueue {
     /** The decoded events from the queue's position on, in offset order. */
     private final Deque<Entry> entries = new ArrayDeque<>();
 
-    private long takenEnd;
-
     private BrokerQueue(InputQueue queue) {
       this.queue = queue;
     }
@@ -103,7 +101,7 @@ final class ArrivalQueue {
                 progress.position(nameOf("offset", 0)));
     for (int i = 0; i < brokerQueues.size(); i++) {
       brokerQueues.get(i).entries.clear();
-      brokerQueues.get(i).takenEnd = progress.position(nameOf("end", i));
+      brokerQueues.get(i).queue.takenEnd = progress.position(nameOf("end", i));
     }
   }
 
@@ -119,8 +117,8 @@ final class ArrivalQueue {
     }
     for (int i = 0; i < brokerQueues.size(); i++) {
       BrokerQueue input = brokerQueues.get(i);
-      if (input.takenEnd > input.queue.position()) {
-        positions.put(nameOf("end", i), input.takenEnd);
+      if (input.queue.takenEnd > input.queue.position()) {
+        positions.put(nameOf("end", i), input.queue.takenEnd);
       } else {
         positions.remove(nameOf("end", i));
       }
@@ -156,7 +154,7 @@ final class ArrivalQueue {
     boolean overdue = sortKey.compareTo(last) <= 0;
     Entry entry =
         new Entry(event, overdue ? new SortKey(ArrivalPosition.NONE, 0, offset) : sortKey, input);
-    entry.taken = overdue && offset < input.takenEnd;
+    entry.taken = overdue && offset < input.queue.takenEnd;
     input.entries.add(entry);
     if (!entry.taken) {
       waiting.add(entry);
@@ -205,7 +203,7 @@ final class ArrivalQueue {
     BrokerQueue input = entry.input;
     if (input != null) {
       last = entry.sortKey.compareTo(last) > 0 ? entry.sortKey : last;
-      input.takenEnd = Math.max(input.takenEnd, entry.sortKey.offset() + 1);
+      input.queue.takenEnd = Math.max(input.queue.takenEnd, entry.sortKey.offset() + 1);
       entry.taken = true;
       input.skipTaken();
     }

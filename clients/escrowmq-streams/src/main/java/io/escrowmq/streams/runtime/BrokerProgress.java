@@ -209,6 +209,14 @@ final class BrokerProgress {
         .orElse(Long.MAX_VALUE);
   }
 
+  /** Returns the number of events that each partition has committed, if the broker reports it. */
+  Map<Integer, Long> processedEvents() {
+    Map<Integer, Long> events = new HashMap<>();
+    partitions.forEach(
+        it -> events.put(it.name().number(), it.progress().position(ReadEvents.Standing.EVENTS)));
+    return events;
+  }
+
   private LongStream ofPartitions(String name, long absent) {
     return partitions.stream()
         .mapToLong(it -> it.progress().watermarks().getOrDefault(name, absent));

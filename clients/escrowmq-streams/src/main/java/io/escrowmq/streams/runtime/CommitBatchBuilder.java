@@ -21,6 +21,7 @@ final class CommitBatchBuilder {
   private final TaskRunner.RunnerContext runnerContext;
   private final RepartitionRouter repartitionRouter;
   private final PoisonPillHandler poisonPillHandler;
+  private final RewindHandler rewindHandler;
   private final StateCache stateCache;
   private final BatchSizer batchSizer = new BatchSizer();
   private final SourceMerger sourceMerger;
@@ -44,6 +45,7 @@ final class CommitBatchBuilder {
     this.repartitionRouter = new RepartitionRouter(topology, runnerContext.layout().partitions());
     this.poisonPillHandler =
         new PoisonPillHandler(runnerContext.settings(), topology.application());
+    this.rewindHandler = new RewindHandler(runnerContext);
     this.stateCache = new StateCache(runnerContext::stored, runnerContext.resources());
   }
 
@@ -230,7 +232,9 @@ final class CommitBatchBuilder {
         !commitBatch.single && assigned.partitions().stream().anyMatch(ActiveTask::hasDueTimers);
     int events = timersFirst ? 0 : batchSizer.events();
     if (!repartitionRouter.isAllDirect()) {
-      watermarks.extendFromResponses();
+      watermarks
+          .extendFromResponses()
+          .ifPresent(it -> rewindHandler.onCheckpoint(it, assigned.partitions(), commitBatch));
     }
     PartitionEventProcessor partitions =
         new PartitionEventProcessor(
@@ -309,6 +313,10 @@ final class CommitBatchBuilder {
    */
   private void handleGap(InputQueue inputQueue) {
     ActiveTask task = inputQueue.source.activeTask();
+    if (inputQueue.isLost()) {
+      rewindHandler.onLostEvents(inputQueue, inputQueue.remote().orElseThrow());
+      return;
+    }
     if (inputQueue.position() < inputQueue.bounds.first
         && inputQueue.bounds.first <= task.reload.end()) {
       // A table is read again from its oldest retained message.

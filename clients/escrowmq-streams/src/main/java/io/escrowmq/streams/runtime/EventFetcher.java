@@ -5,7 +5,9 @@ import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.streams.runtime.responses.ResponseFutures;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -122,6 +124,7 @@ final class EventFetcher {
    * Handles the response if it has arrived. Returns false if the request failed.
    *
    * @param waitForBacklog whether to wait for a request that fetches a backlog
+   * @throws RemoteIncarnation.LostEventsException if the tasks must be taken again
    */
   boolean collect(boolean waitForBacklog) {
     InFlightFetch done = inFlight;
@@ -142,13 +145,23 @@ final class EventFetcher {
     }
     lastError = "";
     revision = answer.revision();
+    add(answer, done.committedBatch());
+    return true;
+  }
+
+  private void add(ReadEvents.Answer answer, long committedBatch) {
+    Map<InputQueue, Long> lost = new HashMap<>();
+    answer.lost().forEach(it -> lost.put(inputQueues.get(it.cursor()), it.firstOffset()));
     BrokerProgress progress = new BrokerProgress(answer, own, runnerContext);
     newest = progress;
     for (int i = 0; i < inputQueues.size(); i++) {
-      inputQueues.get(i).add(answer.pages().get(i), progress, done.committedBatch());
-      inputQueues.get(i).source.activeTask().countLag();
+      InputQueue queue = inputQueues.get(i);
+      queue.remote().ifPresent(it -> it.onResponse(answer.incarnation(), lost));
+      if (!queue.isLost()) {
+        queue.add(answer.pages().get(i), progress, committedBatch);
+        queue.source.activeTask().countLag();
+      }
     }
-    return true;
   }
 
   /**
@@ -223,8 +236,13 @@ final class EventFetcher {
   private void send(int wantedWaitMs, boolean waiting, long committedBatch) {
     int maxBytes = bufferBytesPerQueue();
     List<ReadEvents.Cursor> cursors = new ArrayList<>(inputQueues.size());
+    List<ReadEvents.Position> positions = new ArrayList<>();
     int waitMs = wantedWaitMs;
     for (InputQueue inputQueue : inputQueues) {
+      inputQueue
+          .remote()
+          .flatMap(it -> it.positionOf(inputQueue, cursors.size()))
+          .ifPresent(positions::add);
       ReadEvents.Cursor cursor = inputQueue.cursor(maxBytes);
       cursors.add(cursor);
       if (cursor.mostEvents() == 0 && inputQueue.isBusy()) {
@@ -249,7 +267,8 @@ final class EventFetcher {
                 frontierAgeMs,
                 reported.reports(),
                 reported.stall(),
-                true));
+                true,
+                positions));
     inFlight =
         new InFlightFetch(
             runnerContext.wakeOnCompletion(runnerContext.broker(broker).events(request)),

@@ -6,6 +6,7 @@ import io.escrowmq.stream.coordinator.ReadEvents;
 import io.escrowmq.stream.coordinator.TaskName;
 import io.escrowmq.stream.coordinator.TaskRow;
 import io.escrowmq.streams.runtime.responses.FetchBuffer;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,12 @@ final class InputQueue {
 
   /** True while the next event waits for events that arrived earlier in other queues. */
   boolean blocked;
+
+  /**
+   * The offset after the highest one that an {@link ArrivalQueue} has processed. Such a queue can
+   * process events beyond the position.
+   */
+  long takenEnd;
 
   final Bounds bounds = new Bounds();
 
@@ -131,6 +138,21 @@ final class InputQueue {
     return events.count() - taken;
   }
 
+  /** Returns the incarnation of the queue's broker, unless that is the task's own broker. */
+  Optional<RemoteIncarnation> remote() {
+    return Optional.ofNullable(source.activeTask().remotes.get(source.broker()));
+  }
+
+  /** Whether the task has processed events that the queue's broker has lost. */
+  boolean isLost() {
+    return remote().filter(RemoteIncarnation::isLost).isPresent();
+  }
+
+  /** Returns the offset after the last fetched event. */
+  long fetchedEnd() {
+    return events.end();
+  }
+
   /** Returns the number of events that the broker is known to have beyond the buffered events. */
   long unfetched() {
     return Math.max(0, bounds.end - events.end());
@@ -220,7 +242,7 @@ final class InputQueue {
         task.isPartition(),
         task.number(),
         events.end(),
-        committed,
+        bounds.gap ? 0 : committed,
         hasRoom(maxBytes) ? MAX_FETCH_EVENTS : 0,
         (int) Math.max(1, Math.min(room, MAX_FETCH_BYTES)));
   }
@@ -278,7 +300,17 @@ final class InputQueue {
    * whichever is nearer.
    */
   void skipGap() {
-    position = position < bounds.first ? bounds.first : bounds.end;
+    restartAt(position < bounds.first ? bounds.first : bounds.end);
+  }
+
+  /** Forgets that the events from an offset on have been processed. */
+  void restartAtOrBefore(long offset) {
+    takenEnd = Math.min(takenEnd, offset);
+    restartAt(Math.min(position, offset));
+  }
+
+  private void restartAt(long offset) {
+    position = offset;
     events = new FetchBuffer(position);
     bounds.gap = false;
     resetWatermarks();

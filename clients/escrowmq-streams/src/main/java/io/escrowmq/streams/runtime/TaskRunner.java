@@ -198,6 +198,14 @@ final class TaskRunner {
     } catch (RemoteStateReader.FencedException e) {
       onFenced();
       return true;
+    } catch (RemoteIncarnation.LostEventsException e) {
+      log.info(
+          "{} returns to its last commit on {}, because {}",
+          runnerContext.application(),
+          runnerContext.home(),
+          e.getMessage());
+      discardState();
+      return true;
     } catch (RuntimeException e) {
       // Every other failure ends here. The broker has all committed state, so discard the local
       // state and take the tasks again after a pause.

@@ -3,8 +3,10 @@ package io.escrowmq.streams.runtime;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.stream.coordinator.TaskRow;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -19,6 +21,9 @@ final class WatermarkHistory {
    * prefix followed by the history in Base64.
    */
   private static final String NAME_PREFIX = "(history)";
+
+  /** Like {@link #NAME_PREFIX}, for the checkpoint's {@link Checkpoint#processedEvents}. */
+  private static final String PROCESSED_PREFIX = "(processed)";
 
   private static final int VERSION = 1;
 
@@ -44,10 +49,31 @@ final class WatermarkHistory {
    * @param firstArrivalMs the arrival time of the application's first event, or {@link
    *     ActiveTask#NO_TIME}
    * @param watermarksMs the watermarks at the stamp, by step
+   * @param processed the encoded {@link #processedEvents}, which are rarely needed
    */
-  record Checkpoint(long stamp, long firstArrivalMs, Map<String, Long> watermarksMs) {
+  record Checkpoint(
+      long stamp, long firstArrivalMs, Map<String, Long> watermarksMs, String processed) {
     static final Checkpoint NONE =
-        new Checkpoint(ArrivalPosition.NONE, ActiveTask.NO_TIME, Map.of());
+        new Checkpoint(ArrivalPosition.NONE, ActiveTask.NO_TIME, Map.of(), "");
+
+    static String encode(List<Long> processedEvents) {
+      ByteWriter out = new ByteWriter(4 * processedEvents.size());
+      processedEvents.forEach(out::number);
+      return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toArray());
+    }
+
+    /**
+     * Returns the number of events that each partition had committed when the checkpoint was made.
+     * The list is empty on a single broker, whose rows can only go back in time together.
+     */
+    List<Long> processedEvents() {
+      List<Long> events = new ArrayList<>();
+      for (ByteReader in = new ByteReader(Base64.getUrlDecoder().decode(processed));
+          in.hasMore(); ) {
+        events.add(in.number());
+      }
+      return events;
+    }
   }
 
   private WatermarkHistory() {}
@@ -55,11 +81,11 @@ final class WatermarkHistory {
   /** Reads the history from the progress of a task that reads a topic. */
   static WatermarkHistory of(TaskRow.Progress progress) {
     WatermarkHistory history = new WatermarkHistory();
-    for (String name : progress.watermarks().keySet()) {
-      if (name.startsWith(NAME_PREFIX)) {
-        history.read(
-            new ByteReader(Base64.getUrlDecoder().decode(name.substring(NAME_PREFIX.length()))));
-      }
+    String encoded = encodedAfter(NAME_PREFIX, progress);
+    if (!encoded.isEmpty()) {
+      history.read(
+          new ByteReader(Base64.getUrlDecoder().decode(encoded)),
+          encodedAfter(PROCESSED_PREFIX, progress));
     }
     // A row that the first release wrote has only the newest watermark. Add that watermark as a
     // point if the history lacks it.
@@ -75,8 +101,17 @@ final class WatermarkHistory {
     return history;
   }
 
-  private void read(ByteReader in) {
-    checkpoint = new Checkpoint(in.version(VERSION).number(), in.number(), in.numbers());
+  private static String encodedAfter(String prefix, TaskRow.Progress progress) {
+    for (String name : progress.watermarks().keySet()) {
+      if (name.startsWith(prefix)) {
+        return name.substring(prefix.length());
+      }
+    }
+    return "";
+  }
+
+  private void read(ByteReader in, String processed) {
+    checkpoint = new Checkpoint(in.version(VERSION).number(), in.number(), in.numbers(), processed);
     baseWatermarkMs = in.number();
     baseActiveMs = in.number();
     long stamp = 0;
@@ -97,7 +132,12 @@ final class WatermarkHistory {
       out.number(stamps[i] - (i == 0 ? 0 : stamps[i - 1]));
       out.number(watermarksMs[i] - (i == 0 ? 0 : watermarksMs[i - 1]));
     }
-    watermarks.keySet().removeIf(it -> it.startsWith(NAME_PREFIX));
+    watermarks
+        .keySet()
+        .removeIf(it -> it.startsWith(NAME_PREFIX) || it.startsWith(PROCESSED_PREFIX));
+    if (!checkpoint.processed().isEmpty()) {
+      watermarks.put(PROCESSED_PREFIX + checkpoint.processed(), 0L);
+    }
     watermarks.put(
         NAME_PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(out.toArray()),
         (long) size);

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /**
  * Maps each stamp (arrival time) to the watermarks of all steps at that moment. An event is
@@ -229,13 +230,16 @@ final class WatermarkTimeline {
   /**
    * Discards the timeline before a stamp up to which all partitions have processed their events and
    * timers. Returns the newest checkpoint.
+   *
+   * @param processedEvents supplies the {@link Checkpoint#processedEvents} of a new checkpoint
    */
-  Checkpoint trim(long processedBefore, long firstArrivalMs) {
+  Checkpoint trim(long processedBefore, long firstArrivalMs, Supplier<List<Long>> processedEvents) {
     long stamp = Math.min(processedBefore, end);
     if (stamp > checkpoint.stamp()) {
       Map<String, Long> byName = new HashMap<>();
       formulas.forEach(it -> byName.put(names.get(it.index()), at(stamp)[it.index()]));
-      checkpoint = new Checkpoint(stamp, firstArrivalMs, byName);
+      checkpoint =
+          new Checkpoint(stamp, firstArrivalMs, byName, Checkpoint.encode(processedEvents.get()));
       segments.subList(0, Math.max(0, lastSegment(it -> segments.get(it).start() < stamp))).clear();
     }
     return checkpoint;

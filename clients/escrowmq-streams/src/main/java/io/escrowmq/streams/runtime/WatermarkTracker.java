@@ -8,6 +8,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Extends a task runner's {@link WatermarkTimeline} from the histories of all input queues, and
@@ -133,18 +137,22 @@ final class WatermarkTracker {
     }
   }
 
-  /** Extends the timeline from the committed progress that the brokers have reported. */
-  void extendFromResponses() {
-    if (!timedSteps.isEmpty() && !responsesApplied && !responses.isEmpty()) {
-      responsesApplied = true;
-      Map<BrokerProgress, List<SourceProgress>> sources = new HashMap<>();
-      responses.forEach(it -> sources.put(it, it.sources()));
-      fired.update(responses, timeline.end());
-      extend(sources);
+  /**
+   * Extends the timeline from the committed progress that the brokers have reported. Returns the
+   * checkpoint at which the timeline had to begin again, if there is one.
+   */
+  Optional<Checkpoint> extendFromResponses() {
+    if (timedSteps.isEmpty() || responsesApplied || responses.isEmpty()) {
+      return Optional.empty();
     }
+    responsesApplied = true;
+    Map<BrokerProgress, List<SourceProgress>> sources = new HashMap<>();
+    responses.forEach(it -> sources.put(it, it.sources()));
+    fired.update(responses, timeline.end());
+    return extend(sources);
   }
 
-  private void extend(Map<BrokerProgress, List<SourceProgress>> sources) {
+  private Optional<Checkpoint> extend(Map<BrokerProgress, List<SourceProgress>> sources) {
     List<Cursor> cursors = new ArrayList<>();
     long frontier = ArrivalPosition.UNLIMITED;
     for (Map.Entry<BrokerProgress, List<SourceProgress>> broker : sources.entrySet()) {
@@ -160,7 +168,8 @@ final class WatermarkTracker {
             .map(it -> it.history.checkpoint())
             .max(Comparator.comparingLong(Checkpoint::stamp))
             .orElse(Checkpoint.NONE);
-    if (newest.stamp() > timeline.end()) {
+    boolean restarts = newest.stamp() > timeline.end();
+    if (restarts) {
       timeline.restart(newest);
       firstArrivalMs = newest.firstArrivalMs();
     }
@@ -169,6 +178,7 @@ final class WatermarkTracker {
           sources.keySet().stream().mapToLong(BrokerProgress::trustedNowMs).max().orElseThrow();
       extendTo(frontier, cursors, maxArrivalMs);
     }
+    return restarts ? Optional.of(newest) : Optional.empty();
   }
 
   private void extendTo(long frontier, List<Cursor> cursors, long maxArrivalMs) {
@@ -285,7 +295,7 @@ final class WatermarkTracker {
     if (timedSteps.isEmpty()) {
       return false;
     }
-    Checkpoint checkpoint = timeline.trim(processedBefore, firstArrivalMs);
+    Checkpoint checkpoint = timeline.trim(processedBefore, firstArrivalMs, this::processedEvents);
     int points = 0;
     boolean full = false;
     for (InputQueue queue : sources) {
@@ -303,6 +313,16 @@ final class WatermarkTracker {
       }
     }
     return full || points >= MAX_POINTS;
+  }
+
+  private List<Long> processedEvents() {
+    NavigableMap<Integer, Long> events = new TreeMap<>();
+    if (responses.size() > 1) {
+      responses.forEach(it -> events.putAll(it.processedEvents()));
+    }
+    return IntStream.rangeClosed(0, events.isEmpty() ? -1 : events.lastKey())
+        .mapToObj(it -> events.getOrDefault(it, 0L))
+        .toList();
   }
 
   /**

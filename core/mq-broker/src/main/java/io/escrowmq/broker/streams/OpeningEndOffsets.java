@@ -12,7 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * queue's reader has resumed at or before that offset. A reader that resumes beyond that offset has
  * processed events that a restore of this shard has lost, while the reader's shard has kept the
  * position. The queue then appears to end at the recorded offset, so that the reader's task is
- * parked even if other events have taken the lost offsets. Thread-safe.
+ * parked even if other events have taken the lost offsets.
+ *
+ * <p>This check protects the readers that present no incarnation to the {@link PositionChecker}:
+ * libraries up to 1.1.0, and tasks whose rows those libraries wrote last. Thread-safe.
  */
 final class OpeningEndOffsets {
   private final Map<QueueId, Long> ends = new ConcurrentHashMap<>();

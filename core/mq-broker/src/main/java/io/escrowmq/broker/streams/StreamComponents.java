@@ -2,6 +2,7 @@ package io.escrowmq.broker.streams;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.blocks.BlockStorage;
+import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.offsets.OffsetTable;
 import io.escrowmq.broker.runtime.AppendWaiters;
@@ -29,6 +30,7 @@ public final class StreamComponents {
   private final InputQueues inputQueues;
   private final ApplicationRegistry registry;
   private final AppendWaiters<WaitingFetch> waiters;
+  private final PositionChecker positionChecker;
 
   /** Loads the applications from the store. Blocks. */
   public StreamComponents(
@@ -46,6 +48,7 @@ public final class StreamComponents {
       RedeliveryService redelivery,
       GroupServices membership,
       ClockMonitor clock,
+      ShardHistory history,
       StoredAuditLog audit,
       BrokerCounters counters) {
     this.settings = settings;
@@ -67,6 +70,7 @@ public final class StreamComponents {
             inputQueues,
             audit);
     waiters = WaitingFetch.newWaiters();
+    positionChecker = new PositionChecker(history);
     StreamEventReader events = newEventReader(time, admissionControl, offsets, checks, ids, clock);
     engine =
         new StreamEngine(
@@ -114,7 +118,6 @@ public final class StreamComponents {
       IdGenerator ids,
       ClockMonitor clock) {
     return new StreamEventReader(
-        settings,
         storage,
         time,
         admissionControl,
@@ -122,7 +125,8 @@ public final class StreamComponents {
         checks,
         ids,
         clock,
-        inputQueues,
+        () -> new WriterWatermarks(settings, time, offsets, inputQueues, registry),
+        positionChecker,
         registry,
         waiters,
         new StoreFrontier(storage, time));

@@ -6,7 +6,6 @@ import io.escrowmq.broker.runtime.AppendWaiters;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.ClockMonitor;
 import io.escrowmq.broker.runtime.IdGenerator;
-import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -44,7 +44,6 @@ final class StreamEventReader {
   private static final int MAX_CURSORS =
       StreamLimits.SOURCE_TASKS + Plan.MAX_ELEMENTS * Layout.PARTITIONS;
 
-  private final BrokerSettings settings;
   private final Storage storage;
   private final TimeSource time;
   private final BrokerAdmissionControl admissionControl;
@@ -52,13 +51,13 @@ final class StreamEventReader {
   private final ReadChecks checks;
   private final IdGenerator ids;
   private final ClockMonitor clock;
-  private final InputQueues inputQueues;
+  private final Supplier<WriterWatermarks> writerWatermarks;
+  private final PositionChecker positionChecker;
   private final ApplicationRegistry registry;
   private final AppendWaiters<WaitingFetch> fetchWaiters;
   private final StoreFrontier storeFrontier;
 
   StreamEventReader(
-      BrokerSettings settings,
       Storage storage,
       TimeSource time,
       BrokerAdmissionControl admissionControl,
@@ -66,11 +65,11 @@ final class StreamEventReader {
       ReadChecks checks,
       IdGenerator ids,
       ClockMonitor clock,
-      InputQueues inputQueues,
+      Supplier<WriterWatermarks> writerWatermarks,
+      PositionChecker positionChecker,
       ApplicationRegistry registry,
       AppendWaiters<WaitingFetch> fetchWaiters,
       StoreFrontier storeFrontier) {
-    this.settings = settings;
     this.storage = storage;
     this.time = time;
     this.admissionControl = admissionControl;
@@ -78,7 +77,8 @@ final class StreamEventReader {
     this.checks = checks;
     this.ids = ids;
     this.clock = clock;
-    this.inputQueues = inputQueues;
+    this.writerWatermarks = writerWatermarks;
+    this.positionChecker = positionChecker;
     this.registry = registry;
     this.fetchWaiters = fetchWaiters;
     this.storeFrontier = storeFrontier;
@@ -91,6 +91,10 @@ final class StreamEventReader {
   ReadEvents.Answer read(ApplicationState application, ReadEvents request) {
     List<QueueId> queues = queues(application, request.cursors());
     ReadEvents.Options options = request.options();
+    List<ReadEvents.LostPosition> lost = positionChecker.lost(options.positions(), queues);
+    if (lost.isEmpty()) {
+      publishOffsets(application, request.cursors(), queues);
+    }
     application.assign(it -> application.progress.add(request, it, time.steadyMs()));
     if (options.frontierAgeMs() == 0) {
       // Renew the frontier and wake the idle instances, because they report their progress only
@@ -116,7 +120,7 @@ final class StreamEventReader {
       }
       admissionControl.checkOpen();
     }
-    return answer(application, request, queues);
+    return answer(application, request, queues, lost);
   }
 
   private boolean hasUpdates(
@@ -140,21 +144,28 @@ final class StreamEventReader {
     Map<String, String> steps = new HashMap<>();
     Map<String, String> inputs = new HashMap<>();
     List<QueueId> queues = new ArrayList<>(cursors.size());
-    boolean current = !application.hasOnlyEarlierOwners();
     for (ReadEvents.Cursor cursor : cursors) {
       String topic =
           (cursor.handedOver() ? steps : inputs)
               .computeIfAbsent(cursor.name(), _ -> topic(application.row(), cursor));
       QueueId queue = new QueueId(topic, cursor.queue());
       application.openingEnds.onFetch(queue, cursor.from());
-      if (current
-          && cursor.committed() > 0
-          && cursor.committed() <= bounds(application, queue).max()) {
-        application.publishOffset(queue, cursor.committed(), offsets);
-      }
       queues.add(queue);
     }
     return queues;
+  }
+
+  private void publishOffsets(
+      ApplicationState application, List<ReadEvents.Cursor> cursors, List<QueueId> queues) {
+    if (application.hasOnlyEarlierOwners()) {
+      return;
+    }
+    for (int i = 0; i < queues.size(); i++) {
+      long committed = cursors.get(i).committed();
+      if (committed > 0 && committed <= bounds(application, queues.get(i)).max()) {
+        application.publishOffset(queues.get(i), committed, offsets);
+      }
+    }
   }
 
   private String topic(ApplicationRow row, ReadEvents.Cursor cursor) {
@@ -174,7 +185,10 @@ final class StreamEventReader {
   }
 
   private ReadEvents.Answer answer(
-      ApplicationState application, ReadEvents request, List<QueueId> queues) {
+      ApplicationState application,
+      ReadEvents request,
+      List<QueueId> queues,
+      List<ReadEvents.LostPosition> lost) {
     int ageMs = request.options().frontierAgeMs();
     // Without new input, a frontier from before the wait is recent enough. A request that demands
     // an age of 0 has already renewed the frontier before waiting.
@@ -190,9 +204,7 @@ final class StreamEventReader {
     long revision = registry.refresh(application);
     long nowMs = time.nowMs();
     List<ReadEvents.Writer> writers =
-        request.withTasks()
-            ? new WriterWatermarks(settings, time, offsets, inputQueues, registry).of(application)
-            : List.of();
+        request.withTasks() ? writerWatermarks.get().of(application) : List.of();
     List<ReadEvents.Standing> tasks = request.withTasks() ? taskProgress(application) : List.of();
     List<ReadEvents.Page> pages = new ArrayList<>(queues.size());
     for (int i = 0; i < queues.size(); i++) {
@@ -209,7 +221,9 @@ final class StreamEventReader {
         tasks,
         frontierMs.orElse(nowMs),
         writers,
-        0);
+        0,
+        positionChecker.incarnation(),
+        lost);
   }
 
   private boolean hasNewInput(
@@ -295,9 +309,11 @@ final class StreamEventReader {
                       .orElseGet(() -> TaskRow.first(name, 0, time.nowMs()))
                       .progress());
       if (name.isPartition()) {
+        long events = application.task(name).map(it -> it.counts().events()).orElse(0L);
+        Map<String, Long> positions = Map.of(ReadEvents.Standing.EVENTS, events);
         all.add(
             new ReadEvents.Standing(
-                name, new TaskRow.Progress(Map.of(), known.watermarks(), 0), 0));
+                name, new TaskRow.Progress(positions, known.watermarks(), 0), 0));
       } else {
         all.add(
             new ReadEvents.Standing(

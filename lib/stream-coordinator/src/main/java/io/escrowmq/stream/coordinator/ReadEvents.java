@@ -60,13 +60,15 @@ public record ReadEvents(
    * @param stall the reason why a watermark is stalled, for display to operators; otherwise empty
    * @param acceptsGaps whether the client reads {@link Page#gaps}; otherwise a read across a gap is
    *     rejected
+   * @param positions the positions that the broker must compare with its history
    */
   public record Options(
       List<String> withProperties,
       int frontierAgeMs,
       List<Report> reports,
       String stall,
-      boolean acceptsGaps) {
+      boolean acceptsGaps,
+      List<Position> positions) {
     /**
      * The {@code frontierAgeMs} of a client that does not need {@link Answer#frontierMs}, which
      * then contains the broker's clock.
@@ -81,9 +83,19 @@ public record ReadEvents(
       this(withProperties, frontierAgeMs, reports, stall, false);
     }
 
+    /** Creates the options of a client that presents no incarnations. */
+    public Options(
+        List<String> withProperties,
+        int frontierAgeMs,
+        List<Report> reports,
+        String stall,
+        boolean acceptsGaps) {
+      this(withProperties, frontierAgeMs, reports, stall, acceptsGaps, List.of());
+    }
+
     void write(ByteWriter out) {
       out.texts(withProperties).number(frontierAgeMs).list(reports, Report::write).text(stall);
-      out.flag(acceptsGaps);
+      out.flag(acceptsGaps).list(positions, Position::write);
     }
 
     static Options read(ByteReader in) {
@@ -92,7 +104,42 @@ public record ReadEvents(
           in.between(NO_FRONTIER, MAX_WAIT_MS),
           in.list(Report::read),
           in.text(),
-          in.hasMore() && in.flag());
+          in.hasMore() && in.flag(),
+          in.hasMore() ? in.list(Position::read) : List.of());
+    }
+  }
+
+  /**
+   * How far a task has read a queue, and in which incarnation of the broker's shard.
+   *
+   * @param cursor the index of the queue's cursor in the request
+   * @param incarnation the {@link Answer#incarnation} of an earlier response
+   * @param offset the offset after the highest one that the task has fetched or processed
+   */
+  public record Position(int cursor, String incarnation, long offset) {
+    void write(ByteWriter out) {
+      out.number(cursor).text(incarnation).number(offset);
+    }
+
+    static Position read(ByteReader in) {
+      return new Position(in.count(), in.text(), in.number());
+    }
+  }
+
+  /**
+   * The result for a {@link Position} that follows events which the shard has lost. The client must
+   * ignore the cursor's page, because other events may have the lost offsets.
+   *
+   * @param cursor the index of the queue's cursor in the request
+   * @param firstOffset the first offset whose event the task may not have read
+   */
+  public record LostPosition(int cursor, long firstOffset) {
+    void write(ByteWriter out) {
+      out.number(cursor).number(firstOffset);
+    }
+
+    static LostPosition read(ByteReader in) {
+      return new LostPosition(in.count(), in.number());
     }
   }
 
@@ -249,7 +296,13 @@ public record ReadEvents(
    * @param end the end offset of the task's input queue, sampled after the response's {@code
    *     nowMs}; 0 for a partition task
    */
-  public record Standing(TaskName name, TaskRow.Progress progress, long end) {}
+  public record Standing(TaskName name, TaskRow.Progress progress, long end) {
+    /**
+     * The only name among the positions of a partition task: the number of events that the task has
+     * processed. Brokers of release 1.1.0 and earlier omit it.
+     */
+    public static final String EVENTS = "(events)";
+  }
 
   /**
    * The response.
@@ -263,6 +316,9 @@ public record ReadEvents(
    * @param writers one entry for each input that another stream application writes
    * @param frontierSequence extends the frontier to the messages of {@code frontierMs} with a lower
    *     {@link Event#sequence}. Only the in-memory broker sets it, so it is not serialized
+   * @param incarnation identifies the current opening of the broker's shard; empty if the broker
+   *     does not report incarnations
+   * @param lost the request's positions that are not valid
    */
   public record Answer(
       long nowMs,
@@ -272,7 +328,32 @@ public record ReadEvents(
       List<Standing> tasks,
       long frontierMs,
       List<Writer> writers,
-      int frontierSequence) {
+      int frontierSequence,
+      String incarnation,
+      List<LostPosition> lost) {
+
+    /** Creates a response without an incarnation. */
+    public Answer(
+        long nowMs,
+        long servingSinceMs,
+        long revision,
+        List<Page> pages,
+        List<Standing> tasks,
+        long frontierMs,
+        List<Writer> writers,
+        int frontierSequence) {
+      this(
+          nowMs,
+          servingSinceMs,
+          revision,
+          pages,
+          tasks,
+          frontierMs,
+          writers,
+          frontierSequence,
+          "",
+          List.of());
+    }
 
     /** Creates a response whose {@code frontierMs} is {@code nowMs}, and that has no writers. */
     public Answer(
@@ -298,7 +379,7 @@ public record ReadEvents(
               .number(frontierMs)
               .list(writers, Writer::write);
       pages.forEach(it -> response.list(it.gaps(), Gap::write));
-      return response.toArray();
+      return response.text(incarnation).list(lost, LostPosition::write).toArray();
     }
 
     public static Answer read(ByteReader in) {
@@ -313,7 +394,10 @@ public record ReadEvents(
       if (in.hasMore()) {
         pages = pages.stream().map(it -> it.readGaps(in)).toList();
       }
-      return new Answer(nowMs, servingSinceMs, revision, pages, tasks, frontierMs, writers, 0);
+      String incarnation = in.hasMore() ? in.text() : "";
+      List<LostPosition> lost = in.hasMore() ? in.list(LostPosition::read) : List.of();
+      return new Answer(
+          nowMs, servingSinceMs, revision, pages, tasks, frontierMs, writers, 0, incarnation, lost);
     }
   }
 

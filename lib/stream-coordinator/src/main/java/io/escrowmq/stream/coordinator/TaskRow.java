@@ -131,6 +131,14 @@ public record TaskRow(
    * @param atMs when the task was parked, by the clock of the instance
    */
   public record Stop(String step, String origin, String cause, long atMs) {
+    /** The beginning of the origin if shards went back in time to different moments. */
+    public static final String REWIND = "the rewind of ";
+
+    /** Whether the task is parked because shards went back in time to different moments. */
+    public boolean isAtRewind() {
+      return origin.startsWith(REWIND);
+    }
+
     /** Whether the task is parked because its next messages are missing from their queue. */
     public boolean isAtGap() {
       return origin.startsWith("offset ")

@@ -42,6 +42,25 @@ final class RequestFormatsTest {
   }
 
   @Test
+  void incarnationsFollowTheFieldsOfRelease110() {
+    String request = "0261026200020200" + "0001000002";
+    String response = "0602040000" + "0400";
+    assertThat(ReadEvents.read(hex(request)).options())
+        .isEqualTo(new ReadEvents.Options(List.of(), -1, List.of(), "", true, List.of()));
+    assertThat(ReadEvents.Answer.read(hex(response)))
+        .isEqualTo(new ReadEvents.Answer(3, 1, 2, List.of(), List.of(), 2, List.of(), 0));
+
+    ReadEvents asking = ReadEvents.read(hex(request + "02" + "0002690e"));
+    assertThat(asking.options().positions()).containsExactly(new ReadEvents.Position(0, "i", 7));
+    assertThat(HexFormat.of().formatHex(asking.bytes())).isEqualTo(request + "020002690e");
+
+    ReadEvents.Answer answer = ReadEvents.Answer.read(hex(response + "026a" + "02" + "000a"));
+    assertThat(answer.incarnation()).isEqualTo("j");
+    assertThat(answer.lost()).containsExactly(new ReadEvents.LostPosition(0, 5));
+    assertThat(HexFormat.of().formatHex(answer.bytes())).isEqualTo(response + "026a02000a");
+  }
+
+  @Test
   void theAppendedFieldsComeBack() {
     ReadEvents request =
         new ReadEvents(
