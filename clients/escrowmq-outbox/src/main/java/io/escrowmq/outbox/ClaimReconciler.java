@@ -233,13 +233,19 @@ final class ClaimReconciler {
   }
 
   private Outcome adoptPosition() throws SQLException {
-    sent.writeLast(stored);
     boolean keep =
         !undeleted.isEmpty()
             && shouldBeKept()
             && !search.isKept(stored.batch())
             && !hasLostBatches();
-    context.sentMessages().addAndGet(keep ? keepLastBatch() : store.delete(undeleted));
+    if (keep) {
+      // A recorded batch without its kept row would count as not kept if the broker lost it.
+      context.sentMessages().addAndGet(keepLastBatch());
+      sent.writeLast(stored);
+    } else {
+      sent.writeLast(stored);
+      context.sentMessages().addAndGet(store.delete(undeleted));
+    }
     lease.register(sent.broker(), claimed.source(), identity, true);
     if (hasLostBatches()) {
       return requeueNext(Long.MAX_VALUE);

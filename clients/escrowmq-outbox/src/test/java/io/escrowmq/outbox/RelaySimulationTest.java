@@ -34,6 +34,11 @@ class RelaySimulationTest {
   }
 
   @Test
+  void aBatchWhoseRowsAreStillInTheOutboxIsNotReportedAsLostForGood() throws Exception {
+    simulate(4206, 1);
+  }
+
+  @Test
   @Tag("campaign")
   void manySeeds() throws Exception {
     simulate(Long.getLong("escrowmq.seed", new Random().nextInt()), 200);
