@@ -21,6 +21,7 @@ final class BacklogReporter {
 
   private final OutboxBrokers brokers;
   private final OutboxAdmin admin;
+  private final KeepSentPolicy keepSent;
   private final RelayContext context;
   private final ResendRequestExecutor resends;
   private Future<?> running = CompletableFuture.completedFuture(true);
@@ -33,9 +34,11 @@ final class BacklogReporter {
     static final Backlog NONE = new Backlog(OutboxAdmin.Counts.NONE, List.of());
   }
 
-  BacklogReporter(OutboxBrokers brokers, OutboxAdmin admin, RelayContext context) {
+  BacklogReporter(
+      OutboxBrokers brokers, OutboxAdmin admin, KeepSentPolicy keepSent, RelayContext context) {
     this.brokers = brokers;
     this.admin = admin;
+    this.keepSent = keepSent;
     this.context = context;
     this.resends = new ResendRequestExecutor(admin, context);
   }
@@ -52,10 +55,11 @@ final class BacklogReporter {
     if (!leases.isEmpty()) {
       nextReportMs = context.nowMs() + INTERVAL_MS;
       boolean backlog = dispatcher.hasBacklog() || !problem.isEmpty();
+      boolean off = keepSent.isTurnedOff();
       running =
           context
               .call(() -> backlog ? read() : Backlog.NONE)
-              .thenCompose(found -> report(leases, found, problem))
+              .thenCompose(found -> report(leases, found, problem, off))
               .whenComplete((done, failure) -> {
                 if (failure != null) {
                   log.debug("outbox {}: a report has failed", context.name(), failure);
@@ -79,15 +83,15 @@ final class BacklogReporter {
   }
 
   private CompletableFuture<Void> report(
-      Map<String, Lease> leases, Backlog backlog, String problem) {
+      Map<String, Lease> leases, Backlog backlog, String problem, boolean keepSentOff) {
     return CompletableFuture.allOf(
         leases.entrySet().stream()
-            .map(lease -> report(lease.getKey(), lease.getValue(), backlog, problem))
+            .map(lease -> report(lease.getKey(), lease.getValue(), backlog, problem, keepSentOff))
             .toArray(CompletableFuture<?>[]::new));
   }
 
   private CompletableFuture<Void> report(
-      String broker, Lease lease, Backlog backlog, String problem) {
+      String broker, Lease lease, Backlog backlog, String problem, boolean keepSentOff) {
     OutboxAdmin.Counts counts = backlog.counts();
     Report report =
         new Report(
@@ -97,7 +101,8 @@ final class BacklogReporter {
             counts.rejectedRows(),
             problem,
             backlog.rejected(),
-            resends.executedId(broker));
+            resends.executedId(broker),
+            keepSentOff);
     return brokers
         .report(broker, lease, report)
         .thenAccept(request -> request.ifPresent(it -> resends.execute(broker, it)));

@@ -70,7 +70,7 @@ final class RelayStateMachine {
         broker ->
             logs.computeIfAbsent(
                 broker, name -> new SentBatchLog(name, connection, table, store, kept, lease));
-    this.reporter = new BacklogReporter(brokers, admin, context);
+    this.reporter = new BacklogReporter(brokers, admin, keepSent, context);
     this.retrier = new RejectedRowRetrier(brokers, admin, context);
     this.context = context;
   }

@@ -73,6 +73,7 @@ class KeepSentPolicyTest {
 
     assertThat(keptBatches()).isEmpty();
     assertThat(brokers.bodies()).containsExactly("kept", "not kept");
+    assertThat(brokers.lastReport.keepSentOff()).isTrue();
     assertThat(brokers.losses).isEmpty();
   }
 

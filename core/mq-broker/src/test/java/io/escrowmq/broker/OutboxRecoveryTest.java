@@ -18,6 +18,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Kind;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.Loss;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation.SentBatch;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.OutboxStatus.Keeping;
 import io.escrowmq.spi.protocol.outbox.SourceUse;
 import io.escrowmq.spi.storage.Bytes;
 import java.time.Duration;
@@ -44,6 +45,23 @@ final class OutboxRecoveryTest {
   @AfterEach
   void close() {
     fixture.close();
+  }
+
+  @Test
+  void showsARelayThatStopsKeepingBatchesUnlessAnOperatorHasDecidedSo() {
+    claim("bank", 0);
+    assertThat(keepingAfterReport(false)).isEqualTo(Keeping.NONE);
+    claim("bank", KEEP_MS);
+    assertThat(keepingAfterReport(false)).isEqualTo(new Keeping(KEEP_MS, false));
+    claim("bank", 0);
+    assertThat(keepingAfterReport(false)).isEqualTo(new Keeping(0, true));
+    assertThat(keepingAfterReport(true)).isEqualTo(Keeping.NONE);
+  }
+
+  private Keeping keepingAfterReport(boolean keepSentOff) {
+    OutboxReport report = new OutboxReport("bank", 0, 0, 0, "", List.of(), 0, keepSentOff);
+    get(fixture.broker.outboxes().report(lease, report));
+    return fixture.broker.outboxes().admin().list().getFirst().keeping();
   }
 
   @Test

@@ -239,6 +239,8 @@ public record Finding(
     OUTBOX_BEHIND(Severity.ACT, Scope.SHARED, MergedKind.OUTBOX_NOT_SENDING),
     /** An outbox or intake table has rows that cannot be sent. */
     OUTBOX_REJECTED(Severity.ACT, Scope.SHARED),
+    /** An outbox has kept its sent messages, but its current relay keeps none. */
+    OUTBOX_NOT_KEEPING(Severity.LOOK, Scope.SHARED),
     /** Messages of a group became dead letters in the last 24 hours and have not been resent. */
     DEAD_LETTERS(Severity.LOOK, Scope.SUMMED, MergedKind.DEAD_LETTERS_OPEN),
     /**

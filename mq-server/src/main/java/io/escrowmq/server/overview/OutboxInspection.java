@@ -106,6 +106,12 @@ public final class OutboxInspection {
           "Outbox %s has rejected rows (%s), which wait until they are resent or discarded"
               .formatted(name, report.rejectedRows()));
     }
+    if (status.keeping().stopped() && !status.silent()) {
+      problems.put(
+          Finding.Code.OUTBOX_NOT_KEEPING,
+          "The relay of outbox %s no longer keeps sent messages, so a restore of the broker would lose them. Upgrade the library of that relay, and run an instance with keep-sent. To keep nothing, run './mq table keep-sent off --url JDBC_URL'"
+              .formatted(name));
+    }
     return problems;
   }
 

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.broker.intake.IntakeStatus;
 import io.escrowmq.broker.intake.TableStall;
 import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.OutboxStatus;
 import io.escrowmq.spi.storage.IntakeFigures;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +22,20 @@ final class OutboxInspectionTest {
     assertThat(problems(60_001, 1, 10_000))
         .containsOnlyKeys(Code.OUTBOX_STALLED, Code.OUTBOX_REJECTED)
         .containsValue("The server cannot send the rows of intake bank: locked out");
+  }
+
+  @Test
+  void aRunningRelayThatHasStoppedKeepingIsReported() {
+    OutboxLease lease = new OutboxLease("bank", 2, "receiver");
+    OutboxStatus.Keeping stopped = new OutboxStatus.Keeping(0, true);
+    assertThat(
+            OutboxInspection.problemsOf(
+                new OutboxStatus(lease, OutboxReport.NONE, 0, false, stopped)))
+        .containsOnlyKeys(Code.OUTBOX_NOT_KEEPING);
+    assertThat(
+            OutboxInspection.problemsOf(
+                new OutboxStatus(lease, OutboxReport.NONE, 0, true, stopped)))
+        .containsOnlyKeys(Code.OUTBOX_SILENT);
   }
 
   private static Map<Code, String> problems(long oldestMs, long rejectedRows, long stalledMs) {

@@ -117,7 +117,8 @@ final class OutboxChecks {
         report.rejectedRows(),
         shortened(report.error()),
         report.rejected().stream().map(OutboxChecks::sanitized).toList(),
-        report.executedResend());
+        report.executedResend(),
+        report.keepSentOff());
   }
 
   private static RejectedRow sanitized(RejectedRow row) {

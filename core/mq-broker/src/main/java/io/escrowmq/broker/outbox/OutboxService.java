@@ -258,7 +258,8 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
                   if (report.error().isEmpty()) {
                     onContact(lease);
                   }
-                  return relays.onReport(lease, OutboxChecks.sanitized(report));
+                  return relays.onReport(
+                      lease, OutboxChecks.sanitized(report), senders.keepingOf(lease, report));
                 },
                 runtime.workers()));
   }

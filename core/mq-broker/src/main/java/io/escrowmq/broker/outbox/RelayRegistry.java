@@ -10,6 +10,7 @@ import io.escrowmq.spi.protocol.outbox.OutboxAdmin;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
+import io.escrowmq.spi.protocol.outbox.OutboxStatus.Keeping;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
@@ -40,6 +41,7 @@ public final class RelayRegistry implements OutboxAdmin {
   private final TimeSource time;
   private final Map<String, Relay> relays = new ConcurrentHashMap<>();
   private final Map<String, Long> reportedMsByPosition = new ConcurrentHashMap<>();
+  private final Map<String, Keeping> keepingBySource = new ConcurrentHashMap<>();
   private final RejectedRowRegistry rejectedRows = new RejectedRowRegistry();
   private final PendingResends resends;
 
@@ -93,7 +95,8 @@ public final class RelayRegistry implements OutboxAdmin {
   }
 
   /** Records a report, and returns the pending resend. May block. */
-  Optional<OutboxReport.Resend> onReport(OutboxLease lease, OutboxReport report) {
+  Optional<OutboxReport.Resend> onReport(OutboxLease lease, OutboxReport report, Keeping keeping) {
+    keepingBySource.put(lease.source(), keeping);
     reportedMsByPosition.put(PositionRow.keyOf(lease.source(), lease), time.steadyMs());
     rejectedRows.onReport(lease.source(), report);
     // The list of relays has no rows, because it needs no permission on their topics.
@@ -175,7 +178,8 @@ public final class RelayRegistry implements OutboxAdmin {
                     it.row().lease(),
                     it.row().report(),
                     it.row().reportedAtMs(),
-                    it.heardMs() <= silentBeforeMs))
+                    it.heardMs() <= silentBeforeMs,
+                    keepingBySource.getOrDefault(it.row().lease().source(), Keeping.NONE)))
             .toList();
   }
 
@@ -275,6 +279,7 @@ public final class RelayRegistry implements OutboxAdmin {
             audit.record("outbox.dismiss", source, before, Map.of())),
         () -> {
           relays.remove(source);
+          keepingBySource.remove(source);
           rejectedRows.remove(source);
           resends.onDeleted(source);
         });

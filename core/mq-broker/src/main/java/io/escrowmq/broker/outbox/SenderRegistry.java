@@ -4,6 +4,8 @@ import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.sending.AdmittedMessage.MessageWrite;
 import io.escrowmq.spi.protocol.OutboxBatch;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
+import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.protocol.outbox.OutboxStatus.Keeping;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
@@ -54,6 +56,18 @@ public final class SenderRegistry {
         .mapToLong(it -> it.keepSentMs() + MAX_OUTAGE_MS)
         .max()
         .orElse(0);
+  }
+
+  /** Returns whether the lease that sends a report keeps its batches. */
+  Keeping keepingOf(OutboxLease lease, OutboxReport report) {
+    SenderRow sender = senders.get(PositionRow.keyOf(lease.source(), lease));
+    if (sender == null) {
+      return Keeping.NONE;
+    }
+    // A relay can report a failure before the reconciliation that registers its epoch.
+    return sender.epoch() >= lease.epoch()
+        ? new Keeping(sender.keepSentMs(), false)
+        : new Keeping(0, !report.keepSentOff() && report.error().isEmpty());
   }
 
   /** Records that a lease keeps its batches. Blocks for a new epoch, and once an hour. */

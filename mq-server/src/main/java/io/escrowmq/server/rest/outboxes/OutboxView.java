@@ -21,6 +21,8 @@ import java.util.List;
  * @param rejectedRows the rows that stay in the table until the application resends or discards
  *     them
  * @param error the reason why rows are not being sent; empty if there is none
+ * @param keepSentMs the time for which the relay keeps sent messages; 0 if it keeps none, or has
+ *     not reported since the broker's start
  * @param problems the codes of the outbox's findings
  */
 record OutboxView(
@@ -34,6 +36,7 @@ record OutboxView(
     long rejectedRows,
     String error,
     Instant reportedAt,
+    long keepSentMs,
     List<String> problems) {
 
   static OutboxView of(OutboxStatus status) {
@@ -50,6 +53,7 @@ record OutboxView(
         report.rejectedRows(),
         report.error(),
         Instant.ofEpochMilli(status.reportedAtMs()),
+        status.keeping().timeMs(),
         OutboxInspection.problemsOf(status).keySet().stream().map(Finding.Code::name).toList());
   }
 }

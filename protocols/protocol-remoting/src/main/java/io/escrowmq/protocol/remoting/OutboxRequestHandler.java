@@ -98,7 +98,8 @@ final class OutboxRequestHandler {
         fields.longNumber("rejectedRows"),
         fields.textOr("error", ""),
         OutboxBatchDecoder.decodeRejectedRows(body),
-        fields.longOr("executedResend", 0));
+        fields.longOr("executedResend", 0),
+        fields.longOr("keepSentOff", 0) != 0);
   }
 
   private static RemotingResponse resend(OutboxReport.Resend resend) {

@@ -13,6 +13,7 @@ import java.util.List;
  * @param error the reason why rows are not being sent; empty if there is none
  * @param rejected the oldest rejected rows; earlier libraries list none
  * @param executedResend the id of the last {@link Resend} that the relay has executed, or 0
+ * @param keepSentOff whether an operator has turned the keeping of sent batches off
  */
 @Internal
 public record OutboxReport(
@@ -22,13 +23,34 @@ public record OutboxReport(
     long rejectedRows,
     String error,
     List<RejectedRow> rejected,
-    long executedResend) {
+    long executedResend,
+    boolean keepSentOff) {
 
   /** The maximum number of rows that a report lists. */
   public static final int MAX_LISTED_ROWS = 1_000;
 
   /** Stands in for the report of a relay that has not reported yet. */
   public static final OutboxReport NONE = new OutboxReport("", 0, 0, 0, "");
+
+  /** Creates the report of a table whose keeping has not been turned off. */
+  public OutboxReport(
+      String description,
+      long waitingRows,
+      long oldestAgeMs,
+      long rejectedRows,
+      String error,
+      List<RejectedRow> rejected,
+      long executedResend) {
+    this(
+        description,
+        waitingRows,
+        oldestAgeMs,
+        rejectedRows,
+        error,
+        rejected,
+        executedResend,
+        false);
+  }
 
   /** Creates a report that lists no rows. */
   public OutboxReport(

@@ -145,6 +145,7 @@ public interface OutboxBrokers {
    * @param error the reason why rows are not being sent; empty if there is none
    * @param rejected the oldest rejected rows
    * @param executedResend the id of this broker's last executed {@link Resend}, or 0
+   * @param keepSentOff whether an operator has turned the keeping of sent batches off
    */
   record Report(
       String description,
@@ -153,7 +154,29 @@ public interface OutboxBrokers {
       long rejectedRows,
       String error,
       List<RejectedRow> rejected,
-      long executedResend) {}
+      long executedResend,
+      boolean keepSentOff) {
+
+    /** Creates the report of a table whose keeping has not been turned off. */
+    public Report(
+        String description,
+        long waitingRows,
+        long oldestAgeMs,
+        long rejectedRows,
+        String error,
+        List<RejectedRow> rejected,
+        long executedResend) {
+      this(
+          description,
+          waitingRows,
+          oldestAgeMs,
+          rejectedRows,
+          error,
+          rejected,
+          executedResend,
+          false);
+    }
+  }
 
   /** A row whose message the brokers refuse. Absent keys are empty. */
   record RejectedRow(

@@ -269,6 +269,7 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
             .with("rejectedRows", report.rejectedRows())
             .with("error", report.error())
             .with("executedResend", report.executedResend())
+            .with("keepSentOff", report.keepSentOff() ? 1 : 0)
             .withBody(OutboxCodec.encodeRejectedRows(report.rejected()));
     return ask(broker, request, "reporting the state of the outbox", HANDLED_CODES)
         .thenApply(RemoteOutboxBrokers::resend);
