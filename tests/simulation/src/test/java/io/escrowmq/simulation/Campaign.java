@@ -1,5 +1,6 @@
 package io.escrowmq.simulation;
 
+import io.escrowmq.broker.recovery.HoldDecision;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.simulation.cluster.ClusterStep;
 import io.escrowmq.simulation.cluster.RestoreStep;
@@ -74,7 +75,9 @@ final class Campaign {
         case RESTORES ->
             Stream.concat(
                 Stream.of(RestoreStep.Kind.values()).map(Enum::name),
-                Stream.of(RecoveryKind.values()).map(Enum::name));
+                Stream.<Enum<?>>concat(
+                        Stream.of(RecoveryKind.values()), Stream.of(HoldDecision.Action.values()))
+                    .map(Enum::name));
       };
     }
   }

@@ -1,6 +1,7 @@
 package io.escrowmq.simulation;
 
 import io.escrowmq.simulation.cluster.ClusterRun;
+import io.escrowmq.simulation.cluster.Outages;
 import io.escrowmq.simulation.cluster.RestoreConfiguration;
 import io.escrowmq.simulation.cluster.RestoreRun;
 import io.escrowmq.simulation.cluster.RestoreStep;
@@ -21,7 +22,6 @@ record RestoreScenario(long seed, RestoreConfiguration configuration, List<Resto
   private static final int MIN_STEPS = 10;
   private static final int MAX_STEPS = 35;
 
-  /** Half of the seeds affect only one store, for which the reports must be exact. */
   static RestoreScenario of(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     var configuration =
@@ -30,9 +30,34 @@ record RestoreScenario(long seed, RestoreConfiguration configuration, List<Resto
             random.nextInt(1, 3),
             anyOf(List.of(RestoreConfiguration.Listening.values()), random),
             random.nextInt(8) == 0,
+            random.nextInt(3) == 0,
             Set.of());
     List<Kind> weighted = new ArrayList<>(Collections.nCopies(8, Kind.TRANSFER));
     weighted.addAll(Collections.nCopies(2, Kind.BACK_UP));
+    if (random.nextInt(3) > 0) {
+      Kind.disturbances().stream().filter(_ -> random.nextBoolean()).forEach(weighted::add);
+    }
+    return new RestoreScenario(
+        seed,
+        configuration,
+        random.nextBoolean() ? withOutages(weighted, random) : withSingleFaults(weighted, random));
+  }
+
+  /** Restores the same subset of the stores once or twice. */
+  private static List<RestoreStep> withOutages(List<Kind> weighted, SplittableRandom random) {
+    List<Kind> stores = Outages.anyStores(random);
+    List<RestoreStep> steps = new ArrayList<>();
+    for (int outages = random.nextInt(1, 3); outages > 0; outages--) {
+      steps.addAll(stepsOf(weighted, random.nextInt(MIN_STEPS / 2, MAX_STEPS / 2), random));
+      steps.addAll(Outages.of(stores, random));
+    }
+    steps.addAll(stepsOf(weighted, random.nextInt(MIN_STEPS), random));
+    return steps;
+  }
+
+  /** Half of these scenarios affect only one store, for which the reports must be exact. */
+  private static List<RestoreStep> withSingleFaults(List<Kind> others, SplittableRandom random) {
+    List<Kind> weighted = new ArrayList<>(others);
     if (random.nextBoolean()) {
       weighted.addAll(Collections.nCopies(2, anyOf(Kind.restoresAndCopies(), random)));
     } else {
@@ -40,15 +65,13 @@ record RestoreScenario(long seed, RestoreConfiguration configuration, List<Resto
           .limit(4)
           .forEach(weighted::add);
     }
-    if (random.nextInt(3) > 0) {
-      Kind.disturbances().stream().filter(_ -> random.nextBoolean()).forEach(weighted::add);
-    }
-    return new RestoreScenario(
-        seed,
-        configuration,
-        Stream.generate(() -> RestoreStep.of(anyOf(weighted, random), random))
-            .limit(random.nextInt(MIN_STEPS, MAX_STEPS))
-            .toList());
+    return stepsOf(weighted, random.nextInt(MIN_STEPS, MAX_STEPS), random);
+  }
+
+  private static List<RestoreStep> stepsOf(List<Kind> kinds, int count, SplittableRandom random) {
+    return Stream.generate(() -> RestoreStep.of(anyOf(kinds, random), random))
+        .limit(count)
+        .toList();
   }
 
   private static <T> T anyOf(List<T> values, SplittableRandom random) {

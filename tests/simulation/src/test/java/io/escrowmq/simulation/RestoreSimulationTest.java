@@ -19,6 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs fixed scenarios. {@code ./mq test --simulate --restores} runs new ones. */
 class RestoreSimulationTest {
+  private static final int SENDER = 0;
+  private static final int MIDDLE = 1;
+
   @Test
   void everyStoreIsRestoredAndCopiedWithoutALoss() {
     ScenarioRunner.Result result =
@@ -55,7 +58,12 @@ class RestoreSimulationTest {
   void aStagingCopyTakesNoTransferAfterARelaysFirstRequestHasTimedOut() {
     RestoreConfiguration configuration =
         new RestoreConfiguration(
-            new ClusterRun.Configuration(2, 1), 2, Listening.UNORDERED_PULL, false, Set.of());
+            new ClusterRun.Configuration(2, 1),
+            2,
+            Listening.UNORDERED_PULL,
+            false,
+            false,
+            Set.of());
     List<RestoreStep> steps =
         List.of(
             new RestoreStep(Kind.TRANSFER, 66, 4, 67),
@@ -64,6 +72,46 @@ class RestoreSimulationTest {
     // This seed delays the first request of the sender's relay beyond the warm-up.
     ScenarioRunner.Result result =
         ScenarioRunner.run(new RestoreScenario(70_420_387, configuration, steps));
+
+    assertThat(result.failure().map(Failure::report)).isEmpty();
+  }
+
+  @Test
+  void aRestoreOfBalancedBooksAddsOnlyTheCreditsThatAnOperatorReleases() {
+    List<RestoreStep> steps =
+        List.of(
+            new RestoreStep(Kind.TRANSFER, 0, 4, 6_000),
+            new RestoreStep(Kind.STOP_SERVICE, SENDER, 1, 0),
+            new RestoreStep(Kind.RESTORE_SENDER, 0, 1, 0),
+            new RestoreStep(Kind.RESTORE_MIDDLE, 0, 1, 20_000),
+            new RestoreStep(Kind.START_SERVICE, SENDER, 1, 20_000),
+            new RestoreStep(Kind.RELEASE_HELD, 1, 1, 0),
+            new RestoreStep(Kind.DISCARD_HELD, 1, 2, 0));
+
+    ScenarioRunner.Result result =
+        ScenarioRunner.run(
+            new RestoreScenario(1, configuration(Listening.ORDERED_PULL, Set.of()), steps));
+
+    assertThat(result.failure().map(Failure::report)).isEmpty();
+    // Four transfers on two hops before the restore, and the released one at the middle service.
+    assertThat(result.history().counts())
+        .containsEntry("delivered", 4 * 2 + 1)
+        .containsKeys("RELEASE", "DISCARD");
+  }
+
+  @Test
+  void aNeighboursRelayKeepsTheSendersBatches() {
+    RestoreConfiguration configuration =
+        new RestoreConfiguration(
+            new ClusterRun.Configuration(1, 1), 1, Listening.POP, false, true, Set.of());
+    List<RestoreStep> steps =
+        List.of(
+            new RestoreStep(Kind.STOP_SERVICE, MIDDLE, 1, 0),
+            new RestoreStep(Kind.RESTART_INSTANCE, SENDER, 6, 7_000),
+            new RestoreStep(Kind.TRANSFER, 0, 4, 4_000),
+            new RestoreStep(Kind.RESTORE_BROKER, 0, 1, 0));
+
+    ScenarioRunner.Result result = ScenarioRunner.run(new RestoreScenario(1, configuration, steps));
 
     assertThat(result.failure().map(Failure::report)).isEmpty();
   }
@@ -99,7 +147,7 @@ class RestoreSimulationTest {
 
   private static RestoreConfiguration configuration(Listening listening, Set<Safeguard> disabled) {
     return new RestoreConfiguration(
-        new ClusterRun.Configuration(1, 1), 1, listening, false, disabled);
+        new ClusterRun.Configuration(1, 1), 1, listening, false, false, disabled);
   }
 
   /** A pause of the middle service makes a restored broker lose undelivered messages. */

@@ -1,23 +1,25 @@
 package io.escrowmq.simulation.cluster;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
-/** The backups of one store's present history. */
+/** The backups of one store's present history. All stores are backed up at the same moments. */
 final class Backups<T> {
-  private final List<T> oldestFirst = new ArrayList<>();
+  private final NavigableMap<Integer, T> byMoment = new TreeMap<>();
+  private int moments;
 
   void add(T backup) {
-    oldestFirst.add(backup);
+    byMoment.put(moments++, backup);
   }
 
   /**
-   * Returns the newest backup for an even choice, and otherwise any. Discards the later backups.
+   * Returns the newest backup for an even choice. An odd choice selects any moment, which is the
+   * same for all stores, and discards the later backups.
    */
   T returnTo(int choice) {
     if (choice % 2 == 1) {
-      oldestFirst.subList(choice / 2 % oldestFirst.size() + 1, oldestFirst.size()).clear();
+      byMoment.tailMap(choice / 2 % moments, false).clear();
     }
-    return oldestFirst.getLast();
+    return byMoment.lastEntry().getValue();
   }
 }

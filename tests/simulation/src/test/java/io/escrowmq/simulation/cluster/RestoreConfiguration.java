@@ -8,6 +8,7 @@ import java.util.stream.Stream;
  *
  * @param instances the number of processes of each service
  * @param batchesExpire whether relays keep their batches too briefly for a complete repair
+ * @param neighbour whether a service without {@code keep-sent} shares the sender's database
  * @param disabled the safeguards that a test turns off, without the knowledge of the checks
  */
 public record RestoreConfiguration(
@@ -15,6 +16,7 @@ public record RestoreConfiguration(
     int instances,
     Listening listening,
     boolean batchesExpire,
+    boolean neighbour,
     Set<Safeguard> disabled) {
   /** The way in which listeners receive. Ordered pops cannot have checkpoints. */
   public enum Listening {
@@ -36,24 +38,31 @@ public record RestoreConfiguration(
     return !disabled.contains(safeguard);
   }
 
-  /** Returns the configurations with one server, shard or instance, or without expiry. */
+  /** Returns the configurations with one server, shard or instance, or with one feature less. */
   public Stream<RestoreConfiguration> simplifications() {
     return Stream.of(
-            with(1, cluster.shards(), instances, batchesExpire),
-                with(cluster.servers(), 1, instances, batchesExpire),
-            with(cluster.servers(), cluster.shards(), 1, batchesExpire),
-                with(cluster.servers(), cluster.shards(), instances, false))
+            withSize(1, cluster.shards(), instances),
+            withSize(cluster.servers(), 1, instances),
+            withSize(cluster.servers(), cluster.shards(), 1),
+            new RestoreConfiguration(cluster, instances, listening, false, neighbour, disabled),
+            new RestoreConfiguration(cluster, instances, listening, batchesExpire, false, disabled))
         .filter(it -> !equals(it));
   }
 
-  private RestoreConfiguration with(int servers, int shards, int processes, boolean expiring) {
+  private RestoreConfiguration withSize(int servers, int shards, int processes) {
     return new RestoreConfiguration(
-        new ClusterRun.Configuration(servers, shards), processes, listening, expiring, disabled);
+        new ClusterRun.Configuration(servers, shards),
+        processes,
+        listening,
+        batchesExpire,
+        neighbour,
+        disabled);
   }
 
   @Override
   public String toString() {
-    return "servers=%d, shards=%d, instances=%d, %s, batchesExpire=%s"
-        .formatted(cluster.servers(), cluster.shards(), instances, listening, batchesExpire);
+    return "servers=%d, shards=%d, instances=%d, %s, batchesExpire=%s, neighbour=%s"
+        .formatted(
+            cluster.servers(), cluster.shards(), instances, listening, batchesExpire, neighbour);
   }
 }

@@ -4,6 +4,7 @@ import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.catalog.CatalogDraft;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogResult;
+import io.escrowmq.broker.recovery.HoldDecision.Action;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -20,6 +21,7 @@ import io.escrowmq.simulation.model.Violation;
 import io.escrowmq.simulation.threads.SimulatedProcess;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -52,9 +54,11 @@ public final class RestoreRun implements AutoCloseable {
 
   private final RestoreConfiguration configuration;
   private final TransferLedger ledger;
+  private final CreditMonitor credits;
   private final SimulatedCluster cluster;
   private final SimulatedProcess clients;
   private final ClusterClient operator;
+  private final HoldOperator holds;
   private final OfficialConsumer official;
   private final Backups<SharedDatabase> backups = new Backups<>();
   private final Map<Role, TransferService> services = new EnumMap<>(Role.class);
@@ -62,11 +66,21 @@ public final class RestoreRun implements AutoCloseable {
 
   public RestoreRun(long seed, RestoreConfiguration configuration, History history) {
     this.configuration = configuration;
-    ledger = new TransferLedger(configuration, history);
-    cluster = new SimulatedCluster(seed, configuration.cluster(), history, ledger::onStored);
+    cluster = new SimulatedCluster(seed, configuration.cluster(), history, this::onStored);
     clients = cluster.clients();
+    credits = new CreditMonitor(clients, this::mayAdmitSendersCopy);
+    ledger = new TransferLedger(configuration, history, credits);
+    holds = new HoldOperator(cluster, ledger, credits);
     operator = new ClusterClient(cluster, "operator");
     official = new OfficialConsumer(cluster, configuration);
+  }
+
+  private void onStored(int shard, Message message) {
+    ledger.onStored(shard, message);
+  }
+
+  private boolean mayAdmitSendersCopy() {
+    return ledger.mayAdmitCopy(Role.SENDER);
   }
 
   public void run(List<RestoreStep> steps, IntConsumer onProgress) {
@@ -104,7 +118,7 @@ public final class RestoreRun implements AutoCloseable {
           }
         }));
     for (Role role : Role.values()) {
-      services.put(role, TransferService.create(cluster, configuration, role));
+      services.put(role, TransferService.create(cluster, configuration, role, credits));
     }
     services.values().forEach(TransferService::start);
     official.start();
@@ -114,6 +128,7 @@ public final class RestoreRun implements AutoCloseable {
         Invariant.AVAILABILITY,
         "tables have no owner: %s",
         () -> Stream.of(Role.values()).filter(it -> !services.get(it).hasOwner()).toList());
+    clients.repeat("lists", (int) CHECK_INTERVAL_MS, this::readLists);
     backUp();
   }
 
@@ -125,14 +140,9 @@ public final class RestoreRun implements AutoCloseable {
     ledger.onStep(step.kind());
     SimulatedServer server = cluster.server(step.subject());
     TransferService service = List.copyOf(services.values()).get(step.subject() % services.size());
-    int instance = step.subject() % configuration.instances();
+    int instance = step.subject() / services.size() % service.processes();
     switch (step.kind()) {
-      case TRANSFER ->
-          IntStream.range(step.subject(), step.subject() + step.amount())
-              .forEach(it ->
-                  services
-                      .get(Role.SENDER)
-                      .debit(ledger.create("a" + it % ACCOUNTS, clients.nowMs())));
+      case TRANSFER -> transfer(step);
       case BACK_UP -> backUp();
       case RESTORE_BROKER -> restoreBroker(step);
       case RESTORE_SENDER -> restore(Role.SENDER, step);
@@ -148,6 +158,17 @@ public final class RestoreRun implements AutoCloseable {
       case PAUSE_SERVER -> server.process().pause(step.durationMs());
       case FAIL_STORE -> server.connection().failWrites(step.durationMs());
       case RESIZE_TOPIC -> resize(service.role().output(), step.amount());
+      case STOP_SERVICE -> service.stop();
+      case START_SERVICE -> service.start();
+      case RELEASE_HELD -> cluster.submit("holds", () -> holds.decide(Action.RELEASE, step));
+      case DISCARD_HELD -> cluster.submit("holds", () -> holds.decide(Action.DISCARD, step));
+    }
+  }
+
+  private void transfer(RestoreStep step) {
+    TransferService sender = services.get(Role.SENDER);
+    for (int index = 0; index < step.amount() && !sender.isStopped(); index++) {
+      sender.debit(ledger.create("a" + (step.subject() + index) % ACCOUNTS, clients.nowMs()));
     }
   }
 
@@ -159,15 +180,27 @@ public final class RestoreRun implements AutoCloseable {
   /** The official consumer may return after new messages have reused its offsets. */
   private void restoreBroker(RestoreStep step) {
     for (int shard = 0; shard < cluster.shards(); shard++) {
-      Storage store = cluster.database().contents(shard);
-      RecoveryLog log =
-          new RecoveryLog(store, PeerShards.none(), new StoredAuditLog(store, clients, 0), clients);
-      ledger.onExported(reportsOf(log.events()));
-      log.events().list().forEach(this::record);
+      RecoveryEvents events = storedEvents(shard);
+      ledger.onExported(reportsOf(events));
+      events.list().forEach(this::record);
     }
     cluster.replaceStore(backups.returnTo(step.subject()).copy(ledger::onStored));
     ledger.onBrokerRestored(cluster.database().messages());
+    credits.onBrokerRestored();
     official.pause(3 * step.durationMs());
+  }
+
+  /** Reads a shard's own reports from the store, without a server. */
+  private RecoveryEvents storedEvents(int shard) {
+    Storage store = cluster.database().contents(shard);
+    return new RecoveryLog(store, PeerShards.none(), new StoredAuditLog(store, clients, 0), clients)
+        .events();
+  }
+
+  private void readLists() {
+    for (int shard = 0; credits.hasUnlistedLosses() && shard < cluster.shards(); shard++) {
+      ledger.listed(reportsOf(storedEvents(shard))).forEach(credits::onListed);
+    }
   }
 
   /**
@@ -183,7 +216,9 @@ public final class RestoreRun implements AutoCloseable {
     if (step.amount() % 2 == 0) {
       services.get(role).database().moveToNewServer();
     }
-    if (services.get(role).restore(step.subject()) && role != Role.SENDER) {
+    List<Transfer> lost = services.get(role).restore(step.subject());
+    credits.onRestored(role, lost);
+    if (!lost.isEmpty() && role != Role.SENDER) {
       ledger.onLoss(RecoveryKind.RECEIVER_REWOUND);
     }
   }
@@ -216,8 +251,7 @@ public final class RestoreRun implements AutoCloseable {
     if (configuration.has(Safeguard.CHECKPOINTS) && configuration.has(Safeguard.NEW_CLUSTER_ID)) {
       services.get(Role.RECEIVER).startForeignListener(staging);
     }
-    IntStream.range(0, configuration.instances())
-        .forEach(it -> sender.pause(it, 2 * step.durationMs()));
+    IntStream.range(0, sender.processes()).forEach(it -> sender.pause(it, 2 * step.durationMs()));
     clients.sleepMs(3 * step.durationMs());
     staging.kill();
   }
@@ -238,7 +272,7 @@ public final class RestoreRun implements AutoCloseable {
           cluster.record("started", name);
           copy.start();
           clients.sleepMs(6 * step.durationMs());
-          copy.kill();
+          copy.stop();
           cluster.record("stopped", name);
           Invariant.TRANSFER.require(
               ledger.mayAdmitCopy(role) || copy.bookings().equals(before),
@@ -258,6 +292,7 @@ public final class RestoreRun implements AutoCloseable {
 
   private void recover() {
     cluster.record("recovery", "begins");
+    services.values().stream().filter(TransferService::isStopped).forEach(TransferService::start);
     cluster.awaitNone(
         Invariant.AVAILABILITY, "clients have not finished: %s", cluster::unfinishedWork);
     if (ledger.copyHasSent()) {
@@ -297,7 +332,8 @@ public final class RestoreRun implements AutoCloseable {
         events.stream()
             .flatMap(it -> recovery.messages(it.id(), "", MAX_LISTED_MESSAGES).messages().stream())
             .map(RecoveryEvents.ListedMessage::message)
-            .toList());
+            .toList(),
+        events.stream().flatMap(it -> HoldOperator.heldIn(recovery, it.id()).stream()).toList());
   }
 
   private Optional<Violation> recount(TransferLedger.Reports reports) {
@@ -307,8 +343,8 @@ public final class RestoreRun implements AutoCloseable {
     ledger.checkCredits(sender, middle);
     ledger.checkCredits(sender, receiver);
     return ledger
-        .compare(Role.MIDDLE.input(), sender, middle, reports)
-        .or(() -> ledger.compare(Role.RECEIVER.input(), middle, receiver, reports));
+        .compare(Role.MIDDLE, sender, middle, reports)
+        .or(() -> ledger.compare(Role.RECEIVER, middle, receiver, reports));
   }
 
   private void record(RecoveryEvent event) {
@@ -316,11 +352,12 @@ public final class RestoreRun implements AutoCloseable {
         .history()
         .record(
             event.kind().name(),
-            "%s %s: repaired %s, %d messages and the periods %s remain"
+            "%s %s: repaired %s, held %s, %d messages and the periods %s remain"
                 .formatted(
                     event.subject(),
                     period(event.fromMs(), event.toMs()),
                     new TreeMap<>(event.repaired()),
+                    new TreeMap<>(event.held()),
                     event.unresolvedMessages(),
                     event.unrepaired().stream()
                         .map(it -> period(it.fromMs(), it.toMs()))

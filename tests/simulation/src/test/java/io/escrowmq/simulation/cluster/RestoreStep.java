@@ -28,7 +28,11 @@ public record RestoreStep(Kind kind, int subject, int amount, int thenWaitMs) {
     KILL_SERVER,
     PAUSE_SERVER,
     FAIL_STORE,
-    RESIZE_TOPIC;
+    RESIZE_TOPIC,
+    STOP_SERVICE,
+    START_SERVICE,
+    RELEASE_HELD,
+    DISCARD_HELD;
 
     public static List<Kind> restoresAndCopies() {
       return List.copyOf(EnumSet.range(RESTORE_BROKER, COPY_RECEIVER));
@@ -36,6 +40,11 @@ public record RestoreStep(Kind kind, int subject, int amount, int thenWaitMs) {
 
     public static List<Kind> disturbances() {
       return List.copyOf(EnumSet.range(RESTART_INSTANCE, RESIZE_TOPIC));
+    }
+
+    /** Whether a process can be silent for a while because of the step. */
+    boolean disturbs() {
+      return this == STOP_SERVICE || disturbances().contains(this);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.escrowmq.simulation.cluster;
 
+import io.escrowmq.broker.recovery.HeldDelivery;
+import io.escrowmq.broker.recovery.HoldDecision.Action;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
@@ -13,7 +15,6 @@ import io.escrowmq.simulation.model.Violation;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Compares the bookings of the services with each other, and with the recovery events. */
@@ -29,34 +31,29 @@ final class TransferLedger {
 
   private final RestoreConfiguration configuration;
   private final History history;
+  private final CreditMonitor monitor;
   private final Set<Kind> applied = EnumSet.noneOf(Kind.class);
   private final Set<RecoveryKind> losses = EnumSet.noneOf(RecoveryKind.class);
   private final List<Long> debitedAtMs = new ArrayList<>();
-  private final Map<String, Sent> byMessageId = new HashMap<>();
-  private final Map<Sent, Long> lastStoredAtMs = new HashMap<>();
+  private final Map<String, Credit> byMessageId = new HashMap<>();
+  private final Map<Credit, Long> lastStoredAtMs = new HashMap<>();
 
   private final List<Reports> exported = new ArrayList<>();
-  private final Set<Sent> lostByBroker = new HashSet<>();
+  private final Set<Credit> lostByBroker = new HashSet<>();
   private final Map<String, Integer> mostQueues = new HashMap<>();
   private boolean queuesRemoved;
   private boolean copyHasSent;
 
-  /** A transfer on one hop. */
-  private record Sent(String topic, Transfer transfer) {
-    @Override
-    public String toString() {
-      return transfer + " " + topic;
-    }
-  }
-
   /** Everything that an operator is told. */
-  record Reports(List<RecoveryEvent> events, List<UnresolvedMessage> messages) {
+  record Reports(
+      List<RecoveryEvent> events, List<UnresolvedMessage> messages, List<HeldDelivery> held) {
     Stream<UnrepairedPeriod> periods() {
       return events.stream().flatMap(it -> it.unrepaired().stream());
     }
   }
 
-  TransferLedger(RestoreConfiguration configuration, History history) {
+  TransferLedger(RestoreConfiguration configuration, History history, CreditMonitor monitor) {
+    this.monitor = monitor;
     this.configuration = configuration;
     this.history = history;
   }
@@ -76,6 +73,10 @@ final class TransferLedger {
     return new Transfer(debitedAtMs.size() - 1, account);
   }
 
+  Credit creditOf(String messageId) {
+    return byMessageId.get(messageId);
+  }
+
   void onStep(Kind kind) {
     applied.add(kind);
   }
@@ -91,11 +92,11 @@ final class TransferLedger {
   }
 
   void onBrokerRestored(List<Message> remaining) {
-    Set<Sent> lost = new HashSet<>(lastStoredAtMs.keySet());
+    Set<Credit> lost = new HashSet<>(lastStoredAtMs.keySet());
     remaining.forEach(message -> message.uniqueKey().map(byMessageId::get).ifPresent(lost::remove));
     lostByBroker.addAll(lost);
     history.record(
-        "restored", "the brokers without " + lost.stream().map(Sent::toString).sorted().toList());
+        "restored", "the brokers without " + lost.stream().map(Credit::toString).sorted().toList());
   }
 
   void onQueuesSet(String topic, int queues) {
@@ -109,34 +110,41 @@ final class TransferLedger {
   }
 
   void onStored(int shard, Message message) {
-    if (Role.listeners().stream().anyMatch(it -> it.input().equals(message.topic()))) {
-      Sent sent = new Sent(message.topic(), Transfer.of(message));
-      byMessageId.put(message.uniqueKey().orElseThrow(), sent);
-      lastStoredAtMs.put(sent, message.storeTimeMs());
+    for (Role role : Role.listeners()) {
+      if (!role.input().equals(message.topic())) {
+        continue;
+      }
+      Credit credit = new Credit(role, Transfer.of(message));
+      byMessageId.put(message.uniqueKey().orElseThrow(), credit);
+      lastStoredAtMs.put(credit, message.storeTimeMs());
       history.record("stored", describe(shard, message));
-      copyHasSent |= sent.transfer().account().equals(ACCOUNT_OF_COPIES);
+      copyHasSent |= credit.transfer().account().equals(ACCOUNT_OF_COPIES);
       Invariant.TRANSFER.require(
-          !copyHasSent || mayAdmitCopy(Role.SENDER), "a copy has sent %s in production", sent);
+          !copyHasSent || mayAdmitCopy(Role.SENDER), "a copy has sent %s in production", credit);
     }
   }
 
-  /** Whether only one store went back or was copied, and a repair finds all messages. */
+  /**
+   * Whether the reports can list each difference: only one store was affected, or only the
+   * services' databases went back, and a repair finds all messages.
+   */
   private boolean isExact() {
     return !copyHasSent
         && !mayMissRemovedQueue()
         && !configuration.batchesExpire()
-        && Kind.restoresAndCopies().stream().filter(applied::contains).count() <= 1;
+        && (Kind.restoresAndCopies().stream().filter(applied::contains).count() <= 1
+            || !hasApplied(
+                Kind.RESTORE_BROKER, Kind.COPY_BROKER, Kind.COPY_SENDER, Kind.COPY_RECEIVER));
   }
 
   /** Whether, in addition, all processes were alive throughout. */
   private boolean isUndisturbed() {
-    return isExact() && Collections.disjoint(applied, Kind.disturbances());
+    return isExact() && applied.stream().noneMatch(Kind::disturbs);
   }
 
   /** A copy counts as a restore if its original is silent, or is being restored itself. */
   boolean mayAdmitCopy(Role role) {
-    boolean silent =
-        !Collections.disjoint(applied, Kind.disturbances()) || hasApplied(Kind.RESTORE_BROKER);
+    boolean silent = applied.stream().anyMatch(Kind::disturbs) || hasApplied(Kind.RESTORE_BROKER);
     return role == Role.SENDER
         ? hasApplied(Kind.COPY_SENDER) && (silent || hasApplied(Kind.COPY_BROKER))
         : hasApplied(Kind.COPY_RECEIVER) && (silent || hasApplied(Kind.RESTORE_RECEIVER));
@@ -156,7 +164,9 @@ final class TransferLedger {
     Map<String, Transfer> last = new HashMap<>();
     for (Transfer credit : credits) {
       Invariant.TRANSFER.require(seen.add(credit), "%s was credited twice", credit);
-      if (configuration.listening() == Listening.ORDERED_PULL && debits.contains(credit)) {
+      if (configuration.listening() == Listening.ORDERED_PULL
+          && debits.contains(credit)
+          && !wasReleased(credit)) {
         Transfer before = last.put(credit.account(), credit);
         Invariant.KEY_ORDER.require(
             before == null || debits.indexOf(before) < debits.indexOf(credit),
@@ -167,69 +177,97 @@ final class TransferLedger {
     }
   }
 
+  /** A released message can arrive after later ones of its key, also on the next hop. */
+  private boolean wasReleased(Transfer transfer) {
+    return Role.listeners().stream()
+        .anyMatch(it -> monitor.mayBeDecided(Action.RELEASE, new Credit(it, transfer)));
+  }
+
   /** Returns the first difference on a hop that is neither repaired nor reported yet. */
   Optional<Violation> compare(
-      String topic, List<Transfer> debits, List<Transfer> credits, Reports reports) {
-    List<Sent> listed = listed(reports).filter(it -> it.topic().equals(topic)).toList();
+      Role role, List<Transfer> debits, List<Transfer> credits, Reports reports) {
     boolean mayBeLost =
         mayMissRemovedQueue() || (configuration.batchesExpire() && hasApplied(Kind.RESTORE_BROKER));
+    Predicate<Credit> isMissing =
+        it -> !monitor.mayBeDecided(Action.DISCARD, it) && !(mayBeLost && isCovered(it, reports));
     Optional<Violation> lost =
         unlessEmpty(
-            Invariant.TRANSFER,
-            "debits were never credited: %s",
-            difference(topic, debits, credits)
-                .filter(it -> !(mayBeLost && isCovered(it, reports))));
-    // The reports cannot be right for both of two databases that have sent.
-    return copyHasSent
-        ? lost
-        : lost.or(() ->
-                unlessEmpty(
-                    Invariant.RECOVERY_EVENT,
-                    "credits without a debit are not reported: %s",
-                    difference(topic, credits, debits)
-                        .filter(
-                            it -> !listed.contains(it) && (isExact() || !isCovered(it, reports)))))
+                Invariant.TRANSFER,
+                "debits were never credited: %s",
+                difference(role, debits, credits).filter(isMissing))
             .or(() ->
                 unlessEmpty(
-                    Invariant.RECOVERY_EVENT,
-                    "listed messages are no credits without a debit: %s",
-                    listed.stream()
-                        .filter(it ->
-                            isExact()
-                                && (debits.contains(it.transfer())
-                                    || !credits.contains(it.transfer())))));
+                    Invariant.TRANSFER,
+                    "released messages were never credited: %s",
+                    monitor
+                        .released()
+                        .filter(it -> it.role() == role && !credits.contains(it.transfer()))
+                        .filter(isMissing)));
+    // The reports cannot be right for both of two databases that have sent.
+    return copyHasSent ? lost : lost.or(() -> compareReports(role, debits, credits, reports));
   }
 
-  private static Stream<Sent> difference(String topic, List<Transfer> all, List<Transfer> except) {
-    return all.stream().filter(it -> !except.contains(it)).map(it -> new Sent(topic, it));
+  private Optional<Violation> compareReports(
+      Role role, List<Transfer> debits, List<Transfer> credits, Reports reports) {
+    List<Credit> listed = listed(reports).filter(it -> it.role() == role).toList();
+    List<Credit> held =
+        reports.held().stream()
+            .map(it -> creditOf(it.messageId()))
+            .filter(it -> it.role() == role)
+            .distinct()
+            .toList();
+    Predicate<Credit> isAccountedFor =
+        it ->
+            credits.contains(it.transfer())
+                || held.contains(it)
+                || monitor.mayBeDecided(Action.DISCARD, it);
+    return unlessEmpty(
+            Invariant.RECOVERY_EVENT,
+            "credits without a debit are not reported: %s",
+            difference(role, credits, debits)
+                .filter(it -> !listed.contains(it) && (isExact() || !isCovered(it, reports))))
+        .or(() ->
+            unlessEmpty(
+                Invariant.RECOVERY_EVENT,
+                "listed messages have a debit, or are neither credited nor held: %s",
+                listed.stream()
+                    .filter(it ->
+                        isExact() && (debits.contains(it.transfer()) || !isAccountedFor.test(it)))))
+        .or(() ->
+            unlessEmpty(
+                Invariant.RECOVERY_EVENT,
+                "messages stay held although their debits exist: %s",
+                held.stream().filter(it -> debits.contains(it.transfer()))));
   }
 
-  private boolean isCovered(Sent sent, Reports latest) {
-    return isLostAtBothEnds(sent)
+  private static Stream<Credit> difference(Role role, List<Transfer> all, List<Transfer> except) {
+    return all.stream().filter(it -> !except.contains(it)).map(it -> new Credit(role, it));
+  }
+
+  private boolean isCovered(Credit credit, Reports latest) {
+    return isLostAtBothEnds(credit)
         || Stream.concat(exported.stream(), Stream.of(latest))
-            .anyMatch(it -> isInReportedPeriod(sent, it) || listed(it).anyMatch(sent::equals));
+            .anyMatch(it -> isInReportedPeriod(credit, it) || listed(it).anyMatch(credit::equals));
   }
 
-  private Stream<Sent> listed(Reports reports) {
+  Stream<Credit> listed(Reports reports) {
     return reports.messages().stream().map(it -> byMessageId.get(it.messageId()));
   }
 
   /** No store knows a message that both the broker and the sender have lost. */
-  private boolean isLostAtBothEnds(Sent sent) {
-    return lostByBroker.contains(sent)
-        && hasApplied(
-            (sent.topic().equals(Role.SENDER.output()) ? Role.SENDER : Role.MIDDLE).restore());
+  private boolean isLostAtBothEnds(Credit credit) {
+    return lostByBroker.contains(credit) && hasApplied(credit.role().previous().restore());
   }
 
-  private boolean isInReportedPeriod(Sent sent, Reports reports) {
-    long fromMs = debitedAtMs.get(sent.transfer().number());
-    long toMs = lastStoredAtMs.getOrDefault(sent, -1L);
+  private boolean isInReportedPeriod(Credit credit, Reports reports) {
+    long fromMs = debitedAtMs.get(credit.transfer().number());
+    long toMs = lastStoredAtMs.getOrDefault(credit, -1L);
 
     return reports.periods().anyMatch(it -> it.fromMs() <= toMs && fromMs <= it.toMs());
   }
 
   private static Optional<Violation> unlessEmpty(
-      Invariant invariant, String symptom, Stream<Sent> found) {
+      Invariant invariant, String symptom, Stream<Credit> found) {
     return Optional.of(found.toList())
         .filter(it -> !it.isEmpty())
         .map(it -> invariant.violation(symptom, it));

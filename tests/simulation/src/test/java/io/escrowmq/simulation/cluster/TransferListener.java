@@ -1,7 +1,9 @@
 package io.escrowmq.simulation.cluster;
 
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.outbox.BatchStamp;
 import io.escrowmq.broker.settings.TopicNames;
+import io.escrowmq.inbox.checkpoint.CheckpointBroker;
 import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
 import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.inbox.checkpoint.CheckpointSession;
@@ -87,10 +89,18 @@ final class TransferListener {
             SimulatedServer.brokerOf(shard),
             Long.toHexString(process.random().nextLong()),
             CheckpointDatabase.of(service.database().pool(process::delay)),
-            transport,
+            request -> exchange(transport, request),
             () -> transport.cluster(cluster.name()),
             process::nanos);
     this.current = newSession();
+  }
+
+  private CheckpointBroker.Response exchange(
+      CheckpointTransport transport, CheckpointBroker.Request request) {
+    long requestedAtMs = process.nowMs();
+    CheckpointBroker.Response response = transport.exchange(request);
+    service.observer().onCheckpoint(service.role(), shard, requestedAtMs, response.returnedAtMs());
+    return response;
   }
 
   private Session newSession() {
@@ -137,6 +147,7 @@ final class TransferListener {
   }
 
   private void pop(Session session) {
+    long fetchedAtMs = process.nowMs();
     PopRequest request =
         GroupReaders.popRequest(connection.id(), group, service.role().input(), false);
     for (GroupReaders.Leased leased :
@@ -147,7 +158,7 @@ final class TransferListener {
       if (process.oneIn(FAILURE_RARITY)) {
         continue; // the lease expires
       }
-      process(session.checkpoints(), leased.message());
+      process(session.checkpoints(), leased.message(), fetchedAtMs);
       session
           .afterCheckpoint()
           .add(() ->
@@ -215,6 +226,7 @@ final class TransferListener {
   }
 
   private void pull(Session session, Reader reader) {
+    long fetchedAtMs = process.nowMs();
     ConsumerPosition from = reader.position;
     client
         .attempt(
@@ -245,7 +257,7 @@ final class TransferListener {
             if (failsAndIsSentBack(message)) {
               sentBack = message.queueOffset() + 1;
             } else {
-              process(session.checkpoints(), message);
+              process(session.checkpoints(), message, fetchedAtMs);
             }
           }
           ConsumerPosition next = sentBackUntil(response.getValue(), sentBack);
@@ -291,13 +303,22 @@ final class TransferListener {
   }
 
   /** Repeats the message's transaction until it commits, or until the session ends. */
-  private void process(CheckpointSession session, Message message) {
+  private void process(CheckpointSession session, Message message, long fetchedAtMs) {
     while (session.isValid()) {
       process.delay();
       try {
         boolean first = service.database().transact(it -> credit(session, it, message));
         cluster.record(
             first ? "delivered" : "deduplicated", Transfer.of(message) + " to " + process);
+        if (first) {
+          service
+              .observer()
+              .onCredited(
+                  new Credit(service.role(), Transfer.of(message)),
+                  BatchStamp.textOf(message),
+                  shard,
+                  fetchedAtMs);
+        }
         return;
       } catch (CheckpointPendingException _) {
         client.backOff();

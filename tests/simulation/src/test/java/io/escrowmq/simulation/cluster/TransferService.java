@@ -42,6 +42,8 @@ final class TransferService implements AutoCloseable {
   private final ApplicationDatabase database;
   private final Backups<ApplicationDatabase.Backup> backups = new Backups<>();
   private final Map<Integer, SimulatedProcess> instances = new TreeMap<>();
+  private final ServiceObserver observer;
+  private boolean stopped;
 
   /** A place in the chain. */
   enum Role {
@@ -51,6 +53,15 @@ final class TransferService implements AutoCloseable {
 
     static List<Role> listeners() {
       return List.of(MIDDLE, RECEIVER);
+    }
+
+    /** Returns the service whose bookings are the debits of this service's credits. */
+    Role previous() {
+      return this == RECEIVER ? MIDDLE : SENDER;
+    }
+
+    Role next() {
+      return this == SENDER ? MIDDLE : RECEIVER;
     }
 
     RestoreStep.Kind restore() {
@@ -66,7 +77,7 @@ final class TransferService implements AutoCloseable {
     }
 
     String output() {
-      return (this == SENDER ? MIDDLE : RECEIVER).input();
+      return next().input();
     }
   }
 
@@ -75,7 +86,9 @@ final class TransferService implements AutoCloseable {
       RestoreConfiguration configuration,
       Role role,
       String name,
-      ApplicationDatabase.Backup contents) {
+      ApplicationDatabase.Backup contents,
+      ServiceObserver observer) {
+    this.observer = observer;
     this.cluster = cluster;
     this.configuration = configuration;
     this.role = role;
@@ -84,7 +97,10 @@ final class TransferService implements AutoCloseable {
   }
 
   static TransferService create(
-      SimulatedCluster cluster, RestoreConfiguration configuration, Role role) {
+      SimulatedCluster cluster,
+      RestoreConfiguration configuration,
+      Role role,
+      ServiceObserver observer) {
     var tables =
         ApplicationDatabase.Backup.empty(
             ApplicationTable.OUTBOX,
@@ -92,7 +108,7 @@ final class TransferService implements AutoCloseable {
             ApplicationTable.INBOX,
             ApplicationTable.INBOX_CHECKPOINT);
     TransferService service =
-        new TransferService(cluster, configuration, role, role.group(), tables);
+        new TransferService(cluster, configuration, role, role.group(), tables, observer);
     service.database.transact(it ->
         Sql.on(it)
             .update(
@@ -102,7 +118,8 @@ final class TransferService implements AutoCloseable {
 
   /** Returns a stopped service on a copy of the database, with the same brokers. */
   TransferService copy(String copyName) {
-    return new TransferService(cluster, configuration, role, copyName, database.backUp());
+    return new TransferService(
+        cluster, configuration, role, copyName, database.backUp(), ServiceObserver.NONE);
   }
 
   Role role() {
@@ -114,14 +131,29 @@ final class TransferService implements AutoCloseable {
   }
 
   void start() {
-    IntStream.range(0, configuration.instances()).forEach(it -> restart(it, 0));
+    stopped = false;
+    IntStream.range(0, processes()).forEach(it -> restart(it, 0));
+  }
+
+  /** Returns the number of processes on the database. A neighbour is the last one. */
+  int processes() {
+    return configuration.instances() + (role == Role.SENDER && configuration.neighbour() ? 1 : 0);
+  }
+
+  boolean isStopped() {
+    return stopped;
   }
 
   void restart(int instance, long downtimeMs) {
+    if (stopped) {
+      return;
+    }
     SimulatedProcess process = cluster.newProcess(name + "-" + instance);
     Optional.ofNullable(instances.put(instance, process)).ifPresent(SimulatedProcess::kill);
     process.pause(downtimeMs);
-    if (role != Role.RECEIVER) {
+    if (instance == configuration.instances()) {
+      RelayTransport.startRelay(cluster, process, database, OutboxTable.create());
+    } else if (role != Role.RECEIVER) {
       startRelay(cluster, process);
     }
     for (int shard = 0; role != Role.SENDER && shard < cluster.shards(); shard++) {
@@ -173,7 +205,8 @@ final class TransferService implements AutoCloseable {
     instances.get(instance).pause(durationMs);
   }
 
-  void kill() {
+  void stop() {
+    stopped = true;
     instances.values().forEach(SimulatedProcess::kill);
   }
 
@@ -202,18 +235,22 @@ final class TransferService implements AutoCloseable {
     backups.add(database.backUp());
   }
 
-  /** Restores the database under the running instances, and returns whether bookings were lost. */
-  boolean restore(int choice) {
+  /** Restores the database under the running instances, and returns the lost bookings. */
+  List<Transfer> restore(int choice) {
     List<Transfer> lost = new ArrayList<>(bookings());
     database.restore(backups.returnTo(choice));
     lost.removeAll(bookings());
     cluster.record("restored", name + " without " + lost);
-    return !lost.isEmpty();
+    return lost;
   }
 
   void debit(Transfer transfer) {
     database.transact(it -> book(it, transfer, randomId()));
     cluster.record("debited", transfer);
+  }
+
+  ServiceObserver observer() {
+    return observer;
   }
 
   /** Returns false if the inbox has dropped the message. */

@@ -34,7 +34,10 @@ public enum Invariant {
   OWNERSHIP,
   /** All servers follow the catalog, and a change is in force where its result says so. */
   CATALOG,
-  /** After restores and copies, each surviving debit is credited once. */
+  /**
+   * After restores and copies, each surviving debit is credited once, and no repair credits a lost
+   * one.
+   */
   TRANSFER,
   /** Recovery events report every difference that remains, and nothing else. */
   RECOVERY_EVENT,
