@@ -40,6 +40,8 @@ interface Finding {
   code: string;
   kind?: string;
   topic?: string;
+  state?: 'OPEN' | 'ACKNOWLEDGED';
+  acknowledged?: {at: string, user: string, note: string};
   severity: 'ACT' | 'LOOK';
   count?: number;
   subject?: string;

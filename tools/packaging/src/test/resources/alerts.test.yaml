@@ -395,6 +395,56 @@ tests:
             exp_annotations:
               summary: "recovery event e2 is open: BROKER_REWOUND"
               runbook: docs/operating/alerts.md#escrowmqrecoveryevent
+  - name: a loss alerts until it is acknowledged, also after its shard has moved
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_broker_unread_deleted_messages_total{job="escrowmq",instance="a"}', values: '0 30x23 40x15'}
+      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="UNREAD_DELETED",kind="MESSAGES_LOST",urgent="true"}', values: '0 1x9 0x30'}
+      - {series: 'escrowmq_findings_open{job="escrowmq",instance="b",code="UNREAD_DELETED",kind="MESSAGES_LOST",urgent="true"}', values: '0x10 1x14 0x15'}
+      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="UNREAD_DELETED",kind="MESSAGES_LOST",urgent="false"}', values: '1x40'}
+      - {series: 'escrowmq_broker_unread_deleted_messages_total{job="escrowmq",instance="earlier"}', values: '0x32 5x7'}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: EscrowMQUnreadDeleted
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq}
+            exp_annotations:
+              summary: retention deleted messages before they were read
+              runbook: docs/operating/alerts.md#escrowmqunreaddeleted
+      - {eval_time: 30m, alertname: EscrowMQUnreadDeleted, exp_alerts: []}
+      - eval_time: 35m
+        alertname: EscrowMQUnreadDeleted
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq, instance: earlier}
+            exp_annotations:
+              summary: earlier deleted messages before they were read
+              runbook: docs/operating/alerts.md#escrowmqunreaddeleted
+      - eval_time: 30m
+        alertname: EscrowMQFindingToReview
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: escrowmq, code: UNREAD_DELETED}
+            exp_annotations:
+              summary: a finding UNREAD_DELETED waits for a review
+              runbook: docs/operating/alerts.md#escrowmqfindingtoreview
+  - name: a repaired restore and an acknowledged gap page nobody
+    interval: 1m
+    input_series:
+      - {series: 'escrowmq_broker_store_rewinds{job="escrowmq",instance="a"}', values: '1x10'}
+      - {series: 'escrowmq_recovery_event_open{job="escrowmq",instance="a",event="e1",kind="RECEIVER_REWOUND"}', values: '1x10'}
+      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="STORE_REWOUND",kind="RECOVERY_EVENT",urgent="true"}', values: '0x10'}
+      - {series: 'escrowmq_broker_link_sites_with_gap{job="escrowmq",instance="a"}', values: '1x10'}
+      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="LINK_GAP",kind="MESSAGES_LOST",urgent="true"}', values: '1x5 0x4'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: EscrowMQStoreRewound, exp_alerts: []}
+      - {eval_time: 5m, alertname: EscrowMQRecoveryEvent, exp_alerts: []}
+      - eval_time: 5m
+        alertname: EscrowMQLinkGap
+        exp_alerts:
+          - exp_labels: {severity: page, job: escrowmq}
+            exp_annotations:
+              summary: 1 linked sites have missed messages during the last day
+              runbook: docs/operating/alerts.md#escrowmqlinkgap
+      - {eval_time: 9m, alertname: EscrowMQLinkGap, exp_alerts: []}
   - name: outboxes
     interval: 1m
     input_series:

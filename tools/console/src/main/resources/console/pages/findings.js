@@ -1,9 +1,13 @@
 // @ts-check
+import {path, request} from '../app/api.js';
+import {command} from '../app/commands.js';
 import {absolute, duration} from '../app/format.js';
 import {hasText, t} from '../app/i18n.js';
 import {html, useState} from '../app/preact.js';
+import {may} from '../app/session.js';
 import {useApi} from '../app/use-api.js';
 import {Command} from '../parts/copy.js';
+import {Change, Field} from '../parts/dialog.js';
 import {Mark} from '../parts/marks.js';
 import {Problem} from '../parts/problem.js';
 import {brokerColumn, table} from '../parts/table.js';
@@ -11,26 +15,35 @@ import {brokerColumn, table} from '../parts/table.js';
 const REFRESH_MS = 30_000;
 const PAGE_ROWS = 50;
 
+/** @param {Finding} finding */
+const groupOf = ({code, kind, severity, state}) => `${severity === 'ACT' ? kind ?? code : code} ${severity} ${state}`;
+
 /**
- * The current findings, with one row for each kind until the row is expanded.
+ * The current findings. Urgent findings of one kind, and other findings with one code and state, share a row until the row is expanded.
  *
- * @param {{findings: Finding[]}} props
+ * @param {{findings: Finding[], reload: () => void}} props
  */
-export function Findings({findings}) {
-  const codes = [...new Set(findings.map(({code}) => code))];
+export function Findings({findings, reload}) {
+  const [chosen, choose] = useState(/** @type {Finding | null} */ (null));
+  const groups = [...new Set(findings.map(groupOf))];
   return html`<ul class="findings">
-    ${codes.map((code) => html`<${FindingGroup} key=${code} findings=${findings.filter((it) => it.code === code)} />`)}
-  </ul>`;
+    ${groups.map((group) => html`<${FindingGroup} key=${group} findings=${findings.filter((it) => groupOf(it) === group)} choose=${choose} />`)}
+  </ul>
+  ${chosen && html`<${AcknowledgeDialog} finding=${chosen} reload=${reload} close=${() => choose(null)} />`}`;
 }
 
-/** @param {{findings: Finding[]}} props */
-function FindingGroup({findings}) {
+/** @param {{findings: Finding[], choose: (finding: Finding) => void}} props */
+function FindingGroup({findings, choose}) {
   const [isOpen, setOpen] = useState(false);
   return (isOpen ? findings : findings.slice(0, 1)).map((finding, index) => html`<li>
-    <${Mark} state=${finding.severity} />
+    <${Mark} state=${finding.acknowledged ? 'ROLLED_BACK' : finding.severity} />
     <div>
-      <strong title=${finding.text}>${describe(finding)}</strong>
-      ${finding.brokers && html`<span class="muted">${finding.brokers.join(', ')}</span>`}
+      <strong class=${finding.acknowledged && 'muted'} title=${finding.text}>${describe(finding)}</strong>
+      ${finding.topic && html`${' '}<span class="muted">${t('findings.topic', {topic: finding.topic})}${finding.brokers && ' ·'}</span>`}
+      ${finding.brokers && html`${' '}<span class="muted">${finding.brokers.join(', ')}</span>`}
+      ${finding.acknowledged && html`<p class="acknowledged">
+        ${t('findings.acknowledged')} ${absolute(finding.acknowledged.at)} <strong>${finding.acknowledged.user}</strong> “${finding.acknowledged.note}”
+      </p>`}
       ${finding.command && html`<${Command} text=${finding.command} />`}
     </div>
     ${index === 0 && findings.length > 1 && html`<button type="button" aria-expanded=${isOpen} onClick=${() => setOpen(!isOpen)}>
@@ -39,8 +52,33 @@ function FindingGroup({findings}) {
     ${finding.since && html`<time class="muted" datetime=${finding.since} title=${absolute(finding.since)}>
       ${t('findings.age', {age: duration(Math.max(1000, Date.now() - Date.parse(finding.since)), true)})}
     </time>`}
+    ${finding.state === 'OPEN' && may('OPERATE') && html`<button type="button" onClick=${() => choose(finding)}>${t('findings.acknowledge')}…</button>`}
     ${finding.page && html`<a class="button" href=${`#/${finding.page}`}>${t('overview.look')}</a>`}
   </li>`);
+}
+
+/**
+ * Sends the count that the operator sees, so that the server refuses if more has been lost meanwhile.
+ *
+ * @param {{finding: Finding, reload: () => void, close: () => void}} props
+ */
+function AcknowledgeDialog({finding, reload, close}) {
+  const [note, setNote] = useState('');
+  const {id = '', count} = finding;
+  const run = async () => {
+    try {
+      await request('POST', path('findings', id, 'acknowledge'), {body: {note, count}});
+    } finally {
+      reload();
+    }
+    return t('findings.acknowledged');
+  };
+  return html`<${Change} title=${t('findings.acknowledge.title')} action=${t('findings.acknowledge')} run=${run} close=${close}
+    command=${command(['finding', 'acknowledge'], [id], {note, count: count?.toString()})}>
+    <p><strong>${describe(finding)}</strong></p>
+    <p>${t('findings.acknowledge.effect')}</p>
+    <${Field} label=${t('findings.note')} name="note" value=${note} onChange=${setNote} required focus />
+  <//>`;
 }
 
 /**

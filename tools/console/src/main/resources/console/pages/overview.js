@@ -22,13 +22,13 @@ export function OverviewPage({overview}) {
   return html`
     ${data && html`<h1 class="verdict"><${Verdict} overview=${data} /></h1>`}
     ${!error?.isMissingRoute && html`<${Problem} error=${error} retry=${reload} />`}
-    <${Findings} findings=${data?.findings ?? []} />
+    <${Findings} findings=${data?.findings ?? []} reload=${reload} />
     <div class="heading ranged"><h3>${t('history')}</h3><${RangePicker} initial="live" /></div>
     ${range === 'live' ? html`<${Charts} />` : html`<${SeriesCharts} source="history" range=${times} /><${PastFindings} range=${times} />`}`;
 }
 
 /**
- * One sentence: the urgent findings if any, else the warnings.
+ * One sentence: the urgent findings if any, else the warnings that are not acknowledged.
  *
  * @param {{overview: Overview}} props
  */
@@ -37,8 +37,9 @@ export function Verdict({overview: {findings}}) {
   if (urgent > 0) {
     return html`<${Mark} state="ACT" />${t('verdict.act', {count: urgent})}`;
   }
-  return findings.length > 0
-    ? html`<${Mark} state="LOOK" />${t('verdict.look', {count: findings.length})}`
+  const warnings = findings.filter(({acknowledged}) => !acknowledged).length;
+  return warnings > 0
+    ? html`<${Mark} state="LOOK" />${t('verdict.look', {count: warnings})}`
     : html`<${Mark} state="WELL" />${t('verdict.well')}`;
 }
 

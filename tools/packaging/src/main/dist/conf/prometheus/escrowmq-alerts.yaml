@@ -3,7 +3,8 @@
 #
 # Alerts fire per group, member or shard wherever a sum or maximum would let one hide the others. Metrics are aggregated over the
 # servers of a cluster, so that an alert does not restart when a shard moves to another server. The expression after "or" is for
-# servers that do not export per-group metrics.
+# servers that do not export per-group metrics. An alert about a past loss lasts until its finding is acknowledged, and uses a counter
+# only for servers that do not export escrowmq_findings_open.
 groups:
   - name: escrowmq
     rules:
@@ -52,12 +53,14 @@ groups:
           summary: "more transactions wait for a person's decision, beside those that have waited for long"
           runbook: docs/operating/alerts.md#escrowmqmoretransactionsparked
       - alert: EscrowMQTransactionConflicts
-        expr: increase(escrowmq_broker_transactions_conflicts_total[15m]) > 0
+        expr: >-
+          sum without (instance, code, kind, urgent) (escrowmq_findings_open{code="TRANSACTION_CONFLICTS"}) > 0
+          or (increase(escrowmq_broker_transactions_conflicts_total[15m]) > 0 unless on (job, instance) escrowmq_findings_open)
         for: 0m
         labels:
           severity: page
         annotations:
-          summary: "a producer said both commit and rollback about a transaction on {{ $labels.instance }}"
+          summary: "a producer said both commit and rollback about a transaction{{ with $labels.instance }} on {{ . }}{{ end }}"
           runbook: docs/operating/alerts.md#escrowmqtransactionconflicts
       - alert: EscrowMQTransactionsUndecided
         expr: >-
@@ -234,7 +237,7 @@ groups:
           summary: "the database of {{ $labels.instance }} needs new indexes"
           runbook: docs/operating/alerts.md#escrowmqstoreindexesoutdated
       - alert: EscrowMQStoreRewound
-        expr: escrowmq_broker_store_rewinds > 0
+        expr: escrowmq_broker_store_rewinds > 0 unless on (job, instance) escrowmq_findings_open{code="STORE_REWOUND",urgent="true"} == 0
         for: 0m
         labels:
           severity: page
@@ -242,7 +245,10 @@ groups:
           summary: "the database of {{ $labels.instance }} went back in time, and lost acknowledged writes"
           runbook: docs/operating/alerts.md#escrowmqstorerewound
       - alert: EscrowMQRecoveryEvent
-        expr: max by (job, event, kind) (escrowmq_recovery_event_open{kind!="BROKER_REWOUND"} or (escrowmq_recovery_event_open unless on (job) escrowmq_broker_store_rewinds > 0))
+        expr: >-
+          max by (job, event, kind) (
+          (escrowmq_recovery_event_open{kind!="BROKER_REWOUND"} or (escrowmq_recovery_event_open unless on (job) escrowmq_broker_store_rewinds > 0))
+          unless on (job, instance) sum by (job, instance) (escrowmq_findings_open{kind="RECOVERY_EVENT",urgent="true"}) == 0)
         for: 1m
         labels:
           severity: page
@@ -258,21 +264,33 @@ groups:
           summary: "group {{ $labels.consumer_group }} keeps an old backlog of {{ $value }} messages"
           runbook: docs/operating/alerts.md#escrowmqkeptbacklog
       - alert: EscrowMQPossibleDrops
-        expr: increase(escrowmq_broker_pop_possible_drops_total[15m]) > 0
+        expr: >-
+          sum without (instance, code, kind, urgent) (escrowmq_findings_open{code="GROUP_POSSIBLE_DROPS"}) > 0
+          or (increase(escrowmq_broker_pop_possible_drops_total[15m]) > 0 unless on (job, instance) escrowmq_findings_open)
         for: 0m
         labels:
           severity: ticket
         annotations:
-          summary: "POP consumers of {{ $labels.instance }} may have dropped failed messages"
+          summary: "POP consumers{{ with $labels.instance }} of {{ . }}{{ end }} may have dropped failed messages"
           runbook: docs/operating/alerts.md#escrowmqpossibledrops
       - alert: EscrowMQUnreadDeleted
-        expr: increase(escrowmq_broker_unread_deleted_messages_total[15m]) > 0
+        expr: >-
+          sum without (instance, code, kind, urgent) (escrowmq_findings_open{code="UNREAD_DELETED",urgent="true"}) > 0
+          or (increase(escrowmq_broker_unread_deleted_messages_total[15m]) > 0 unless on (job, instance) escrowmq_findings_open)
         for: 0m
         labels:
           severity: page
         annotations:
-          summary: "{{ $labels.instance }} deleted messages before they were read"
+          summary: "{{ or $labels.instance \"retention\" }} deleted messages before they were read"
           runbook: docs/operating/alerts.md#escrowmqunreaddeleted
+      - alert: EscrowMQFindingToReview
+        expr: sum without (instance, kind, urgent) (escrowmq_findings_open{kind=~"MESSAGES_LOST|RECOVERY_EVENT",urgent="false"}) > 0
+        for: 15m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "a finding {{ $labels.code }} waits for a review"
+          runbook: docs/operating/alerts.md#escrowmqfindingtoreview
       - alert: EscrowMQOverloaded
         expr: increase(escrowmq_broker_overloaded_refusals_total[5m]) > 0
         for: 5m
@@ -292,7 +310,9 @@ groups:
           summary: "clients of {{ or $labels.consumer_group $labels.instance }} share an id and get messages twice"
           runbook: docs/operating/alerts.md#escrowmqsharedclientids
       - alert: EscrowMQDevicesMissedMessages
-        expr: sum without (instance) (increase(escrowmq_mqtt_messages_missed_total[15m])) > 0
+        expr: >-
+          sum without (instance, code, kind, urgent) (escrowmq_findings_open{code="DEVICE_MISSED_MESSAGES"}) > 0
+          or sum without (instance) (increase(escrowmq_mqtt_messages_missed_total[15m]) unless on (job, instance) escrowmq_findings_open) > 0
         for: 0m
         labels:
           severity: page
@@ -372,7 +392,9 @@ groups:
           summary: "{{ $value }} linked sites have a queue or topic that is not being copied"
           runbook: docs/operating/alerts.md#escrowmqlinkstopped
       - alert: EscrowMQLinkGap
-        expr: max without (instance) (escrowmq_broker_link_sites_with_gap) > 0
+        expr: >-
+          max without (instance) (escrowmq_broker_link_sites_with_gap
+          unless on (job, instance) sum by (job, instance) (escrowmq_findings_open{code="LINK_GAP"}) == 0) > 0
         for: 2m
         labels:
           severity: page
@@ -380,7 +402,9 @@ groups:
           summary: "{{ $value }} linked sites have missed messages during the last day"
           runbook: docs/operating/alerts.md#escrowmqlinkgap
       - alert: EscrowMQLinkSiteReset
-        expr: max without (instance) (escrowmq_broker_link_sites_reset) > 0
+        expr: >-
+          max without (instance) (escrowmq_broker_link_sites_reset
+          unless on (job, instance) sum by (job, instance) (escrowmq_findings_open{code="LINK_SITE_RESET"}) == 0) > 0
         for: 2m
         labels:
           severity: ticket

@@ -11,6 +11,7 @@ import io.escrowmq.broker.devices.DevicePublisher;
 import io.escrowmq.broker.devices.DeviceSupport;
 import io.escrowmq.broker.forwarding.ForwardReceiver;
 import io.escrowmq.broker.forwarding.ShardForwarder;
+import io.escrowmq.broker.history.AuditedAcknowledgements;
 import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.layouts.TopicLayouts;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
@@ -296,6 +297,7 @@ final class BrokerComponents {
         new UncheckedBrokerAdmin(
             directory.admin(),
             core.history(),
+            new AuditedAcknowledgements(core.audit(), core.runtime().time()),
             messageFinder(),
             messages.deadLetters(),
             core.recovery().events(),
@@ -405,7 +407,7 @@ final class BrokerComponents {
     BrokerSettings settings = core.settings();
     long scanMs = settings.timings().memberScan().toMillis();
     periodicTaskRunner.every(scanMs, "scanning the clients", this::scanClients);
-    periodicTaskRunner.every(scanMs, "refreshing the groups' findings", this::refreshFindings);
+    periodicTaskRunner.every(scanMs, "refreshing the groups' findings", core::refreshFindings);
     periodicTaskRunner.every(CounterRates.SAMPLE_MS, "sampling the counters", this::sample);
     periodicTaskRunner.every(
         settings.timings().retention().toMillis(),
@@ -493,11 +495,5 @@ final class BrokerComponents {
     reading.pullService.expire();
     reading.resentMessageMover.run();
     resetter.resolveReplays();
-  }
-
-  /** A separate task, so that neither findings nor resent messages wait for the other's failure. */
-  private void refreshFindings() {
-    core.registry().consumers().popDrops().refresh();
-    core.registry().consumers().filterConflicts().syncWithStore();
   }
 }

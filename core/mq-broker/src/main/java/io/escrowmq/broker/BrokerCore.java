@@ -82,6 +82,12 @@ public record BrokerCore(
     StoredQuotas quotas,
     ClusterCatalog catalog) {
 
+  /** A separate task, so that neither findings nor resent messages wait for the other's failure. */
+  void refreshFindings() {
+    registry.consumers().popDrops().refresh();
+    registry.consumers().filterConflicts().syncWithStore();
+  }
+
   /** Creates the components and loads their state from the store. Blocks. */
   static BrokerCore load(
       BrokerSettings settings,

@@ -26,8 +26,7 @@ final class ConsumerMetrics {
 
   private ConsumerMetrics() {}
 
-  static void add(BrokerServices broker, long nowMs, GaugeCollector gauges) {
-    GroupLags lags = GroupLags.ofAll(broker);
+  static void add(BrokerServices broker, GroupLags lags, long nowMs, GaugeCollector gauges) {
     Map<GroupTopic, Long> byTopic = lags.byTopic();
     byTopic.forEach((at, messages) -> gauges.add(LAG_METRIC, labels(at), messages));
     byTopic.entrySet().stream()

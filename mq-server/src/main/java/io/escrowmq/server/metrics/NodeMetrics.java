@@ -7,11 +7,13 @@ import io.escrowmq.node.ShardStatsAggregator;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.jobs.JobSupervisor;
 import io.escrowmq.server.outbox.RelaySupervisor;
+import io.escrowmq.server.overview.GroupLags;
 import io.escrowmq.server.tls.CertificateWatcher;
 import io.escrowmq.server.tracing.SpanCounters;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.BrokerStatistics;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.stalls.StallCause;
 import io.prometheus.metrics.model.registry.MultiCollector;
@@ -115,7 +117,9 @@ final class NodeMetrics implements MultiCollector {
     try {
       relays.stalls().forEach((name, stall) -> OutboxMetrics.addStall(name, stall, gauges));
       for (BrokerServices broker : NodeLifecycle.brokers(node)) {
-        ConsumerMetrics.add(broker, nowMs, gauges);
+        GroupLags lags = GroupLags.ofAll(broker);
+        ConsumerMetrics.add(broker, lags, nowMs, gauges);
+        FindingMetrics.add(broker, lags, nowMs, gauges);
         UndecidedTransactionMetrics.add(broker, nowMs, gauges);
         StreamApplicationMetrics.add(broker, nowMs, gauges);
         JobMetrics.add(broker, jobs, gauges);
@@ -126,7 +130,7 @@ final class NodeMetrics implements MultiCollector {
         RecoveryMetrics.add(broker, nowMs, gauges);
       }
       return gauges;
-    } catch (BrokerException e) {
+    } catch (BrokerException | StorageException e) {
       log.debug("per-group metrics are omitted from this scrape", e);
       return new GaugeCollector();
     }

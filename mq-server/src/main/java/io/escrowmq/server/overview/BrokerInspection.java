@@ -1,6 +1,7 @@
 package io.escrowmq.server.overview;
 
 import io.escrowmq.archive.ArchiveProblem;
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.certificates.CertificateState;
 import io.escrowmq.node.NodeHealth;
 import io.escrowmq.server.overview.Finding.Code;
@@ -39,12 +40,6 @@ public final class BrokerInspection {
   /** The maximum number of findings with the same code. The worst ones are reported. */
   static final int MAX_FINDINGS_PER_CODE = 10;
 
-  /**
-   * The limit for findings about losses, which is higher because a broker that omits one is missing
-   * from the cluster's sum.
-   */
-  private static final int MAX_LOSSES_PER_CODE = 100;
-
   /** Longer than a takeover, a drain or a switchover interrupts the work of a broker. */
   static final Duration URGENT_STALL = Duration.ofMinutes(2);
 
@@ -57,12 +52,13 @@ public final class BrokerInspection {
 
   private final BrokerServices broker;
   private final long nowMs;
-  private final Optional<String> name;
-  private final List<FindingDraft> findings = new ArrayList<>();
+  private final BrokerFindings findings;
   private Overview.Counts counts = new Overview.Counts(0, 0, 0, 0);
 
-  private BrokerInspection(BrokerServices broker, long nowMs, Optional<String> name) {
-    this.name = name;
+  BrokerInspection(BrokerServices broker, long nowMs, Optional<String> name) {
+    this.findings =
+        new BrokerFindings(
+            broker.identity().name(), name, BrokerAdmin.of(broker).acknowledgements(), nowMs);
     this.broker = broker;
     this.nowMs = nowMs;
   }
@@ -117,6 +113,7 @@ public final class BrokerInspection {
     CatalogInspection.run(broker, statistics, inspection);
     OutboxInspection.run(broker, inspection);
     new GroupRetentionInspection(broker, inspection).inspectServers(statistics);
+    losses.deletions();
     losses.retention();
     losses.transactionConflicts(nowMs);
     losses.clockJump(statistics);
@@ -473,19 +470,13 @@ public final class BrokerInspection {
     return items.sorted(Comparator.comparingLong(count).reversed()).limit(MAX_FINDINGS_PER_CODE);
   }
 
-  /** Returns the findings so far, urgent ones first. */
+  BrokerFindings findings() {
+    return findings;
+  }
+
   Overview overview() {
-    Map<Code, Integer> reported = new EnumMap<>(Code.class);
-    List<Finding> listed = new ArrayList<>();
-    findings.stream()
-        .map(it -> it.build(broker.identity().name(), name))
-        .sorted(Comparator.comparing(Finding::severity))
-        .forEachOrdered(it -> {
-          if (reported.merge(it.code(), 1, Integer::sum) <= MAX_LOSSES_PER_CODE) {
-            listed.add(it);
-          }
-        });
+    List<Finding> listed = findings.list();
     boolean well = listed.stream().noneMatch(it -> it.severity() == Finding.Severity.ACT);
-    return new Overview(well, List.copyOf(listed), counts);
+    return new Overview(well, listed, counts);
   }
 }

@@ -14,11 +14,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Merges the findings of several brokers by id. A merged finding names its brokers in {@code
- * brokers}, and has their highest severity. Works on JSON, because a server of a later release may
- * report codes and members that this one lacks. Not thread-safe.
+ * brokers}, has their highest severity, and is acknowledged only if all of them are. Works on JSON,
+ * because a server of a later release may report codes and members that this one lacks. Not
+ * thread-safe.
  */
 public final class ClusterFindings {
 
+  private static final String ACKNOWLEDGED = "acknowledged";
   private static final String COUNT = "count";
   private static final String SINCE = "since";
   private static final String TEXT = "text";
@@ -40,13 +42,13 @@ public final class ClusterFindings {
         FindingDraft.of(Code.NOT_ACCEPTING, new DetailsLink("cluster", "cluster status"))
             .subject(broker)
             .text("Broker " + broker + " is missing from this overview: " + cause)
-            .build(broker, Optional.empty());
+            .build(broker, Optional.empty(), _ -> Optional.empty());
     add(broker, JsonRequests.MAPPER.valueToTree(finding));
   }
 
-  /** Returns the merged findings, urgent ones first. */
+  /** Returns the merged findings, urgent ones first and acknowledged ones last. */
   public List<ObjectNode> list() {
-    return byId.values().stream().sorted(Comparator.comparing(it -> !isUrgent(it))).toList();
+    return byId.values().stream().sorted(Comparator.comparingInt(ClusterFindings::rank)).toList();
   }
 
   /** Whether no finding is urgent. */
@@ -55,12 +57,18 @@ public final class ClusterFindings {
   }
 
   private static ObjectNode merge(ObjectNode first, ObjectNode next) {
-    ObjectNode sum = (isUrgent(next) && !isUrgent(first) ? next : first).deepCopy();
+    ObjectNode sum = (rank(next) < rank(first) ? next : first).deepCopy();
     sum.putArray("brokers")
         .addAll(first.withArrayProperty("brokers"))
         .addAll(next.withArrayProperty("brokers"));
     if (first.has(COUNT) || next.has(COUNT)) {
       mergeCounts(sum, first.path(COUNT).asLong(0), next.path(COUNT).asLong(0));
+    }
+    if (sum.has(ACKNOWLEDGED)) {
+      Stream.of(first, next)
+          .map(it -> it.path(ACKNOWLEDGED))
+          .max(Comparator.comparing(it -> Instant.parse(it.path("at").asString())))
+          .ifPresent(latest -> sum.set(ACKNOWLEDGED, latest));
     }
     Stream.of(first, next)
         .filter(it -> it.has(SINCE))
@@ -86,6 +94,13 @@ public final class ClusterFindings {
   private static Optional<Code> codeOf(JsonNode finding) {
     String name = finding.path("code").asString("");
     return Stream.of(Code.values()).filter(it -> it.name().equals(name)).findFirst();
+  }
+
+  private static int rank(JsonNode finding) {
+    if (isUrgent(finding)) {
+      return 0;
+    }
+    return finding.has(ACKNOWLEDGED) ? 2 : 1;
   }
 
   private static boolean isUrgent(JsonNode finding) {

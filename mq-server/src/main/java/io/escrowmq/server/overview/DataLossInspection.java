@@ -4,7 +4,9 @@ import static io.escrowmq.server.overview.BrokerInspection.countOf;
 import static io.escrowmq.server.overview.BrokerInspection.worst;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.admin.TransactionConflicts;
 import io.escrowmq.broker.members.PopDropTracker;
+import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.BrokerStatistics;
@@ -23,9 +25,12 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
   private static final Comparator<RetentionReport.Unread> LARGEST_FIRST =
       Comparator.comparingLong(RetentionReport.Unread::messages).reversed();
 
+  void deletions() {
+    broker.operations().retention().deleted().stream().sorted(LARGEST_FIRST).forEach(this::deleted);
+  }
+
   void retention() {
     RetentionReport report = broker.operations().retention();
-    report.deleted().stream().sorted(LARGEST_FIRST).forEach(this::deleted);
     report.endangered().stream()
         .filter(it -> !isKeptForLink(it.consumerGroup()))
         .sorted(LARGEST_FIRST)
@@ -34,53 +39,57 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
   }
 
   void transactionConflicts(long nowMs) {
-    int count =
-        BrokerAdmin.of(broker).conflicts().countSince(nowMs - Duration.ofDays(1).toMillis());
+    TransactionConflicts conflicts = BrokerAdmin.of(broker).conflicts();
+    long count = conflicts.countSince(nowMs - Duration.ofDays(1).toMillis());
     if (count > 0) {
-      inspection.addCounted(
-          Code.TRANSACTION_CONFLICTS,
-          count,
-          null,
-          null,
-          new DetailsLink("transactions?state=CONFLICT", "tx conflicts --from 1d"));
+      inspection.add(
+          FindingDraft.of(
+                  Code.TRANSACTION_CONFLICTS,
+                  new DetailsLink("transactions?state=CONFLICT", "tx conflicts --from 1d"))
+              .count(count)
+              .past(new Occurrence("", timeMs -> conflicts.countSince(timeMs + 1) > 0)));
     }
   }
 
   void possibleDrops(List<String> groups, GroupLags lags) {
-    worst(groups.stream().filter(it -> lags.status(it).mayHaveDropped()), _ -> 1)
+    groups.stream()
+        .map(lags::status)
+        .filter(GroupStatus::mayHaveDropped)
         .forEach(this::possibleDrop);
   }
 
-  private void possibleDrop(String group) {
+  private void possibleDrop(GroupStatus status) {
+    String group = status.group();
     inspection.add(
-        Code.GROUP_POSSIBLE_DROPS,
-        null,
-        group,
-        null,
-        "POP consumers of "
-            + group
-            + " may have dropped failed messages without a dead letter in the last 24 hours. The"
-            + " audit log and the server's log have the message ids. Lower the group's retries with"
-            + " --max-retries 15 (mqadmin: -r 15)",
-        DetailsLink.audit(PopDropTracker.ACTION, group));
+        FindingDraft.of(Code.GROUP_POSSIBLE_DROPS, DetailsLink.audit(PopDropTracker.ACTION, group))
+            .subject(group)
+            .past(Occurrence.lastAt(status.lastLosses().possibleDropMs()))
+            .text(
+                "POP consumers of "
+                    + group
+                    + " may have dropped failed messages without a dead letter in the last 24 hours. The"
+                    + " audit log and the server's log have the message ids. Lower the group's retries with"
+                    + " --max-retries 15 (mqadmin: -r 15)"));
   }
 
   /** Reports a forward jump of the clock for as long as the jump extends the retention. */
   void clockJump(Map<String, Long> statistics) {
+    long jumpedMs = statistics.getOrDefault(BrokerStatistics.CLOCK_JUMPED_AHEAD_MS, 0L);
+    if (jumpedMs == 0) {
+      return;
+    }
     Duration unseen =
-        Duration.ofMillis(
-            Math.min(
-                statistics.getOrDefault(BrokerStatistics.CLOCK_JUMPED_AHEAD_MS, 0L),
-                broker.operations().retention().unseen().toMillis()));
+        Duration.ofMillis(Math.min(jumpedMs, broker.operations().retention().unseen().toMillis()));
     if (unseen.compareTo(MIN_REPORTED_CLOCK_JUMP) > 0) {
       inspection.add(
-          Code.TIME_UNSEEN,
-          "The clock jumped ahead by "
-              + formatDuration(unseen)
-              + " while the server was running. Correct the clock if it is"
-              + " wrong; otherwise no action is needed: old messages are deleted that much"
-              + " later",
-          DetailsLink.CLUSTER);
+          FindingDraft.of(Code.TIME_UNSEEN, DetailsLink.CLUSTER)
+              .past(Occurrence.marked(Long.toString(jumpedMs)))
+              .text(
+                  "The clock jumped ahead by "
+                      + formatDuration(unseen)
+                      + " while the server was running. Correct the clock if it is"
+                      + " wrong; otherwise no action is needed: old messages are deleted that much"
+                      + " later"));
     }
   }
 
@@ -107,7 +116,12 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
             : FindingDraft.of(Code.UNREAD_DELETED, DetailsLink.group(group))
                 .subject(group)
                 .topic(it.topic());
-    inspection.add(finding.count(it.messages()).since(it.sinceMs()).urgentOnlyIf(!group.isEmpty()));
+    inspection.add(
+        finding
+            .count(it.messages())
+            .since(it.sinceMs())
+            .urgentOnlyIf(!group.isEmpty())
+            .past(Occurrence.marked(it.messages() + "@" + it.sinceMs())));
   }
 
   private void expiring(RetentionReport.Unread it) {

@@ -5,6 +5,7 @@ import static io.escrowmq.server.overview.BrokerInspection.countOf;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
+import java.util.Comparator;
 import java.util.List;
 
 /** The part of a {@link BrokerInspection} that reports the problems of MQTT and CoAP devices. */
@@ -13,8 +14,11 @@ record DeviceInspection(BrokerServices broker, BrokerInspection inspection) {
   void run() {
     List<DeviceTrouble> problems = broker.operations().deviceAdmin().troubles();
     for (DeviceTrouble.Kind kind : DeviceTrouble.Kind.values()) {
-      BrokerInspection.worst(
-              problems.stream().filter(it -> it.kind() == kind), DeviceTrouble::count)
+      boolean isLoss = kind == DeviceTrouble.Kind.MESSAGES_MISSED;
+      problems.stream()
+          .filter(it -> it.kind() == kind)
+          .sorted(Comparator.comparingLong(DeviceTrouble::count).reversed())
+          .limit(isLoss ? problems.size() : BrokerInspection.MAX_FINDINGS_PER_CODE)
           .forEach(this::report);
     }
   }
@@ -33,13 +37,13 @@ record DeviceInspection(BrokerServices broker, BrokerInspection inspection) {
               DetailsLink.device(it));
       case MESSAGES_MISSED ->
           inspection.add(
-              Code.DEVICE_MISSED_MESSAGES,
-              it.count(),
-              subject,
-              null,
-              "Device %s missed up to %s, deleted before its session had read them"
-                  .formatted(subject, countOf(it.count(), "message")),
-              DetailsLink.device(it));
+              FindingDraft.of(Code.DEVICE_MISSED_MESSAGES, DetailsLink.device(it))
+                  .subject(subject)
+                  .count(it.count())
+                  .past(Occurrence.marked(it.count() + "@" + it.atMs()))
+                  .text(
+                      "Device %s missed up to %s, deleted before its session had read them"
+                          .formatted(subject, countOf(it.count(), "message"))));
       case TOPIC_ELSEWHERE ->
           inspection.add(
               Code.DEVICE_TOPIC_ELSEWHERE,

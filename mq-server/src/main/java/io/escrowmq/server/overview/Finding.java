@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param text a one-sentence description
  * @param page the console page with the details
  * @param command the command that shows the details
+ * @param state only for a finding about the past, which an operator can acknowledge
+ * @param acknowledged only in the state {@code ACKNOWLEDGED}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Finding(
@@ -30,7 +32,9 @@ public record Finding(
     @Nullable Instant since,
     String text,
     String page,
-    String command) {
+    String command,
+    @Nullable State state,
+    @Nullable Acknowledged acknowledged) {
 
   public Finding {
     text = OwnCommand.in(text);
@@ -44,6 +48,21 @@ public record Finding(
     /** The condition can wait for working hours, or may resolve by itself. */
     LOOK
   }
+
+  /** The state of a finding about the past. */
+  public enum State {
+    /** No operator has acknowledged the latest occurrence. */
+    OPEN,
+    /** An operator has dealt with the finding, which has the severity {@code LOOK}. */
+    ACKNOWLEDGED
+  }
+
+  /**
+   * An operator's acknowledgement.
+   *
+   * @param user empty if the server does not authenticate users
+   */
+  public record Acknowledged(Instant at, String user, String note) {}
 
   /** How the findings of several brokers combine. */
   enum Scope {

@@ -1,10 +1,13 @@
 package io.escrowmq.server.overview;
 
+import io.escrowmq.broker.history.FindingAcknowledgements.Acknowledgement;
+import io.escrowmq.broker.history.FindingAcknowledgements.SeenFinding;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.server.overview.Finding.Severity;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,7 @@ final class FindingDraft {
   private @Nullable Long count;
   private @Nullable Long sinceMs;
   private @Nullable String text;
+  private @Nullable Occurrence occurrence;
   private boolean urgent = true;
 
   private FindingDraft(Code code, DetailsLink link) {
@@ -70,22 +74,56 @@ final class FindingDraft {
     return this;
   }
 
+  /** Makes this a finding about the past. {@link PastInspection} must list its code. */
+  FindingDraft past(Occurrence occurrence) {
+    this.occurrence = occurrence;
+    return this;
+  }
+
+  String idOn(String broker) {
+    return FindingIds.of(
+        code,
+        broker,
+        Objects.requireNonNullElse(subject, ""),
+        Objects.requireNonNullElse(topic, qualifier),
+        link.page());
+  }
+
+  /** Describes a finding about the past for its acknowledgement. */
+  SeenFinding seenOn(String broker, long atMs) {
+    return new SeenFinding(
+        idOn(broker),
+        code.name(),
+        Objects.requireNonNullElse(subject, ""),
+        Objects.requireNonNullElse(topic, ""),
+        Objects.requireNonNullElse(count, 0L),
+        Objects.requireNonNull(occurrence).mark(),
+        atMs);
+  }
+
   /**
    * Returns the finding of a broker.
    *
    * @param nameInCommand the value of {@code --broker} in the command; empty to omit the option
+   * @param acknowledgements finds the latest acknowledgement by a finding's id
    */
-  Finding build(String broker, Optional<String> nameInCommand) {
+  Finding build(
+      String broker,
+      Optional<String> nameInCommand,
+      Function<String, Optional<Acknowledgement>> acknowledgements) {
+    String id = idOn(broker);
+    Optional<Finding.Acknowledged> acknowledged =
+        Optional.ofNullable(occurrence)
+            .flatMap(it -> acknowledgements.apply(id).filter(it::isCoveredBy))
+            .map(it ->
+                new Finding.Acknowledged(Instant.ofEpochMilli(it.atMs()), it.user(), it.note()));
+    Finding.State state =
+        acknowledged.isPresent() ? Finding.State.ACKNOWLEDGED : Finding.State.OPEN;
     return new Finding(
-        FindingIds.of(
-            code,
-            broker,
-            Objects.requireNonNullElse(subject, ""),
-            Objects.requireNonNullElse(topic, qualifier),
-            link.page()),
+        id,
         code,
         code.kind(),
-        urgent ? code.severity() : Severity.LOOK,
+        urgent && acknowledged.isEmpty() ? code.severity() : Severity.LOOK,
         count,
         subject,
         topic,
@@ -95,6 +133,8 @@ final class FindingDraft {
             : CountedFindingTexts.of(code, subject, topic, Objects.requireNonNull(count))
                 .orElseThrow(),
         link.page(),
-        "./mq " + nameInCommand.map(link::commandFor).orElse(link.command()));
+        "./mq " + nameInCommand.map(link::commandFor).orElse(link.command()),
+        occurrence == null ? null : state,
+        acknowledged.orElse(null));
   }
 }

@@ -71,7 +71,8 @@ public final class GroupLags {
                 List.of(),
                 Map.of(),
                 Map.of(),
-                false));
+                false,
+                GroupStatus.LastLosses.NONE));
     all.forEach(status -> statuses.put(status.group(), status));
   }
 

@@ -1,9 +1,12 @@
 package io.escrowmq.server.overview;
 
+import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.links.LinkStatus;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Reports the problems of links, which replicate topics between sites. Adds at most one finding for
@@ -20,7 +23,7 @@ record LinkInspection(BrokerServices broker, BrokerInspection inspection) {
                   .filter(it -> it.kind() == kind)
                   .limit(1)
                   .map(it -> Map.entry(site, it)))
-          .limit(BrokerInspection.MAX_FINDINGS_PER_CODE)
+          .limit(isPast(kind) ? sites.size() : BrokerInspection.MAX_FINDINGS_PER_CODE)
           .forEach(it -> report(it.getKey(), it.getValue()));
     }
   }
@@ -39,12 +42,29 @@ record LinkInspection(BrokerServices broker, BrokerInspection inspection) {
             ? (Long) site.lastContactMs()
             : null;
     long missed = site.queues().stream().mapToLong(LinkStatus.QueueStatus::missed).sum();
-    inspection.add(
+    FindingDraft finding =
         FindingDraft.of(
                 code, new DetailsLink("links?open=" + site.site(), "link show " + site.site()))
             .subject(site.site())
             .count(code == Finding.Code.LINK_GAP && missed > 0 ? (Long) missed : null)
             .since(sinceMs)
-            .text(problem.text()));
+            .text(problem.text());
+    inspection.add(
+        isPast(problem.kind()) ? finding.past(occurrence(site, problem.kind())) : finding);
+  }
+
+  private static boolean isPast(LinkStatus.ProblemKind kind) {
+    return kind == LinkStatus.ProblemKind.GAP || kind == LinkStatus.ProblemKind.SITE_RESET;
+  }
+
+  /** Sites report their problems to each other as texts, which have the counts and the times. */
+  private static Occurrence occurrence(LinkStatus site, LinkStatus.ProblemKind kind) {
+    String texts =
+        site.problems().stream()
+            .filter(it -> it.kind() == kind)
+            .map(LinkStatus.Problem::text)
+            .sorted()
+            .collect(Collectors.joining("\n"));
+    return Occurrence.marked(HexFormat.of().formatHex(HashFunctions.sha256(texts)));
   }
 }

@@ -45,6 +45,15 @@ public final class OverviewService {
    *     option
    */
   public Overview inspect(BrokerServices broker, Optional<String> nameInCommands) {
+    return run(broker, nameInCommands).overview();
+  }
+
+  /** Like {@link #inspect}, for the acknowledgement of a finding. */
+  public BrokerFindings findings(BrokerServices broker, Optional<String> nameInCommands) {
+    return run(broker, nameInCommands).findings();
+  }
+
+  private BrokerInspection run(BrokerServices broker, Optional<String> nameInCommands) {
     RunningServer server = lifecycle.require();
     ArchiveAdmin archive = server.archives().get(broker.identity().name());
     BrokerInspection inspection =
@@ -56,7 +65,7 @@ public final class OverviewService {
             nameInCommands,
             archive == null ? List.of() : archive.problems());
     inspectServer(server, broker, inspection);
-    return inspection.overview();
+    return inspection;
   }
 
   private void inspectServer(

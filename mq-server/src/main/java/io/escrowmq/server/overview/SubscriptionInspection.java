@@ -14,13 +14,16 @@ import java.util.stream.Stream;
  */
 record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection, GroupLags lags) {
 
-  void inspect(List<String> groups, long nowMs) {
+  void filters(List<String> groups) {
     groups.stream()
         .flatMap(group ->
             lags.status(group).filterConflicts().keySet().stream()
                 .map(topic -> new GroupTopic(group, topic)))
-        .limit(BrokerInspection.MAX_FINDINGS_PER_CODE)
         .forEach(this::reportFilters);
+  }
+
+  void inspect(List<String> groups, long nowMs) {
+    filters(groups);
     groups.stream()
         .filter(group -> lags.lag(group) > 0)
         .flatMap(group -> partlyReadTopics(group, nowMs).map(topic -> new GroupTopic(group, topic)))
@@ -53,6 +56,7 @@ record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection
             .subject(it.group())
             .topic(it.topic())
             .since(lags.status(it.group()).filterConflicts().get(it.topic()))
+            .past(Occurrence.lastAt(lags.status(it.group()).lastLosses().filterConflictMs()))
             .text(
                 "Consumers of %s with different filters skipped each other's messages of %s in the last 24 hours: give them the same filter, then reset the group to receive the messages"
                     .formatted(it.group(), it.topic())));

@@ -41,7 +41,9 @@ final class FindingSamplerTest {
             null,
             "failed at IBAN DE89",
             "streams",
-            "");
+            "",
+            null,
+            null);
     try (InMemoryStorage storage =
         InMemoryStorage.openInline(
             StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()))) {

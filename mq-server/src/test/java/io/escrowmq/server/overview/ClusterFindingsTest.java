@@ -15,7 +15,9 @@ final class ClusterFindingsTest {
 
   private void add(String broker, FindingDraft finding) {
     cluster.add(
-        broker, JsonRequests.MAPPER.valueToTree(finding.build(broker, Optional.of(broker))));
+        broker,
+        JsonRequests.MAPPER.valueToTree(
+            finding.build(broker, Optional.of(broker), _ -> Optional.empty())));
   }
 
   /** Adds a finding as release 1.1.0 reports it. */

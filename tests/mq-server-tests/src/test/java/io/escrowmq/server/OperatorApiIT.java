@@ -13,7 +13,9 @@ import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.QueueReaders;
 import java.io.BufferedReader;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -29,6 +31,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
@@ -213,6 +216,68 @@ final class OperatorApiIT {
   }
 
   @Test
+  void anAcknowledgedLossIsQuietUntilMoreIsLost() throws Exception {
+    send("expired", 1);
+    group("latecomers", "expired", 0);
+    expire("expired", 3);
+    String id = lossOf("latecomers").path("id").asString();
+    assertThat(urgentLosses()).isEqualTo(1);
+
+    CliRun run = CliRun.of("finding", "acknowledge", id, "--note=resent", "--data=" + directory);
+    assertThat(run.out()).contains("acknowledged: latecomers lost 3 messages");
+    assertThat(urgentLosses()).isZero();
+    assertThat(CliRun.of("finding", "list", "--data=" + directory).out())
+        .containsPattern(id + " +LOOK +acknowledged +UNREAD_DELETED +3 +latecomers +expired");
+    assertThat(server.get("/api/v1/audit?action=finding.acknowledge").body())
+        .contains("latecomers", "resent");
+
+    expire("expired", 1);
+    assertThat(lossOf("latecomers").toString()).contains("\"ACT\"", "\"OPEN\"", "lost 4 messages");
+    assertThat(urgentLosses()).isEqualTo(1);
+
+    JsonNode present =
+        finding(server.json("/api/v1/overview"), "GROUP_WITHOUT_MEMBER", "latecomers");
+    String path = "/api/v1/findings/" + present.path("id").asString() + "/acknowledge";
+    assertThat(server.request("POST", path, "{\"note\":\"later\"}").body())
+        .contains("FINDING_NOT_ACKNOWLEDGEABLE");
+    server.request("DELETE", "/api/v1/groups/latecomers", "");
+  }
+
+  @Test
+  void theBacklogOfADeletedGroupExpiresWithoutAnAlarm() throws Exception {
+    send("clicks", 2);
+    group("old-report", "clicks", 0);
+    server.request("DELETE", "/api/v1/groups/old-report", "");
+    expire("clicks", 2);
+
+    assertThat(lossOf("clicks").path("severity").asString()).isEqualTo("LOOK");
+    assertThat(urgentLosses()).isZero();
+  }
+
+  /** Reports a deletion as retention does. */
+  private static void expire(String topic, int messages) {
+    ((QueueReaders) broker.operations().retention())
+        .forgotten(Map.of(new QueueId(topic, 0), new QueueBounds(0, messages)));
+  }
+
+  private static JsonNode lossOf(String subject) throws Exception {
+    return finding(server.json("/api/v1/overview"), "UNREAD_DELETED", subject);
+  }
+
+  private static double urgentLosses() throws Exception {
+    String series =
+        "escrowmq_findings_open{code=\"UNREAD_DELETED\",kind=\"MESSAGES_LOST\",urgent=\"true\"} ";
+    return server
+        .get("/actuator/prometheus")
+        .body()
+        .lines()
+        .filter(it -> it.startsWith(series))
+        .mapToDouble(it -> Double.parseDouble(it.substring(series.length())))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
   void aCommitAfterARollbackIsReportedForADay() throws Exception {
     String handle = SampleSend.half(broker, "contradicted", "c");
     SampleSend.end(broker, handle, TransactionServices.Decision.ROLLBACK);
@@ -227,6 +292,15 @@ final class OperatorApiIT {
                 .contains("At least 1 request ", "./mq tx conflicts --from 1d"));
     assertThat(CliRun.of("tx", "conflicts", "--from", "1d", "--data=" + directory).out())
         .contains(handle);
+    String id = conflicts().path("id").asString();
+    server.request("POST", "/api/v1/findings/" + id + "/acknowledge", "{\"note\":\"compared\"}");
+    assertThat(conflicts().path("state").asString()).isEqualTo("ACKNOWLEDGED");
+    String next = SampleSend.half(broker, "contradicted", "d");
+    SampleSend.end(broker, next, TransactionServices.Decision.ROLLBACK);
+    SampleSend.end(broker, next, TransactionServices.Decision.COMMIT);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> conflicts().path("state").asString().equals("OPEN"));
     assertThat(inDays(2).findings()).noneMatch(it -> it.code() == Code.TRANSACTION_CONFLICTS);
   }
 
@@ -246,6 +320,10 @@ final class OperatorApiIT {
       assertThat(inDays(1).findings()).noneMatch(it -> it.code() == Code.GROUP_TOPICS_DIFFER);
     }
     server.request("DELETE", "/api/v1/groups/halves", "");
+  }
+
+  private static JsonNode conflicts() throws Exception {
+    return finding(server.json("/api/v1/overview"), "TRANSACTION_CONFLICTS", "");
   }
 
   private static Overview inDays(int days) {

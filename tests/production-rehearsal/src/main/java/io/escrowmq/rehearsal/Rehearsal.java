@@ -63,6 +63,7 @@ final class Rehearsal {
     load.awaitProgress();
     load.recount();
     new RecoveryEvents(site).requireNone();
+    site.servers().requireNoUrgentFinding();
     site.servers().first().follow("check-cluster");
   }
 

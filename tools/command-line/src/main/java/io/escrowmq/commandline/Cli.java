@@ -35,6 +35,7 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
   private static final List<Class<?>> SUBCOMMANDS =
       List.of(
           StatusCommand.class,
+          FindingCommand.class,
           TopicCommand.class,
           MessageCommand.class,
           DeadLetterCommand.class,

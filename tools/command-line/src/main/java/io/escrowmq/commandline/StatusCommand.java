@@ -4,9 +4,11 @@ import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
+import io.escrowmq.commandline.text.FindingPrinter;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +34,13 @@ final class StatusCommand implements Callable<Integer> {
     ObjectNode status = cluster.deepCopy().retain("cluster", "version", "storage");
     ArrayNode brokers = status.putArray("brokers").addAll(overviews(api, cluster));
     boolean isHealthy = brokers.valueStream().allMatch(it -> it.path("well").asBoolean());
-    int exitCode = api.print(status.put("well", isHealthy), out -> print(status, out));
+    int exitCode =
+        api.print(
+            status.put("well", isHealthy),
+            out -> {
+              print(status, out);
+              printFindings(brokers, out);
+            });
     return isHealthy ? exitCode : ExitCode.FAILED;
   }
 
@@ -82,16 +90,29 @@ final class StatusCommand implements Callable<Integer> {
                         ? "healthy"
                         : it.path("error").asString("action needed")))
         .print(out);
-    for (JsonNode broker : status.path("brokers")) {
-      for (JsonNode finding : broker.path("findings")) {
-        out.printf(
-            "%n%s on %s%s%n  %s%n  %s%n",
-            finding.path("severity").asString().equals("ACT") ? "Urgent" : "Warning",
-            broker.path("broker").asString(),
-            finding.hasNonNull("since") ? ", since " + finding.path("since").asString() : "",
-            finding.path("text").asString(),
-            finding.path("command").asString());
+  }
+
+  /** Prints the cluster's sums if several brokers have the same finding, and all have responded. */
+  private void printFindings(JsonNode brokers, PrintWriter out) {
+    List<JsonNode> codes =
+        brokers
+            .valueStream()
+            .flatMap(it -> it.path("findings").valueStream())
+            .map(it -> it.path("code"))
+            .toList();
+    if (brokers.size() > 1
+        && Set.copyOf(codes).size() < codes.size()
+        && brokers.valueStream().noneMatch(it -> it.has("error"))) {
+      for (JsonNode finding : api.get("/api/v1/overview").path("findings")) {
+        List<String> names = finding.path("brokers").valueStream().map(JsonNode::asString).toList();
+        FindingPrinter.print(finding, String.join(", ", names), out);
       }
+      return;
+    }
+    for (JsonNode broker : brokers) {
+      broker
+          .path("findings")
+          .forEach(it -> FindingPrinter.print(it, broker.path("broker").asString(), out));
     }
   }
 }

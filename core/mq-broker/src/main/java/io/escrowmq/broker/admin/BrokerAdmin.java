@@ -1,5 +1,6 @@
 package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.lookup.MessageLookup;
@@ -35,6 +36,9 @@ public interface BrokerAdmin {
 
   /** The stored metrics and findings of the last seven days. */
   MetricHistory history();
+
+  /** The acknowledgements of findings about the past. */
+  FindingAcknowledgements acknowledgements();
 
   /** The search for a message by key or id. */
   MessageLookup lookup();

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.lookup.MessageLookup;
@@ -37,6 +38,11 @@ final class CheckedBrokerAdmin implements BrokerAdmin {
   @Override
   public MetricHistory history() {
     return new CheckedMetricHistory(admin.history(), permissionChecker);
+  }
+
+  @Override
+  public FindingAcknowledgements acknowledgements() {
+    return new CheckedAcknowledgements(admin.acknowledgements(), permissionChecker);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.admin;
 
+import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.broker.history.MetricHistory;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.lookup.MessageLookup;
@@ -11,6 +12,7 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
 
   private final GroupAdmin groups;
   private final MetricHistory history;
+  private final FindingAcknowledgements acknowledgements;
   private final MessageLookup lookup;
   private final DeadLetterChanges deadLetters;
   private final RecoveryEvents recovery;
@@ -20,6 +22,7 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   public UncheckedBrokerAdmin(
       GroupAdmin groups,
       MetricHistory history,
+      FindingAcknowledgements acknowledgements,
       MessageLookup lookup,
       DeadLetterChanges deadLetters,
       RecoveryEvents recovery,
@@ -27,6 +30,7 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
       CatalogAdmin catalog) {
     this.groups = groups;
     this.history = history;
+    this.acknowledgements = acknowledgements;
     this.lookup = lookup;
     this.deadLetters = deadLetters;
     this.recovery = recovery;
@@ -37,6 +41,11 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   @Override
   public GroupAdmin groups() {
     return groups;
+  }
+
+  @Override
+  public FindingAcknowledgements acknowledgements() {
+    return acknowledgements;
   }
 
   @Override

@@ -46,10 +46,13 @@ public final class FilterConflictTracker {
    */
   private record FilterUse(MessageFilter filter, AtomicLong usedMs, AtomicLong missedMs) {}
 
-  private record Conflict(long oldestStoreMs, long detectedMs) {
+  /** {@code detectedMs} is steady, and {@code detectedAtMs} is the same moment since the epoch. */
+  private record Conflict(long oldestStoreMs, long detectedMs, long detectedAtMs) {
     Conflict merge(Conflict other) {
       return new Conflict(
-          Math.min(oldestStoreMs, other.oldestStoreMs), Math.max(detectedMs, other.detectedMs));
+          Math.min(oldestStoreMs, other.oldestStoreMs),
+          Math.max(detectedMs, other.detectedMs),
+          Math.max(detectedAtMs, other.detectedAtMs));
     }
   }
 
@@ -99,7 +102,7 @@ public final class FilterConflictTracker {
           key.topic(),
           Instant.ofEpochMilli(missedMs));
     }
-    conflicts.merge(key, new Conflict(missedMs, nowMs), Conflict::merge);
+    conflicts.merge(key, new Conflict(missedMs, nowMs, time.nowMs()), Conflict::merge);
   }
 
   /** Loads the conflicts from before the broker's start once, and writes the new ones. */
@@ -108,7 +111,9 @@ public final class FilterConflictTracker {
       for (var it : store.readSince(time.nowMs() - CONFLICT_TIMEOUT_MS)) {
         long ageMs = Math.max(0, time.nowMs() - it.writtenMs());
         stored.merge(
-            it.key(), new Conflict(it.oldestStoreMs(), time.steadyMs() - ageMs), Conflict::merge);
+            it.key(),
+            new Conflict(it.oldestStoreMs(), time.steadyMs() - ageMs, it.writtenMs()),
+            Conflict::merge);
       }
       stored.forEach((key, conflict) -> conflicts.merge(key, conflict, Conflict::merge));
       loaded = true;
@@ -147,6 +152,15 @@ public final class FilterConflictTracker {
       }
     });
     return topics;
+  }
+
+  /** Returns the time of the group's last conflict since the epoch; 0 if none is reported. */
+  public long lastAtMs(String group) {
+    return conflicts.entrySet().stream()
+        .filter(it -> it.getKey().group().equals(group))
+        .mapToLong(it -> it.getValue().detectedAtMs())
+        .max()
+        .orElse(0);
   }
 
   /** Forgets a deleted group. */

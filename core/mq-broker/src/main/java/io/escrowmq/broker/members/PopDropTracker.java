@@ -40,12 +40,12 @@ public final class PopDropTracker {
   private static final int MAX_AUDIT_RECORDS_PER_WINDOW = 100;
   private static final int MAX_LOG_LINES_PER_WINDOW = 10_000;
 
-  /** A group's affected responses in one hour. The times are steady. */
-  private record Window(long firstMs, long lastMs, long responses) {
+  /** A group's affected responses in one hour. The times are steady, except {@code lastAtMs}. */
+  private record Window(long firstMs, long lastMs, long lastAtMs, long responses) {
     Window plus(Window next) {
       return next.lastMs - firstMs >= WINDOW_MS
           ? next
-          : new Window(firstMs, next.lastMs, responses + next.responses);
+          : new Window(firstMs, next.lastMs, next.lastAtMs, responses + next.responses);
     }
   }
 
@@ -83,7 +83,8 @@ public final class PopDropTracker {
     deliveries.add(ids.size());
     String group = pop.consumerGroup();
     long nowMs = runtime.time().steadyMs();
-    long responses = windows.merge(group, new Window(nowMs, nowMs, 1), Window::plus).responses();
+    Window current = new Window(nowMs, nowMs, runtime.time().nowMs(), 1);
+    long responses = windows.merge(group, current, Window::plus).responses();
     if (responses <= MAX_LOG_LINES_PER_WINDOW) {
       LOG.warn(
           "a POP consumer of group {} may drop the messages {} of topic {} without a dead letter if"
@@ -119,6 +120,12 @@ public final class PopDropTracker {
     return windows.containsKey(group);
   }
 
+  /** Returns the time of the group's last such delivery since the epoch; 0 if none is reported. */
+  public long lastAtMs(String group) {
+    Window window = windows.get(group);
+    return window == null ? 0 : window.lastAtMs();
+  }
+
   /** Returns the number of such deliveries since the broker's start. */
   public long deliveries() {
     return deliveries.sum();
@@ -138,7 +145,7 @@ public final class PopDropTracker {
     long nowMs = runtime.time().nowMs();
     for (var entry : audit.entriesSince(nowMs - REPORT_TIMEOUT_MS, ACTION)) {
       long atMs = runtime.time().steadyMs() - Math.max(0, nowMs - entry.atMs());
-      windows.putIfAbsent(entry.subject(), new Window(atMs, atMs, 1));
+      windows.putIfAbsent(entry.subject(), new Window(atMs, atMs, entry.atMs(), 1));
     }
   }
 }

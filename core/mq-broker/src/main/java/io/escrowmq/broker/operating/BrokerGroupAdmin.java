@@ -228,7 +228,10 @@ final class BrokerGroupAdmin implements GroupAdmin {
               pulls.resizeGate().waitsOf(group),
               skippedAtStart(group, queues),
               registry.consumers().filterConflicts().of(group),
-              registry.consumers().popDrops().isReported(group)));
+              registry.consumers().popDrops().isReported(group),
+              new GroupStatus.LastLosses(
+                  registry.consumers().filterConflicts().lastAtMs(group),
+                  registry.consumers().popDrops().lastAtMs(group))));
     });
     return statuses;
   }

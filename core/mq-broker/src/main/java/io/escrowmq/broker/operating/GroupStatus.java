@@ -34,7 +34,13 @@ public record GroupStatus(
     List<ResizeWait> resizeWaits,
     Map<String, Long> skippedAtStart,
     Map<String, Long> filterConflicts,
-    boolean mayHaveDropped) {
+    boolean mayHaveDropped,
+    LastLosses lastLosses) {
+
+  /** The times of the last reported losses, in milliseconds since the epoch; 0 for none. */
+  public record LastLosses(long filterConflictMs, long possibleDropMs) {
+    public static final LastLosses NONE = new LastLosses(0, 0);
+  }
 
   public GroupStatus {
     queues = List.copyOf(queues);
@@ -65,7 +71,8 @@ public record GroupStatus(
         waits,
         inTopicsOf(others, skippedAtStart),
         inTopicsOf(others, filterConflicts),
-        mayHaveDropped);
+        mayHaveDropped,
+        lastLosses);
   }
 
   private static Map<String, Long> inTopicsOf(List<QueueStatus> queues, Map<String, Long> byTopic) {

@@ -59,6 +59,7 @@ final class DeniedTopicTest {
           "DeviceDesk.list",
           "DeviceDesk.listRetained",
           "DeviceDesk.troubles",
+          "FindingAcknowledgements.find",
           "LinkAdmin.find",
           "LinkAdmin.list",
           "Flow.counts",

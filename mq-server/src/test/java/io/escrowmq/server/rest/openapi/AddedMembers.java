@@ -40,6 +40,9 @@ final class AddedMembers {
               .forEach(finding ->
                   finding.putIfAbsent("brokers", names("the brokers that report the finding")));
         }
+        if (members.containsKey("acknowledged")) {
+          members.putIfAbsent("brokers", names("the brokers that report the finding"));
+        }
         members.putIfAbsent("broker", BROKER);
         members.putIfAbsent("missingBrokers", names("the brokers that did not respond"));
       }

@@ -129,6 +129,7 @@ final class ClusterComparisonIT {
     all.put(
         "linksAndOutboxes",
         it -> new IntegrationScenarios(it, new Random(seed), size).linksAndOutboxes());
+    all.put("losses", it -> new FindingScenarios(it).losses());
     all.put("reconciliation", it -> new RecoveryScenarios(it, size).reconciliation());
     all.put(
         "absentJobsAndArchives",

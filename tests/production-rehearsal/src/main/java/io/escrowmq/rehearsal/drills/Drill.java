@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * A runbook of the manual, performed under load. The rehearsal checks health and progress after
- * each drill, and recounts.
+ * each drill, recounts, and requires that no finding is urgent.
  */
 public interface Drill {
   /** Returns the drills in the order of a whole run, for the built source tree under test. */

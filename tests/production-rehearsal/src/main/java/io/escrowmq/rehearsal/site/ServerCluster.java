@@ -119,6 +119,17 @@ public final class ServerCluster {
         });
   }
 
+  public void requireNoUrgentFinding() throws IOException, InterruptedException {
+    List<String> urgent =
+        get(first(), "overview")
+            .required("findings")
+            .valueStream()
+            .filter(finding -> finding.required("severity").asString().equals("ACT"))
+            .map(finding -> finding.required("text").asString())
+            .toList();
+    Checks.require("no finding is urgent " + urgent, urgent.isEmpty());
+  }
+
   /** Returns the host and port of each shard's broker. */
   public List<String> brokerAddresses() throws IOException, InterruptedException {
     return brokerAddresses(get(first(), "cluster/status"));

@@ -1,0 +1,83 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.broker.history.FindingAcknowledgements;
+import io.escrowmq.server.overview.Finding.Code;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The findings of one inspection of a broker, with their states. Blocks; not thread-safe. */
+public final class BrokerFindings {
+
+  /**
+   * The limit for the codes that their inspections do not limit: losses. It is high because a
+   * broker that omits a finding is missing from the cluster's sum.
+   */
+  static final int MAX_LOSSES_PER_CODE = 100;
+
+  private final String broker;
+  private final Optional<String> nameInCommands;
+  private final FindingAcknowledgements acknowledgements;
+  private final long inspectedAtMs;
+  private final List<FindingDraft> drafts = new ArrayList<>();
+
+  BrokerFindings(
+      String broker,
+      Optional<String> nameInCommands,
+      FindingAcknowledgements acknowledgements,
+      long inspectedAtMs) {
+    this.inspectedAtMs = inspectedAtMs;
+    this.broker = broker;
+    this.nameInCommands = nameInCommands;
+    this.acknowledgements = acknowledgements;
+  }
+
+  void add(FindingDraft draft) {
+    drafts.add(draft);
+  }
+
+  /** Returns urgent findings first and acknowledged ones last, so that these displace no other. */
+  List<Finding> list() {
+    Map<Code, Integer> reported = new EnumMap<>(Code.class);
+    List<Finding> listed = new ArrayList<>();
+    drafts.stream()
+        .map(this::build)
+        .sorted(
+            Comparator.comparing(Finding::severity)
+                .thenComparing(it -> it.state() == Finding.State.ACKNOWLEDGED))
+        .forEachOrdered(it -> {
+          if (reported.merge(it.code(), 1, Integer::sum) <= MAX_LOSSES_PER_CODE) {
+            listed.add(it);
+          }
+        });
+    return List.copyOf(listed);
+  }
+
+  /** Finds a finding, even one that is beyond the limit of its code. */
+  public Optional<Finding> find(String id) {
+    return draftOf(id).map(this::build);
+  }
+
+  /**
+   * Acknowledges a finding that has a state, as it was inspected, unless it is acknowledged
+   * already.
+   */
+  public Finding acknowledge(String id) {
+    FindingDraft draft = draftOf(id).orElseThrow();
+    if (build(draft).state() == Finding.State.OPEN) {
+      acknowledgements.acknowledge(draft.seenOn(broker, inspectedAtMs));
+    }
+    return build(draft);
+  }
+
+  private Optional<FindingDraft> draftOf(String id) {
+    return drafts.stream().filter(it -> it.idOn(broker).equals(id)).findFirst();
+  }
+
+  private Finding build(FindingDraft draft) {
+    return draft.build(broker, nameInCommands, acknowledgements::find);
+  }
+}

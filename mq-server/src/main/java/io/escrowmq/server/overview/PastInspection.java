@@ -1,0 +1,52 @@
+package io.escrowmq.server.overview;
+
+import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.BrokerStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Runs only the inspections that report past events, which is cheap enough for every scrape. */
+public final class PastInspection {
+
+  /** The codes that an operator ends, by an acknowledgement or by closing a recovery event. */
+  public static final Set<Code> CODES =
+      Set.of(
+          Code.UNREAD_DELETED,
+          Code.DEVICE_MISSED_MESSAGES,
+          Code.LINK_GAP,
+          Code.LINK_SITE_RESET,
+          Code.TRANSACTION_CONFLICTS,
+          Code.GROUP_POSSIBLE_DROPS,
+          Code.GROUP_FILTERS_DIFFER,
+          Code.TIME_UNSEEN,
+          Code.STORE_REWOUND,
+          Code.RECEIVER_REWOUND,
+          Code.SENDER_REWOUND,
+          Code.COPY_REFUSED);
+
+  private PastInspection() {}
+
+  /** Returns a broker's findings with one of the {@link #CODES}. Blocks. */
+  public static List<Finding> findings(BrokerServices broker, GroupLags lags, long nowMs) {
+    BrokerInspection inspection = new BrokerInspection(broker, nowMs, Optional.empty());
+    Map<String, Long> statistics = broker.operations().statistics();
+    List<String> groups = GroupLags.names(broker);
+    DataLossInspection losses = new DataLossInspection(broker, inspection);
+    losses.deletions();
+    losses.transactionConflicts(nowMs);
+    losses.possibleDrops(groups, lags);
+    losses.clockJump(statistics);
+    new SubscriptionInspection(broker, inspection, lags).filters(groups);
+    new DeviceInspection(broker, inspection).run();
+    RecoveryInspection.run(broker, statistics, nowMs, inspection);
+    // The status of a link reads messages.
+    if (statistics.getOrDefault(BrokerStatistics.LINK_SITES_WITH_GAP, 0L) > 0
+        || statistics.getOrDefault(BrokerStatistics.LINK_SITES_RESET, 0L) > 0) {
+      new LinkInspection(broker, inspection).run();
+    }
+    return inspection.findings().list().stream().filter(it -> CODES.contains(it.code())).toList();
+  }
+}

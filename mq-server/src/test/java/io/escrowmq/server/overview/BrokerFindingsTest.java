@@ -1,0 +1,96 @@
+package io.escrowmq.server.overview;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.history.FindingAcknowledgements;
+import io.escrowmq.server.overview.Finding.Code;
+import io.escrowmq.server.overview.Finding.Severity;
+import io.escrowmq.server.overview.Finding.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class BrokerFindingsTest {
+
+  private static final long INSPECTED_AT_MS = 1_000;
+
+  private final List<FindingAcknowledgements.SeenFinding> recorded = new ArrayList<>();
+
+  private final FindingAcknowledgements acknowledgements =
+      new FindingAcknowledgements() {
+        @Override
+        public Optional<Acknowledgement> find(String id) {
+          return recorded.reversed().stream()
+              .filter(it -> it.id().equals(id))
+              .findFirst()
+              .map(it -> new Acknowledgement(it.mark(), it.seenAtMs(), 5_000, "ann", "resent"));
+        }
+
+        @Override
+        public void acknowledge(SeenFinding finding) {
+          recorded.add(finding);
+        }
+      };
+
+  private BrokerFindings inspect(Occurrence occurrence, int groups) {
+    BrokerFindings findings =
+        new BrokerFindings("a", Optional.empty(), acknowledgements, INSPECTED_AT_MS);
+    for (int i = 0; i < groups; i++) {
+      findings.add(
+          FindingDraft.of(Code.UNREAD_DELETED, DetailsLink.CLUSTER)
+              .subject("group-" + i)
+              .topic("payments")
+              .count(3L)
+              .past(occurrence));
+    }
+    return findings;
+  }
+
+  private static void acknowledgeAll(BrokerFindings findings) {
+    for (Finding finding : findings.list()) {
+      assertThat(findings.acknowledge(finding.id()).state()).isEqualTo(State.ACKNOWLEDGED);
+    }
+  }
+
+  private Finding only(Occurrence occurrence) {
+    return inspect(occurrence, 1).list().getFirst();
+  }
+
+  @Test
+  void aChangedMarkOpensTheFindingAgain() {
+    acknowledgeAll(inspect(Occurrence.marked("3"), 1));
+
+    assertThat(only(Occurrence.marked("3")).severity()).isEqualTo(Severity.LOOK);
+    assertThat(only(Occurrence.marked("4")))
+        .extracting(Finding::severity, Finding::state, Finding::acknowledged)
+        .containsExactly(Severity.ACT, State.OPEN, null);
+  }
+
+  @Test
+  void anOccurrenceBetweenTheInspectionAndTheAcknowledgementIsOpen() {
+    acknowledgeAll(inspect(Occurrence.lastAt(900), 1));
+
+    assertThat(only(Occurrence.lastAt(900)).state()).isEqualTo(State.ACKNOWLEDGED);
+    assertThat(only(Occurrence.lastAt(INSPECTED_AT_MS + 1)).state()).isEqualTo(State.OPEN);
+  }
+
+  @Test
+  void aRepeatedAcknowledgementIsNotRecorded() {
+    acknowledgeAll(inspect(Occurrence.marked("3"), 1));
+    acknowledgeAll(inspect(Occurrence.marked("3"), 1));
+
+    assertThat(recorded).hasSize(1);
+  }
+
+  @Test
+  void acknowledgedFindingsDisplaceNoOpenOne() {
+    int limit = BrokerFindings.MAX_LOSSES_PER_CODE;
+    acknowledgeAll(inspect(Occurrence.marked("3"), limit));
+
+    List<Finding> listed = inspect(Occurrence.marked("3"), limit + 1).list();
+
+    assertThat(listed).hasSize(limit);
+    assertThat(listed.getFirst().subject()).isEqualTo("group-" + limit);
+  }
+}
