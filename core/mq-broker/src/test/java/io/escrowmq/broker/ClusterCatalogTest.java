@@ -12,16 +12,19 @@ import static io.escrowmq.broker.catalog.CatalogKind.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.catalog.CatalogDraft;
 import io.escrowmq.broker.catalog.CatalogResult;
 import io.escrowmq.broker.catalog.ClusterCatalog;
 import io.escrowmq.broker.encryption.KeyRing;
 import io.escrowmq.broker.encryption.KeyRingSource;
+import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.retention.UnreadMessageTracker;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.SecuritySettings;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
@@ -539,6 +542,60 @@ final class ClusterCatalogTest {
     assertThat(retention.readUntil(Set.of(QUEUE))).containsEntry(QUEUE, 0L);
     retention.forgotten(Map.of(QUEUE, new QueueBounds(0, 1)));
     assertThat(retention.deleted()).extracting("consumerGroup").containsExactly("stopped");
+  }
+
+  @Test
+  void aGroupWhoseOffsetsWereJustDeletedLosesNothing() {
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    change(it -> it.put(GROUP, "retired", GroupConfig.of("retired", 3)));
+    send(1, "payments");
+    cluster.broker(0).offsets().commit("retired", QUEUE, 0);
+    var retention = (UnreadMessageTracker) cluster.broker(1).operations().retention();
+    assertThat(retention.readUntil(Set.of(QUEUE))).containsEntry(QUEUE, 0L);
+
+    BrokerAdmin.of(cluster.broker(0)).groups().deleteOffsets("retired", "payments", false);
+    cluster.pass(Duration.ofSeconds(1));
+    retention.forgotten(Map.of(QUEUE, new QueueBounds(0, 1)));
+
+    assertThat(retention.deleted()).extracting("consumerGroup").containsExactly("");
+  }
+
+  @Test
+  void aKeepingGroupDoesNotGetItsDeletedOffsetsBack() {
+    BrokerSettings base = BrokerSettings.DEFAULT;
+    cluster.close();
+    cluster =
+        new CatalogCluster(
+            2,
+            new BrokerSettings(
+                base.cluster(),
+                base.name(),
+                base.region(),
+                base.topics(),
+                base.limits(),
+                base.timings().withRetention(Duration.ofSeconds(2)),
+                base.transactions(),
+                base.security(),
+                base.retention(),
+                base.streams(),
+                base.retained(),
+                base.moreNames()),
+            true);
+    change(it -> it.put(TOPIC, "payments", PAYMENTS));
+    GroupConfig keeping =
+        GroupConfig.of("retired", 3)
+            .withAttributes(Map.of(GroupRetentionPolicy.KEEP_UNFINISHED, "true"));
+    change(it -> it.put(GROUP, "retired", keeping));
+    cluster.broker(0).offsets().commit("retired", QUEUE, 0);
+    cluster.pass(Duration.ofSeconds(70));
+    List<GroupAdmin> shards =
+        IntStream.range(0, 2).mapToObj(it -> BrokerAdmin.of(cluster.broker(it)).groups()).toList();
+    assertThat(shards).allMatch(it -> !it.statusesIn("payments").isEmpty());
+
+    shards.forEach(it -> it.deleteOffsets("retired", "payments", false));
+    cluster.pass(Duration.ofSeconds(10));
+
+    assertThat(shards).allMatch(it -> it.statusesIn("payments").isEmpty());
   }
 
   @Test

@@ -51,6 +51,16 @@ public final class ClusterReaders {
   }
 
   /**
+   * Scans again unless the last scan is very recent. Call this before a lasting step that would be
+   * wrong if an operator has just deleted a group's offsets.
+   */
+  public synchronized void refresh() {
+    if (time.nanos() - (expiryNanos - maxAge.toNanos()) >= MAX_AGE_FOR_CHANGES.toNanos()) {
+      scan();
+    }
+  }
+
+  /**
    * Returns the offsets of this shard's groups, and an empty map if further groups may have offsets
    * only on other shards.
    */

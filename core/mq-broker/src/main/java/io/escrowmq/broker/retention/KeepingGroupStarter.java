@@ -39,6 +39,9 @@ final class KeepingGroupStarter {
    * members, and a deletion of offsets, reach all shards first.
    */
   void run(Set<String> keeping) {
+    if (!missingInLastPass.isEmpty()) {
+      cluster.refresh();
+    }
     Set<GroupTopic> missing = keeping.isEmpty() ? Set.of() : findMissing(keeping);
     missing.stream().filter(missingInLastPass::contains).forEach(this::start);
     missingInLastPass = missing;

@@ -77,6 +77,11 @@ final class TopicReaders {
     return byTopic.getOrDefault(topic, Map.of());
   }
 
+  /** Whether a group counts as a topic's reader without having an offset on this shard. */
+  boolean hasReaderWithoutOffsets() {
+    return byTopic.values().stream().flatMap(it -> it.values().stream()).anyMatch(Map::isEmpty);
+  }
+
   /** Returns the topics that a group reads, except retry topics. */
   Stream<String> topicsOf(String group) {
     return byTopic.keySet().stream()

@@ -199,6 +199,9 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
 
   @Override
   public synchronized void forgotten(Map<QueueId, QueueBounds> messages) {
+    if (readersOf(messages.keySet()).hasReaderWithoutOffsets()) {
+      cluster.refresh();
+    }
     TopicReaders readers = readersOf(messages.keySet());
     // No loss is recorded here for queues that only devices read. A device session that has missed
     // messages is reported when it reconnects.
