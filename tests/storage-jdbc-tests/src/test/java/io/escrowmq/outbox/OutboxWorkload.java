@@ -61,7 +61,8 @@ public final class OutboxWorkload implements Workload {
     if (run.vendor().equals("postgresql")) {
       String reason = "passes the deleted rows that no vacuum has removed yet";
       run.allowGrowth("resend all", "select state from", reason);
-      for (String step : List.of("release a key", "resend all", "count among deleted rows")) {
+      for (String step :
+          List.of("release a key", "resend all", "count among deleted rows", "keep")) {
         run.allowGrowth(step, "first_rows", reason);
       }
       for (String step : List.of("take over", "keep", "replay")) {
