@@ -3,6 +3,7 @@ package io.escrowmq.broker;
 import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.audit.StoredAuditLog;
@@ -29,7 +30,9 @@ import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +42,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -426,6 +431,36 @@ final class HeldMessagesTest {
     pass(4);
 
     assertThat(receiver.deliveries).containsExactly("a1");
+  }
+
+  @Test
+  void aReturnAndAConcurrentPopDoNotWaitForEachOther() {
+    receiver.mode = Mode.POP;
+    Backup backup = receiver.backUp();
+    bank.send("a1");
+    pass(1);
+    bank.send("a2");
+    FutureTask<Void> pop = new FutureTask<>(receiver::consume, null);
+    Thread consumer = Thread.ofPlatform().daemon().unstarted(pop);
+    fixture.storage.meanwhile(() -> {
+      if (consumer.getState() == Thread.State.NEW
+          && beginsReplay(fixture.storage.takeBatches().getLast())) {
+        consumer.start();
+        await().until(() -> consumer.getState() == Thread.State.BLOCKED);
+      }
+    });
+
+    get(CompletableFuture.runAsync(() -> receiver.restore(backup)));
+
+    assertThat(pop).succeedsWithin(Duration.ofMinutes(1));
+    pass(5);
+    assertThat(receiver.credits).containsExactly("a1", "a2");
+  }
+
+  private static boolean beginsReplay(WriteBatch batch) {
+    return batch.mutations().stream()
+        .anyMatch(
+            it -> it instanceof Mutation.Put put && put.key().startsWith(Bytes.utf8("replay@")));
   }
 
   @Test

@@ -13,10 +13,12 @@ import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -47,6 +49,13 @@ public final class HoldService implements ReplayGate {
   /** The lock of one group, with its state. */
   private static final class GroupSlot {
     private final Map<QueueId, Long> limits = new ConcurrentHashMap<>();
+
+    /**
+     * The written resets that the consumers' requests have not learned of. Also the lock of all
+     * changes, which is taken before the slot's own lock and never by a read.
+     */
+    private final Queue<Map<QueueId, Long>> resets = new ArrayDeque<>();
+
     private @Nullable GroupHolds holds;
     private boolean failed;
 
@@ -73,7 +82,7 @@ public final class HoldService implements ReplayGate {
   }
 
   /**
-   * Connects the consumers' requests. Neither listener may wait for a read.
+   * Connects the consumers' requests.
    *
    * @param reset applies a written reset to a group's waiting requests and leases
    * @param limitEnded wakes the requests that wait in a queue
@@ -183,20 +192,43 @@ public final class HoldService implements ReplayGate {
     }
   }
 
+  /** A reset waits for the queue's running pop, which may itself wait for the slot's lock. */
   private void run(String group, GroupSlot slot, Consumer<GroupHolds> action) {
-    boolean _ =
-        call(
-            group,
-            slot,
-            holds -> {
-              action.accept(holds);
-              return true;
-            });
+    synchronized (slot.resets) {
+      try {
+        boolean _ =
+            call(
+                group,
+                slot,
+                holds -> {
+                  action.accept(holds);
+                  return true;
+                });
+      } finally {
+        applyResets(group, slot);
+      }
+    }
+  }
+
+  private void onReset(String group, GroupSlot slot, Map<QueueId, Long> targets) {
+    synchronized (slot.resets) {
+      slot.resets.add(targets);
+      // A write that is applied after its deadline reports on a thread of its own.
+      if (!Thread.holdsLock(slot)) {
+        applyResets(group, slot);
+      }
+    }
+  }
+
+  private void applyResets(String group, GroupSlot slot) {
+    while (!slot.resets.isEmpty()) {
+      afterReset.accept(group, slot.resets.remove());
+    }
   }
 
   private <T> T call(String group, GroupSlot slot, Function<GroupHolds, T> action) {
     synchronized (slot) {
-      GroupHolds holds = slot.holds == null ? load(group, slot.failed) : slot.holds;
+      GroupHolds holds = slot.holds == null ? load(group, slot) : slot.holds;
       slot.holds = holds;
       try {
         T result = action.apply(holds);
@@ -211,8 +243,8 @@ public final class HoldService implements ReplayGate {
     }
   }
 
-  private GroupHolds load(String group, boolean afterFailure) {
-    if (afterFailure) {
+  private GroupHolds load(String group, GroupSlot slot) {
+    if (slot.failed) {
       StoreWrites.awaitVisibility(storage); // The failed write may still be applied.
     }
     return new GroupHolds(
@@ -223,6 +255,6 @@ public final class HoldService implements ReplayGate {
         replays,
         senders,
         group,
-        targets -> afterReset.accept(group, targets));
+        targets -> onReset(group, slot, targets));
   }
 }
