@@ -1,6 +1,7 @@
 package io.escrowmq.simulation.cluster;
 
 import io.escrowmq.broker.recovery.HeldDelivery;
+import io.escrowmq.broker.recovery.HeldDelivery.Reason;
 import io.escrowmq.broker.recovery.HoldDecision;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.simulation.model.Invariant;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** An operator who releases or discards held messages. */
@@ -49,21 +51,31 @@ final class HoldOperator {
     Optional<Selection> found = Optional.empty();
     while (found.isEmpty() && process.steadyMs() < deadlineMs) {
       process.sleepMs(POLL_INTERVAL_MS);
-      found =
-          client
-              .attempt(cluster.anyShard(), it -> select(it.recovery().events(), limit))
-              .flatMap(it -> it);
+      found = select(it -> it != Reason.KEY_ORDER, limit);
     }
     found.ifPresent(it -> decide(action, it));
   }
 
-  private Optional<Selection> select(RecoveryEvents recovery, int limit) {
+  /** Releases the messages that wait for a sender. */
+  void releaseUnconfirmed() {
+    select(Reason.SENDER_UNKNOWN::equals, MAX_MESSAGES)
+        .ifPresent(it -> decide(HoldDecision.Action.RELEASE, it));
+  }
+
+  private Optional<Selection> select(Predicate<Reason> reasons, int limit) {
+    return client
+        .attempt(cluster.anyShard(), it -> select(it.recovery().events(), reasons, limit))
+        .flatMap(it -> it);
+  }
+
+  private static Optional<Selection> select(
+      RecoveryEvents recovery, Predicate<Reason> reasons, int limit) {
     return recovery.list().stream()
         .map(event ->
             new Selection(
                 event.id(),
                 heldIn(recovery, event.id()).stream()
-                    .filter(it -> it.reason() != HeldDelivery.Reason.KEY_ORDER)
+                    .filter(it -> reasons.test(it.reason()))
                     .sorted(Comparator.comparing(HeldDelivery::messageId))
                     .limit(limit)
                     .toList()))

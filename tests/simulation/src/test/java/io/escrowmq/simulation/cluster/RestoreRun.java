@@ -304,6 +304,10 @@ public final class RestoreRun implements AutoCloseable {
     TransferLedger.Reports reports;
     Optional<Violation> difference;
     do {
+      if (ledger.mayAdmitCopy(Role.SENDER)) {
+        // A copy that has sent and stopped never confirms its messages.
+        holds.releaseUnconfirmed();
+      }
       clients.sleepMs(CHECK_INTERVAL_MS);
       reports =
           operator.retry(() ->
