@@ -678,7 +678,26 @@ interface RecoveryEvent {
   unrepaired: Array<{subject: string; from?: string; to: string; reason: string}>;
   unrepairedPeriods: number;
   unresolvedMessages: number;
+  loss: 'NONE' | 'MESSAGES' | 'UNKNOWN';
+  held: Record<string, number>;
+  heldMessages: number;
+  decided: Record<string, number>;
+  uncheckedMessages: number;
+  replaying: boolean;
   closed?: {at: string; user: string; reason: string};
+}
+
+interface HeldAfterRestore {
+  messageId: string;
+  group: string;
+  topic: string;
+  keys: string;
+  reason: string;
+  storedAt: string;
+  broker: string;
+  storedIn: string;
+  queue: number;
+  offset: number;
 }
 
 interface UnresolvedMessage {

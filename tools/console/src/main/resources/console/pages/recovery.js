@@ -10,6 +10,7 @@ import {useStore} from '../app/store.js';
 import {useApi, useList} from '../app/use-api.js';
 import {Change, Field} from '../parts/dialog.js';
 import {Nothing} from '../parts/filters.js';
+import {HeldMessages} from '../parts/held-messages.js';
 import {Mark} from '../parts/marks.js';
 import {Problem} from '../parts/problem.js';
 import {Listed, table} from '../parts/table.js';
@@ -24,6 +25,15 @@ const titleOf = ({kind, subject}) => t(`finding.${kind === 'BROKER_REWOUND' ? 'S
 
 /** @param {RecoveryEvent} event */
 const stateOf = ({state}) => html`<span class="state"><${Mark} state=${MARKS[state]} />${t(`recovery.state.${state}`)}</span>`;
+
+/** @param {RecoveryEvent} event */
+const lossOf = ({loss, unresolvedMessages, heldMessages}) => {
+  const count = Math.max(unresolvedMessages, heldMessages);
+  return t(`recovery.loss.${loss === 'UNKNOWN' && unresolvedMessages > 0 ? 'PARTLY_KNOWN' : loss}`, {count: loss === 'UNKNOWN' ? unresolvedMessages : count});
+};
+
+/** @param {RecoveryEvent} event */
+const adviceOf = ({kind, held, heldMessages}) => t(`recovery.advice.${heldMessages === 0 ? kind : held.SENDER_UNKNOWN ? 'SENDER_UNKNOWN' : 'NO_TRANSACTION'}`);
 
 /** @param {string} [at] */
 const timeOf = (at) => (at ? html`<${Timestamp} at=${at} />` : t('recovery.unknown'));
@@ -47,7 +57,8 @@ function EventList() {
           {title: t('recovery.event'), wrap: true, cell: titleOf},
           {title: t('recovery.state'), cell: stateOf},
           {title: t('recovery.noticed'), spare: true, sort: (it) => it.noticedAt, cell: (it) => timeOf(it.noticedAt)},
-          {title: t('recovery.messages'), spare: true, sort: (it) => it.unresolvedMessages, cell: (it) => number(it.unresolvedMessages)},
+          {title: t('recovery.loss'), spare: true, sort: (it) => it.unresolvedMessages, cell: lossOf},
+          {title: t('recovery.held'), spare: true, sort: (it) => it.heldMessages, cell: (it) => number(it.heldMessages)},
         ],
       })}
     <//>`;
@@ -64,14 +75,18 @@ function EventPage({id}) {
   const repairs = Object.entries(event.repaired);
   return html`<h1>${titleOf(event)}</h1>
     <p class="facts">
-      ${stateOf(event)}<span>${t('recovery.period')} ${timeOf(event.from)} – ${timeOf(event.to)}</span><span><code>${event.id}</code></span>
+      ${stateOf(event)}<span>${lossOf(event)}</span><span>${t('recovery.period')} ${timeOf(event.from)} – ${timeOf(event.to)}</span><span><code>${event.id}</code></span>
     </p>
     ${closed
       ? html`<p>${timeOf(closed.at)} <strong>${closed.user}</strong> “${closed.reason}”</p>`
       : html`<div class="callout">
-        <p>${t(`recovery.advice.${event.kind}`)}</p>
-        ${may('OPERATE') && html`<button type="button" onClick=${() => setClosing(true)}>${t('recovery.close')}…</button>`}
+        <p>${adviceOf(event)}</p>
+        ${may('OPERATE') && event.heldMessages === 0 && html`<button type="button" onClick=${() => setClosing(true)}>${t('recovery.close')}…</button>`}
       </div>`}
+    ${event.replaying && html`<p>${t('recovery.replaying')}</p>`}
+    ${event.uncheckedMessages > 0 && html`<p>${t('recovery.unchecked', {count: event.uncheckedMessages})}</p>`}
+    ${Object.entries(event.decided).map(([action, count]) => html`<p>${t(`recovery.decided.${action}`, {count})}</p>`)}
+    ${event.heldMessages > 0 && html`<${HeldMessages} event=${event} reload=${reload} />`}
     ${repairs.length > 0 && html`<h2 class="section">${t('recovery.repaired')}</h2>
       <p class="facts">${repairs.map(([repair, count]) => html`<span>${t(`recovery.repair.${repair}`, {count})}</span>`)}</p>`}
     ${unrepaired.length > 0 && html`<h2 class="section">${t('recovery.unrepaired')} (${number(event.unrepairedPeriods)})</h2>

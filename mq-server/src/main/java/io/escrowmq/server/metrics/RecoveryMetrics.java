@@ -17,6 +17,8 @@ final class RecoveryMetrics {
       Labels labels = Labels.of("event", event.id(), "kind", event.kind().name());
       gauges.max("escrowmq_recovery_event_open", labels, 1);
       gauges.max("escrowmq_recovery_unresolved_messages", labels, event.unresolvedMessages());
+      gauges.max("escrowmq_recovery_held_messages", labels, event.heldMessages());
+      gauges.max("escrowmq_recovery_unchecked_messages", labels, event.uncheckedMessages());
       gauges.max("escrowmq_recovery_unrepaired_periods", labels, event.unrepairedPeriods());
       event
           .repaired()

@@ -1,5 +1,8 @@
 package io.escrowmq.server.overview;
 
+import io.escrowmq.broker.recovery.HeldDelivery;
+import io.escrowmq.broker.recovery.RepairKind;
+
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
@@ -44,7 +47,7 @@ public final class RecoveryInspection {
     for (RecoveryKind kind : RecoveryKind.values()) {
       BrokerInspection.worst(
               events.stream().filter(it -> it.kind() == kind),
-              it -> it.unresolvedMessages() + it.unrepairedPeriods())
+              it -> it.unresolvedMessages() + it.unrepairedPeriods() + it.heldMessages())
           .forEach(it ->
               inspection.add(
                   FindingDraft.of(
@@ -52,22 +55,42 @@ public final class RecoveryInspection {
                           new DetailsLink(PAGE_PREFIX + it.id(), "recovery show " + it.id()))
                       .subject(it.subjectName().isEmpty() ? null : it.subjectName())
                       .count(
-                          kind == RecoveryKind.BROKER_REWOUND ? lostHere : it.unresolvedMessages())
+                          kind == RecoveryKind.BROKER_REWOUND ? lostHere : Math.max(it.unresolvedMessages(), it.heldMessages()))
                       .since(it.noticedAtMs())
-                      .urgentOnlyIf(it.state() == RecoveryEvent.State.NEEDS_ATTENTION)
+                      .urgentOnlyIf(isUrgent(it, lostHere))
                       .text(causeOf(it) + ". " + nextStepOf(it))));
     }
   }
 
+  /**
+   * Whether a person must act: on listed work, or on a proved loss of the broker's store that relays
+   * have not made up for.
+   *
+   * @param lostHere the messages that the shard's engine knows to be lost
+   */
+  public static boolean isUrgent(RecoveryEvent event, long lostHere) {
+    long resent = event.repaired().getOrDefault(RepairKind.MESSAGES_RESENT, 0L);
+    boolean consumersSawLoss = event.repaired().containsKey(RepairKind.CONSUMERS_RETURNED);
+    return event.state() == RecoveryEvent.State.NEEDS_ATTENTION
+        || (event.kind() == RecoveryKind.BROKER_REWOUND
+            && (lostHere > resent || (resent == 0 && consumersSawLoss)));
+  }
+
   /** Returns the work that no automatic repair does. */
-  public static String adviceFor(RecoveryKind kind) {
-    return switch (kind) {
+  public static String adviceFor(RecoveryEvent event) {
+    if (event.held().containsKey(HeldDelivery.Reason.SENDER_UNKNOWN)) {
+      return "Start the senders: an intact one releases its held messages. For a sender that will not return, compare them with its records, and release or discard them";
+    }
+    if (event.heldMessages() > 0) {
+      return "The held messages have no debit. Discard them, or book their transactions again without sending and release them";
+    }
+    return switch (event.kind()) {
       case BROKER_REWOUND ->
           "Only relays that keep sent batches send again. Have all other producers resend the period, and repeat its configuration changes";
       case RECEIVER_REWOUND ->
           "The listeners process the period again. Check their effects outside the database";
       case SENDER_REWOUND ->
-          "Wait until the sender's listeners have no lag, because the list shrinks until then. Then book each listed message's transaction again without sending, or reverse its effect at the receiver";
+          "Wait until the sender's listeners have no lag, because the list shrinks until then. Then, for each listed message that a receiver has booked, book the transaction again without sending, or reverse the effect";
       case COPY_REFUSED ->
           "Stop the application that uses the copy, or connect it to its own cluster";
     };
@@ -94,18 +117,25 @@ public final class RecoveryInspection {
   }
 
   private static String nextStepOf(RecoveryEvent event) {
+    if (event.heldMessages() > 0) {
+      return "Groups hold " + countOf(event.heldMessages(), "message") + ". " + adviceFor(event);
+    }
+    String unchecked =
+        event.uncheckedMessages() == 0
+            ? ""
+            : "The debits of " + countOf(event.uncheckedMessages(), "message") + " are unchecked. ";
     StringJoiner work =
         new StringJoiner(" and ", "Reconcile ", ", then close the event")
             .setEmptyValue(
                 event.kind() == RecoveryKind.SENDER_REWOUND
                     ? "No message is known to lack its transaction"
-                    : adviceFor(event.kind()));
+                    : adviceFor(event));
     if (event.unresolvedMessages() > 0) {
       work.add(countOf(event.unresolvedMessages(), "message"));
     }
     if (event.unrepairedPeriods() > 0) {
       work.add(countOf(event.unrepairedPeriods(), "unrepaired period"));
     }
-    return work.toString();
+    return unchecked + work;
   }
 }

@@ -102,6 +102,7 @@ interface StoredFeature {
               new StoredSagas(clients),
               new StoredBatch(clients),
               new StoredResize(clients),
+              new StoredHeldMessages(clients),
               new StoredDevices(server, clients),
               new StoredDeviceExchanges(server, clients),
               new StoredStreams(server, clients),

@@ -1,5 +1,7 @@
 package io.escrowmq.commandline;
 
+import java.io.PrintWriter;
+
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.OutputOption;
@@ -20,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 /** {@code mq recovery}: stores that went back in time, and refused copies. */
 @Command(
     name = "recovery",
-    description = "Shows what a restore or a lost site has lost, and what was repaired.")
+    description = "Shows the losses and repairs after a restore, and decides on held messages.")
 final class RecoveryCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/recovery-events";
@@ -52,6 +54,7 @@ final class RecoveryCommand extends ParentCommand {
               .path("repaired")
               .forEachEntry((repair, count) ->
                   out.println(repair.toLowerCase(Locale.ROOT).replace('_', ' ') + ": " + count));
+          printLoss(event, out);
           JsonNode closed = event.path("closed");
           out.println(
               TerminalText.singleLine(
@@ -67,6 +70,10 @@ final class RecoveryCommand extends ParentCommand {
             new ConsoleTable("NOT REPAIRED", "FROM", "TO", "REASON")
                 .rows(event.path("unrepaired"), "subject", "from?", "to", "reason")
                 .print(out);
+          }
+          if (event.path("heldMessages").asLong() > 0) {
+            out.println();
+            printHeld(api.get(path(id) + "/held?limit=" + SHOWN_MESSAGES), id, out);
           }
           if (event.path("unresolvedMessages").asLong() > 0) {
             out.println();
@@ -85,6 +92,69 @@ final class RecoveryCommand extends ParentCommand {
         });
   }
 
+  private static void printLoss(JsonNode event, PrintWriter out) {
+    event
+        .path("decided")
+        .forEachEntry((action, count) ->
+            out.println((action.equals("RELEASE") ? "released: " : "discarded: ") + count));
+    long unchecked = event.path("uncheckedMessages").asLong(0);
+    if (unchecked > 0) {
+      out.println(
+          "unchecked debits: "
+              + unchecked
+              + " (messages that came through no outbox, or were decided on while their sender was silent)");
+    }
+    if (event.path("replaying").asBoolean(false)) {
+      out.println("The replay has not finished.");
+    }
+  }
+
+  @Command(name = "held", description = "Shows the first messages that an event holds.")
+  int held(
+      @Mixin AdminApiClient api,
+      @Parameters(paramLabel = "EVENT", description = EVENT_HELP) String id) {
+    JsonNode page = api.get(path(id) + "/held?limit=" + SHOWN_MESSAGES);
+    return api.print(page, out -> printHeld(page, id, out));
+  }
+
+  private static void printHeld(JsonNode page, String id, PrintWriter out) {
+    new ConsoleTable("HELD MESSAGE", "GROUP", "TOPIC", "KEYS", "STORED", "REASON")
+        .rows(page.path("messages"), "messageId", "group", "topic", "keys", "storedAt", "reason*")
+        .print(out);
+    out.println(
+        OwnCommand.in(
+            "Held: %s. Export all with './mq recovery export %s --held', and decide with './mq recovery release' or './mq recovery discard'."
+                .formatted(page.path("total"), id)));
+  }
+
+  @Command(
+      name = "release",
+      description = {
+        "Delivers an event's held messages, although their debits are lost or unknown.",
+        "Shows their count, and asks for a confirmation."
+      })
+  int release(
+      @Mixin AdminApiClient api,
+      @Parameters(paramLabel = "EVENT", description = EVENT_HELP) String id,
+      @Mixin HoldDecisionOptions decision) {
+    return decision.decide(
+        api, path(id), "release", "released", "A credit without a debit creates money.");
+  }
+
+  @Command(
+      name = "discard",
+      description = {
+        "Keeps an event's held messages from their groups for good.",
+        "Shows their count, and asks for a confirmation. The messages stay in their topics."
+      })
+  int discard(
+      @Mixin AdminApiClient api,
+      @Parameters(paramLabel = "EVENT", description = EVENT_HELP) String id,
+      @Mixin HoldDecisionOptions decision) {
+    return decision.decide(
+        api, path(id), "discard", "discarded", "A debit without a credit destroys money.");
+  }
+
   @Command(name = "export", description = "Exports the messages that need a person as CSV.")
   int export(
       @Mixin AdminApiClient api,
@@ -93,16 +163,17 @@ final class RecoveryCommand extends ParentCommand {
               names = "--bom",
               description = "Start with a byte-order mark, so that Excel detects the encoding")
           boolean bom,
+      @Option(names = "--held", description = "Export the held messages instead") boolean held,
       @Mixin OutputOption outputOption)
       throws IOException {
-    var _ = outputOption.write(api, path(id) + "/export", RestFields.of("bom", bom));
+    var _ = outputOption.write(api, path(id) + (held ? "/held/export" : "/export"), RestFields.of("bom", bom));
     return ExitCode.OK;
   }
 
   @Command(
       name = "close",
       description = {
-        "Closes a reconciled event, which ends its finding.",
+        "Closes a reconciled event that holds no messages, which ends its finding.",
         "The event and its list of messages are deleted 30 days later."
       })
   int close(
@@ -121,7 +192,7 @@ final class RecoveryCommand extends ParentCommand {
 
   private static ConsoleTable summaryOf(Iterable<JsonNode> events) {
     ConsoleTable table =
-        new ConsoleTable("EVENT", "KIND", "SUBJECT", "STATE", "FROM", "TO", "TO RECONCILE");
+        new ConsoleTable("EVENT", "KIND", "SUBJECT", "STATE", "FROM", "TO", "TO RECONCILE", "HELD", "LOSS");
     events.forEach(it ->
         table.row(
             it.path("id").asString(),
@@ -130,8 +201,32 @@ final class RecoveryCommand extends ParentCommand {
             ConsoleTable.enumLabel(it.path("state")),
             it.path("from").asString("unknown"),
             it.path("to").asString(),
-            it.path("unresolvedMessages")));
+            toReconcile(it),
+            it.path("heldMessages").asLong(0),
+            lossOf(it)));
     return table;
+  }
+
+  /** A count of 0 would hide a loss that cannot be listed. */
+  private static String toReconcile(JsonNode event) {
+    long messages = event.path("unresolvedMessages").asLong();
+    if (!event.path("loss").asString("").equals("UNKNOWN")
+        && event.path("unrepairedPeriods").asLong() == 0) {
+      return Long.toString(messages);
+    }
+    return messages == 0 ? "unknown" : messages + "+unknown";
+  }
+
+  /** A server of an earlier release does not state the loss. */
+  private static String lossOf(JsonNode event) {
+    long messages =
+        Math.max(event.path("unresolvedMessages").asLong(), event.path("heldMessages").asLong(0));
+    return switch (event.path("loss").asString("")) {
+      case "NONE" -> "no loss";
+      case "MESSAGES" -> messages + (messages == 1 ? " message" : " messages");
+      case "UNKNOWN" -> "unknown in this period";
+      default -> "-";
+    };
   }
 
   private static String path(String id) {

@@ -38,8 +38,6 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping("/api/v1/recovery-events")
 record RecoveryController(BrokerResolver brokers, RestCaller caller) {
 
-  private static final int EXPORT_PAGE_SIZE = 5_000;
-
   /** Recovery events, newest first. */
   record RecoveryEventList(List<RecoveryEventView> items) {}
 
@@ -56,16 +54,11 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
       @Nullable Integer queue,
       @Nullable Long offset) {
 
-    static final String CSV_HEADER =
-        CsvFormat.row(
-            Stream.of(
-                "messageId", "topic", "keys", "reason", "storedAt", "broker", "queue", "offset"));
+    static final List<String> CSV_HEADER =
+        List.of("messageId", "topic", "keys", "reason", "storedAt", "broker", "queue", "offset");
 
-    String csvRow() {
-      return CsvFormat.row(
-          Stream.<@Nullable Object>of(
-                  messageId, topic, keys, reason, storedAt, broker, queue, offset)
-              .map(CsvFormat::quoted));
+    Stream<@Nullable Object> cells() {
+      return Stream.<@Nullable Object>of(messageId, topic, keys, reason, storedAt, broker, queue, offset);
     }
   }
 
@@ -85,7 +78,7 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
   @GetMapping
   RecoveryEventList list(@RequestParam(defaultValue = "false") boolean all) {
     return new RecoveryEventList(
-        events().list().stream()
+        access().events().list().stream()
             .filter(it -> all || it.closure().isEmpty())
             .map(RecoveryEventView::of)
             .toList());
@@ -94,7 +87,7 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
   /** Shows the period and the repairs of a recovery event. */
   @GetMapping("/{id}")
   RecoveryEventView show(@PathVariable String id) {
-    return RecoveryEventView.of(require(id));
+    return RecoveryEventView.of(access().require(id));
   }
 
   /** Lists the messages of a recovery event that need a person. */
@@ -104,8 +97,8 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
       @RequestParam(defaultValue = "50") int limit,
       @RequestParam(required = false) @Nullable String cursor) {
     String after = ResultPage.PageRequest.of(limit, cursor, null).after();
-    long total = require(id).unresolvedMessages();
-    RecoveryEvents.MessagePage page = events().messages(id, after, limit);
+    long total = access().require(id).unresolvedMessages();
+    RecoveryEvents.MessagePage page = access().events().messages(id, after, limit);
     return new UnresolvedMessagePage(
         viewsOf(page), total, page.next().map(ResultPage::cursor).orElse(null));
   }
@@ -122,25 +115,22 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
       @RequestParam(defaultValue = "false") boolean bom,
       HttpServletResponse response)
       throws IOException {
-    RecoveryEvents events = events();
-    events.recordExport(require(id).id());
-    Writer out = caller.openStreamedResponse(response, "text/csv");
-    out.write((bom ? "\uFEFF" : "") + UnresolvedMessageView.CSV_HEADER);
-    try {
-      for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
-        RecoveryEvents.MessagePage page = events.messages(id, after.get(), EXPORT_PAGE_SIZE);
-        for (UnresolvedMessageView message : viewsOf(page)) {
-          out.write(message.csvRow());
-        }
-        after = page.next();
-      }
-    } catch (RuntimeException e) {
-      throw new IOException("the export was aborted", e);
-    }
-    out.flush();
+    RecoveryEvents events = access().events();
+    access()
+        .export(
+            id,
+            bom,
+            response,
+            UnresolvedMessageView.CSV_HEADER,
+            () ->
+                RecoveryAccess.allPages(
+                        after -> events.messages(id, after, RecoveryAccess.PAGE_SIZE),
+                        RecoveryEvents.MessagePage::next)
+                    .flatMap(page -> viewsOf(page).stream())
+                    .map(UnresolvedMessageView::cells));
   }
 
-  /** Closes a recovery event, which ends its finding. The event is deleted 30 days later. */
+  /** Closes a recovery event that holds no messages, which ends its finding. The event is deleted 30 days later. */
   @PostMapping("/{id}/close")
   @RequiresRole(Role.OPERATE)
   RecoveryEventView close(@PathVariable String id, @RequestBody RecoveryCloseRequest request) {
@@ -151,11 +141,10 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
           "Say how the event was reconciled (command line: --reason).");
     }
     caller.recordReason(reason);
-    return RecoveryEventView.of(events().close(id).orElseThrow(() -> notFound(id)));
+    return RecoveryEventView.of(access().events().close(id).orElseThrow(() -> RecoveryAccess.notFound(id)));
   }
 
   private List<UnresolvedMessageView> viewsOf(RecoveryEvents.MessagePage page) {
-    RunningServer server = brokers.lifecycle().require();
     return page.messages().stream()
         .map(listed -> {
           UnresolvedMessage it = listed.message();
@@ -165,27 +154,14 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
               it.keys(),
               it.reason(),
               RecoveryEventView.timeIfKnown(it.storedAtMs()),
-              server instanceof ClusterServer cluster
-                  ? cluster.brokerOf(listed.shard())
-                  : server.services().identity().name(),
+              access().brokerOf(listed.shard()),
               it.queue() < 0 ? null : it.queue(),
               it.offset() < 0 ? null : it.offset());
         })
         .toList();
   }
 
-  private RecoveryEvent require(String id) {
-    return events().find(id).orElseThrow(() -> notFound(id));
-  }
-
-  private RecoveryEvents events() {
-    return BrokerAdmin.of(brokers.first()).recovery();
-  }
-
-  private static ApiException notFound(String id) {
-    return ApiException.notFound(
-        "RECOVERY_EVENT_NOT_FOUND",
-        "There is no recovery event with the id " + id,
-        "List the events with './mq recovery list --all'.");
+  private RecoveryAccess access() {
+    return new RecoveryAccess(brokers, caller);
   }
 }

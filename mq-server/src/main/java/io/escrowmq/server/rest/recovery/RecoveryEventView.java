@@ -1,5 +1,8 @@
 package io.escrowmq.server.rest.recovery;
 
+import io.escrowmq.broker.recovery.HeldDelivery;
+import io.escrowmq.broker.recovery.HoldDecision;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -20,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  * @param unrepaired the first 200 periods whose losses can be neither repaired nor listed
  * @param unrepairedPeriods the number of all such periods
  * @param unresolvedMessages the number of messages that a person must reconcile
+ * @param loss NONE if that is proved, MESSAGES if the lists are the whole loss, or else UNKNOWN for the period
+ * @param held the numbers of held messages by reason, unless 0
+ * @param heldMessages the number of all held messages
+ * @param decided the numbers of messages that operators have released or discarded here, unless 0
+ * @param uncheckedMessages the messages that were replayed or decided on without knowledge of their debits
+ * @param replaying whether a group is still reading messages again
  * @param advice the operator's next step
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -35,6 +44,12 @@ record RecoveryEventView(
     List<UnrepairedPeriodView> unrepaired,
     long unrepairedPeriods,
     long unresolvedMessages,
+    RecoveryEvent.Loss loss,
+    Map<HeldDelivery.Reason, Long> held,
+    long heldMessages,
+    Map<HoldDecision.Action, Long> decided,
+    long uncheckedMessages,
+    boolean replaying,
     String advice,
     @Nullable RecoveryClosureView closed) {
 
@@ -65,7 +80,13 @@ record RecoveryEventView(
             .toList(),
         event.unrepairedPeriods(),
         event.unresolvedMessages(),
-        RecoveryInspection.adviceFor(event.kind()),
+        event.loss(),
+        event.held(),
+        event.heldMessages(),
+        event.replays().decided(),
+        event.uncheckedMessages(),
+        event.replaying(),
+        RecoveryInspection.adviceFor(event),
         event
             .closure()
             .map(it ->

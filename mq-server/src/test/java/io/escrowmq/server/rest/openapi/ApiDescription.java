@@ -55,6 +55,8 @@ final class ApiDescription {
           List.of("text/csv"),
           "/api/v1/recovery-events/{id}/export",
           List.of("text/csv"),
+          "/api/v1/recovery-events/{id}/held/export",
+          List.of("text/csv"),
           "/api/v1/transactions/export",
           List.of("text/csv", "application/json"),
           "/api/v1/openapi.json",

@@ -1,5 +1,8 @@
 package io.escrowmq.server.comparison;
 
+import io.escrowmq.broker.recovery.HeldDelivery;
+import io.escrowmq.spi.storage.QueueId;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.MessageBroker;
@@ -35,8 +38,13 @@ record RecoveryScenarios(ComparedSite site, int size) {
                       1_500,
                       "hash",
                       UnresolvedMessage.Reason.NO_TRANSACTION))));
+      HeldDelivery held =
+          new HeldDelivery(
+              "ledger", "m" + i, i == 0 ? "salaries" : "credits", "=1," + i, new QueueId("credits", 0), i, 1_500, "",
+              i < 2 ? HeldDelivery.Reason.NO_TRANSACTION : HeldDelivery.Reason.SENDER_UNKNOWN);
+      log.write(List.of(log.replays().held(id, held), log.replays().revision(id)));
     }
-    site.await("GET " + EVENT, it -> it.path("unresolvedMessages").asInt() == size);
+    site.await("GET " + EVENT, it -> it.path("unresolvedMessages").asInt() == size && it.path("heldMessages").asInt() == size);
     site.rest("GET recovery-events");
     assertThat(findings()).isEqualTo(1);
     assertThat(site.pages(EVENT + "/messages", "messages", 4).json().path("messages"))
@@ -46,6 +54,7 @@ record RecoveryScenarios(ComparedSite site, int size) {
     assertThat(site.mq("recovery export " + ID).select(JsonNode::size).json()).hasSize(size + 1);
     assertThat(site.mq("recovery show " + ID).toString()).contains("needs attention", "salaries");
     deniedTopic();
+    heldMessages();
 
     site.rest("GET recovery-events/none/export").refused();
     site.rest("POST " + EVENT + "/close {}").refused();
@@ -60,7 +69,23 @@ record RecoveryScenarios(ComparedSite site, int size) {
                 .only("action", "reason")
                 .json()
                 .findValuesAsString("action"))
-        .containsExactly("recovery.close", "recovery.export", "recovery.export");
+        .containsExactly("recovery.close", "recovery.discard", "recovery.release", "recovery.export", "recovery.export", "recovery.export");
+  }
+
+  private void heldMessages() {
+    assertThat(site.pages(EVENT + "/held", "messages", 4).json().path("messages")).hasSize(size);
+    assertThat(site.rest("GET " + EVENT + "/held/export").select(JsonNode::size).json()).hasSize(size + 1);
+    assertThat(site.mq("recovery list").toString()).contains(size + "+unknown");
+    site.rest("POST " + EVENT + "/close {'reason':'too early'}").refused();
+    site.rest("POST " + EVENT + "/release {'reason':'uncounted'}").refused();
+    site.rest("POST " + EVENT + "/release {'reason':'miscounted','expected':1}").refused();
+    site.rest("POST " + EVENT + "/release {'reason':'none','expected':0,'messageIds':[]}").refused();
+    assertThat(site.rest("POST " + EVENT + "/discard {'preview':true}").text("/count")).isEqualTo(Integer.toString(size));
+
+    assertThat(site.mq("recovery release " + ID + " --only no-transaction --reason booked --yes").toString())
+        .contains("released 2 held messages");
+    site.rest("POST " + EVENT + "/discard {'reason':'no debits','expected':" + (size - 2) + "}");
+    assertThat(site.rest("GET " + EVENT + "/held").json().path("messages")).isEmpty();
   }
 
   private void deniedTopic() {
@@ -76,6 +101,7 @@ record RecoveryScenarios(ComparedSite site, int size) {
         .hasSize(size - 1);
     clerk.rest("GET " + EVENT + "/export").refused();
     clerk.rest("POST " + EVENT + "/close {'reason':'unseen'}").refused();
+    clerk.rest("POST " + EVENT + "/discard {'reason':'unseen','expected':" + size + "}").refused();
   }
 
   private long findings() {

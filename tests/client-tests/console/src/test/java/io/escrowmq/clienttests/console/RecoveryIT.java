@@ -1,5 +1,7 @@
 package io.escrowmq.clienttests.console;
 
+import java.util.HashMap;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -24,6 +26,8 @@ import org.openqa.selenium.By;
 @Tag("campaign")
 final class RecoveryIT {
 
+  private static final int PULL = 11;
+  private static final int EXCHANGE_CHECKPOINT = 30_130;
   private static final int CLAIM = 30_040;
   private static final int APPEND = 30_041;
   private static final int REPORT = 30_042;
@@ -68,6 +72,8 @@ final class RecoveryIT {
           .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(export).content(UTF_8).hasLineCount(MESSAGES + 1));
 
+      holdAndDiscard(browser);
+
       browser.click("Close the event");
       browser.enter("reason", "booked again");
       browser.sees("Event closed", "“booked again”");
@@ -78,6 +84,31 @@ final class RecoveryIT {
     } finally {
       relay.shutdown();
     }
+  }
+
+  /** A group with checkpoints reads the lost messages. */
+  private void holdAndDiscard(Browser browser) throws Exception {
+    Map<String, String> group =
+        Map.of("consumerGroup", "credits", "topic", "transfers", "queueId", "0");
+    call(EXCHANGE_CHECKPOINT, SOURCE, with(group, Map.of("action", "POLL", "member", "one")), new ByteWriter());
+    RemotingCommand pull = RemotingCommand.createRequestCommand(PULL, null);
+    with(group, Map.of("queueOffset", "0", "maxMsgNums", "32", "sysFlag", "4", "commitOffset", "0", "suspendTimeoutMillis", "0", "subscription", "*", "subVersion", "0"))
+        .forEach(pull::addExtField);
+    assertThat(relay.invokeSync(broker, pull, TIMEOUT.toMillis()).getBody()).isNullOrEmpty();
+
+    browser.sees("Held messages (60)", "The held messages have no debit");
+    browser.screenshot("recovery-held");
+    browser.click("Discard");
+    browser.sees("This applies to 60 messages");
+    browser.screenshot("recovery-discard");
+    browser.enter("reason", "no debits");
+    browser.sees("60 messages discarded", "Close the event");
+  }
+
+  private static Map<String, String> with(Map<String, String> fields, Map<String, String> more) {
+    Map<String, String> all = new HashMap<>(fields);
+    all.putAll(more);
+    return all;
   }
 
   /** The first batch is not kept, so the broker knows only its period. */
