@@ -1,13 +1,12 @@
 package io.escrowmq.server.overview;
 
-import io.escrowmq.broker.recovery.HeldDelivery;
-import io.escrowmq.broker.recovery.RepairKind;
-
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.recovery.HeldDelivery;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.BrokerStatistics;
@@ -55,7 +54,9 @@ public final class RecoveryInspection {
                           new DetailsLink(PAGE_PREFIX + it.id(), "recovery show " + it.id()))
                       .subject(it.subjectName().isEmpty() ? null : it.subjectName())
                       .count(
-                          kind == RecoveryKind.BROKER_REWOUND ? lostHere : Math.max(it.unresolvedMessages(), it.heldMessages()))
+                          kind == RecoveryKind.BROKER_REWOUND
+                              ? lostHere
+                              : Math.max(it.unresolvedMessages(), it.heldMessages()))
                       .since(it.noticedAtMs())
                       .urgentOnlyIf(isUrgent(it, lostHere))
                       .text(causeOf(it) + ". " + nextStepOf(it))));
@@ -63,8 +64,8 @@ public final class RecoveryInspection {
   }
 
   /**
-   * Whether a person must act: on listed work, or on a proved loss of the broker's store that relays
-   * have not made up for.
+   * Whether a person must act: on listed work, or on a proved loss of the broker's store that
+   * relays have not made up for.
    *
    * @param lostHere the messages that the shard's engine knows to be lost
    */

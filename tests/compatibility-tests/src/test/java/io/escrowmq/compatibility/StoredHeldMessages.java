@@ -1,15 +1,15 @@
 package io.escrowmq.compatibility;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.escrowmq.codec.ByteWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * A discarded and a held message of a restored sender; see {@code docs/formats/held-messages.md}.
@@ -75,7 +75,14 @@ record StoredHeldMessages(ServerClients clients) implements StoredFeature {
     long _ =
         reconcile(
             NAME + "-restored",
-            new ByteWriter().int8(1).int8(SENDER_LOSS).text16(NAME).int64(0).int64(0).int64(0).int64(0));
+            new ByteWriter()
+                .int8(1)
+                .int8(SENDER_LOSS)
+                .text16(NAME)
+                .int64(0)
+                .int64(0)
+                .int64(0)
+                .int64(0));
   }
 
   /** Claims a source, reports its losses, and returns its next sequence. */

@@ -1,20 +1,19 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ExitCode;
-import tools.jackson.databind.JsonNode;
+import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.text.RestFields;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import io.escrowmq.commandline.text.RestFields;
 import java.util.StringJoiner;
-
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /** The options of {@code mq recovery release} and {@code discard}, and their confirmed request. */
 final class HoldDecisionOptions {
@@ -53,7 +52,8 @@ final class HoldDecisionOptions {
    */
   int decide(AdminApiClient api, String eventPath, String verb, String pastTense, String effect) {
     Map<String, Object> body =
-        new LinkedHashMap<>(RestFields.of("only", selectedReason(), "group", group, "messageIds", messageIds));
+        new LinkedHashMap<>(
+            RestFields.of("only", selectedReason(), "group", group, "messageIds", messageIds));
     String path = eventPath + "/" + verb;
     body.put("preview", true);
     JsonNode preview = api.send("POST", path, body);
@@ -75,7 +75,8 @@ final class HoldDecisionOptions {
   }
 
   private @Nullable String selectedReason() {
-    String name = only == null ? null : only.strip().toUpperCase(Locale.ROOT).replaceAll("[- ]", "_");
+    String name =
+        only == null ? null : only.strip().toUpperCase(Locale.ROOT).replaceAll("[- ]", "_");
     if (name != null && !REASONS.contains(name)) {
       throw new CliException(
           ExitCode.USAGE, "--only cannot be " + only, "Use no-transaction or sender-unknown.");

@@ -1,7 +1,5 @@
 package io.escrowmq.commandline;
 
-import java.io.PrintWriter;
-
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.OutputOption;
@@ -10,6 +8,7 @@ import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;
 import io.escrowmq.spi.storage.OwnCommand;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -166,7 +165,9 @@ final class RecoveryCommand extends ParentCommand {
       @Option(names = "--held", description = "Export the held messages instead") boolean held,
       @Mixin OutputOption outputOption)
       throws IOException {
-    var _ = outputOption.write(api, path(id) + (held ? "/held/export" : "/export"), RestFields.of("bom", bom));
+    var _ =
+        outputOption.write(
+            api, path(id) + (held ? "/held/export" : "/export"), RestFields.of("bom", bom));
     return ExitCode.OK;
   }
 
@@ -192,7 +193,8 @@ final class RecoveryCommand extends ParentCommand {
 
   private static ConsoleTable summaryOf(Iterable<JsonNode> events) {
     ConsoleTable table =
-        new ConsoleTable("EVENT", "KIND", "SUBJECT", "STATE", "FROM", "TO", "TO RECONCILE", "HELD", "LOSS");
+        new ConsoleTable(
+            "EVENT", "KIND", "SUBJECT", "STATE", "FROM", "TO", "TO RECONCILE", "HELD", "LOSS");
     events.forEach(it ->
         table.row(
             it.path("id").asString(),

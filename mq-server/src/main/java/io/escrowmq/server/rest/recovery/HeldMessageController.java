@@ -1,37 +1,36 @@
 package io.escrowmq.server.rest.recovery;
 
-import java.io.IOException;
-
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.recovery.HeldDelivery;
+import io.escrowmq.broker.recovery.HoldDecision;
+import io.escrowmq.broker.recovery.RecoveryEvent;
+import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
-import java.util.EnumMap;
-import org.springframework.web.bind.annotation.GetMapping;
-import io.escrowmq.broker.recovery.HeldDelivery;
-import io.escrowmq.broker.recovery.HoldDecision;
+import io.escrowmq.server.rest.RequiresRole;
+import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.ResultPage;
+import io.escrowmq.spi.protocol.security.Role;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import java.time.Instant;
-import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
-import io.escrowmq.broker.recovery.RecoveryEvent;
-import io.escrowmq.broker.recovery.RecoveryEvents;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
-import io.escrowmq.server.rest.RequiresRole;
-import io.escrowmq.server.rest.RestCaller;
 import org.springframework.web.bind.annotation.RestController;
-import io.escrowmq.server.rest.ResultPage;
-import io.escrowmq.spi.protocol.security.Role;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /** Lists the messages that groups hold after a restore, and releases or discards them. */
 @RestController
@@ -62,10 +61,20 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
 
     static final List<String> CSV_HEADER =
         List.of(
-            "messageId", "group", "topic", "keys", "reason", "storedAt", "broker", "storedIn", "queue", "offset");
+            "messageId",
+            "group",
+            "topic",
+            "keys",
+            "reason",
+            "storedAt",
+            "broker",
+            "storedIn",
+            "queue",
+            "offset");
 
     Stream<@Nullable Object> cells() {
-      return Stream.of(messageId, group, topic, keys, reason, storedAt, broker, storedIn, queue, offset);
+      return Stream.of(
+          messageId, group, topic, keys, reason, storedAt, broker, storedIn, queue, offset);
     }
   }
 
@@ -127,7 +136,12 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
       HttpServletResponse response)
       throws IOException {
     access()
-        .export(id, bom, response, HeldMessageView.CSV_HEADER, () -> all(id).map(it -> viewOf(it).cells()));
+        .export(
+            id,
+            bom,
+            response,
+            HeldMessageView.CSV_HEADER,
+            () -> all(id).map(it -> viewOf(it).cells()));
   }
 
   /** Delivers held messages to their groups, although their debits are lost or unknown. */
@@ -169,7 +183,9 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
   private static HoldDecision decisionOf(HoldDecision.Action action, HoldDecisionRequest request) {
     List<String> ids = request.messageIds();
     if (ids != null
-        && (ids.isEmpty() || ids.size() > MAX_NAMED_MESSAGES || ids.stream().anyMatch(Objects::isNull))) {
+        && (ids.isEmpty()
+            || ids.size() > MAX_NAMED_MESSAGES
+            || ids.stream().anyMatch(Objects::isNull))) {
       throw ApiException.invalid(
           "'messageIds' must have 1 to " + MAX_NAMED_MESSAGES + " ids",
           "Omit it to decide on all messages, or divide the ids among several requests.");
@@ -191,7 +207,8 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
   private Stream<RecoveryEvents.ListedHold> all(String id) {
     RecoveryEvents events = access().events();
     return RecoveryAccess.allPages(
-            cursor -> events.held(id, cursor, RecoveryAccess.PAGE_SIZE), RecoveryEvents.HoldPage::next)
+            cursor -> events.held(id, cursor, RecoveryAccess.PAGE_SIZE),
+            RecoveryEvents.HoldPage::next)
         .flatMap(page -> page.messages().stream());
   }
 

@@ -1,25 +1,24 @@
 package io.escrowmq.server.rest.recovery;
 
-import java.io.IOException;
-
-import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.broker.admin.BrokerAdmin;
-import io.escrowmq.server.rest.BrokerResolver;
-import io.escrowmq.node.ClusterServer;
-import io.escrowmq.server.rest.CsvFormat;
-import java.util.function.Function;
-import jakarta.servlet.http.HttpServletResponse;
-import java.util.Iterator;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
-import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.RunningServer;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
+import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.BrokerResolver;
+import io.escrowmq.server.rest.CsvFormat;
+import io.escrowmq.server.rest.RestCaller;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import java.io.Writer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds and exports recovery events with the permissions of a request's caller. */
 final class RecoveryAccess {

@@ -1,26 +1,19 @@
 package io.escrowmq.server.rest.recovery;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.broker.admin.BrokerAdmin;
-import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.broker.recovery.UnresolvedMessage;
-import io.escrowmq.node.ClusterServer;
-import io.escrowmq.node.RunningServer;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
-import io.escrowmq.server.rest.CsvFormat;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.ResultPage;
 import io.escrowmq.spi.protocol.security.Role;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.io.Writer;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -58,7 +51,8 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
         List.of("messageId", "topic", "keys", "reason", "storedAt", "broker", "queue", "offset");
 
     Stream<@Nullable Object> cells() {
-      return Stream.<@Nullable Object>of(messageId, topic, keys, reason, storedAt, broker, queue, offset);
+      return Stream.<@Nullable Object>of(
+          messageId, topic, keys, reason, storedAt, broker, queue, offset);
     }
   }
 
@@ -130,7 +124,10 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
                     .map(UnresolvedMessageView::cells));
   }
 
-  /** Closes a recovery event that holds no messages, which ends its finding. The event is deleted 30 days later. */
+  /**
+   * Closes a recovery event that holds no messages, which ends its finding. The event is deleted 30
+   * days later.
+   */
   @PostMapping("/{id}/close")
   @RequiresRole(Role.OPERATE)
   RecoveryEventView close(@PathVariable String id, @RequestBody RecoveryCloseRequest request) {
@@ -141,7 +138,8 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
           "Say how the event was reconciled (command line: --reason).");
     }
     caller.recordReason(reason);
-    return RecoveryEventView.of(access().events().close(id).orElseThrow(() -> RecoveryAccess.notFound(id)));
+    return RecoveryEventView.of(
+        access().events().close(id).orElseThrow(() -> RecoveryAccess.notFound(id)));
   }
 
   private List<UnresolvedMessageView> viewsOf(RecoveryEvents.MessagePage page) {

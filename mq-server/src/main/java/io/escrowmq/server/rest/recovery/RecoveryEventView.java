@@ -1,9 +1,8 @@
 package io.escrowmq.server.rest.recovery;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.recovery.HeldDelivery;
 import io.escrowmq.broker.recovery.HoldDecision;
-
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RepairKind;
@@ -23,11 +22,13 @@ import org.jspecify.annotations.Nullable;
  * @param unrepaired the first 200 periods whose losses can be neither repaired nor listed
  * @param unrepairedPeriods the number of all such periods
  * @param unresolvedMessages the number of messages that a person must reconcile
- * @param loss NONE if that is proved, MESSAGES if the lists are the whole loss, or else UNKNOWN for the period
+ * @param loss NONE if that is proved, MESSAGES if the lists are the whole loss, or else UNKNOWN for
+ *     the period
  * @param held the numbers of held messages by reason, unless 0
  * @param heldMessages the number of all held messages
  * @param decided the numbers of messages that operators have released or discarded here, unless 0
- * @param uncheckedMessages the messages that were replayed or decided on without knowledge of their debits
+ * @param uncheckedMessages the messages that were replayed or decided on without knowledge of their
+ *     debits
  * @param replaying whether a group is still reading messages again
  * @param advice the operator's next step
  */

@@ -1,16 +1,15 @@
 package io.escrowmq.server.comparison;
 
-import io.escrowmq.broker.recovery.HeldDelivery;
-import io.escrowmq.spi.storage.QueueId;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.MessageBroker;
+import io.escrowmq.broker.recovery.HeldDelivery;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.recovery.UnresolvedMessage;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
@@ -20,7 +19,7 @@ record RecoveryScenarios(ComparedSite site, int size) {
   private static final String ID = RecoveryId.of(RecoveryKind.SENDER_REWOUND, "bank", "1").text();
   private static final String EVENT = "recovery-events/" + ID;
 
-  void reconciliation() {
+  private void report() {
     List<BrokerServices> brokers = site.brokers();
     for (int i = 0; i < size; i++) {
       RecoveryLog log = ((MessageBroker) brokers.get(i % brokers.size())).recovery();
@@ -40,11 +39,26 @@ record RecoveryScenarios(ComparedSite site, int size) {
                       UnresolvedMessage.Reason.NO_TRANSACTION))));
       HeldDelivery held =
           new HeldDelivery(
-              "ledger", "m" + i, i == 0 ? "salaries" : "credits", "=1," + i, new QueueId("credits", 0), i, 1_500, "",
+              "ledger",
+              "m" + i,
+              i == 0 ? "salaries" : "credits",
+              "=1," + i,
+              new QueueId("credits", 0),
+              i,
+              1_500,
+              "",
               i < 2 ? HeldDelivery.Reason.NO_TRANSACTION : HeldDelivery.Reason.SENDER_UNKNOWN);
       log.write(List.of(log.replays().held(id, held), log.replays().revision(id)));
     }
-    site.await("GET " + EVENT, it -> it.path("unresolvedMessages").asInt() == size && it.path("heldMessages").asInt() == size);
+  }
+
+  void reconciliation() {
+    report();
+    site.await(
+        "GET " + EVENT,
+        it ->
+            it.path("unresolvedMessages").asInt() == size
+                && it.path("heldMessages").asInt() == size);
     site.rest("GET recovery-events");
     assertThat(findings()).isEqualTo(1);
     assertThat(site.pages(EVENT + "/messages", "messages", 4).json().path("messages"))
@@ -69,20 +83,31 @@ record RecoveryScenarios(ComparedSite site, int size) {
                 .only("action", "reason")
                 .json()
                 .findValuesAsString("action"))
-        .containsExactly("recovery.close", "recovery.discard", "recovery.release", "recovery.export", "recovery.export", "recovery.export");
+        .containsExactly(
+            "recovery.close",
+            "recovery.discard",
+            "recovery.release",
+            "recovery.export",
+            "recovery.export",
+            "recovery.export");
   }
 
   private void heldMessages() {
     assertThat(site.pages(EVENT + "/held", "messages", 4).json().path("messages")).hasSize(size);
-    assertThat(site.rest("GET " + EVENT + "/held/export").select(JsonNode::size).json()).hasSize(size + 1);
+    assertThat(site.rest("GET " + EVENT + "/held/export").select(JsonNode::size).json())
+        .hasSize(size + 1);
     assertThat(site.mq("recovery list").toString()).contains(size + "+unknown");
     site.rest("POST " + EVENT + "/close {'reason':'too early'}").refused();
     site.rest("POST " + EVENT + "/release {'reason':'uncounted'}").refused();
     site.rest("POST " + EVENT + "/release {'reason':'miscounted','expected':1}").refused();
-    site.rest("POST " + EVENT + "/release {'reason':'none','expected':0,'messageIds':[]}").refused();
-    assertThat(site.rest("POST " + EVENT + "/discard {'preview':true}").text("/count")).isEqualTo(Integer.toString(size));
+    site.rest("POST " + EVENT + "/release {'reason':'none','expected':0,'messageIds':[]}")
+        .refused();
+    assertThat(site.rest("POST " + EVENT + "/discard {'preview':true}").text("/count"))
+        .isEqualTo(Integer.toString(size));
 
-    assertThat(site.mq("recovery release " + ID + " --only no-transaction --reason booked --yes").toString())
+    assertThat(
+            site.mq("recovery release " + ID + " --only no-transaction --reason booked --yes")
+                .toString())
         .contains("released 2 held messages");
     site.rest("POST " + EVENT + "/discard {'reason':'no debits','expected':" + (size - 2) + "}");
     assertThat(site.rest("GET " + EVENT + "/held").json().path("messages")).isEmpty();

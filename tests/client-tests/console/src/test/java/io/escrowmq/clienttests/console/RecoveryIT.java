@@ -1,7 +1,5 @@
 package io.escrowmq.clienttests.console;
 
-import java.util.HashMap;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +9,7 @@ import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.apache.rocketmq.remoting.netty.NettyClientConfig;
 import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
@@ -90,9 +89,29 @@ final class RecoveryIT {
   private void holdAndDiscard(Browser browser) throws Exception {
     Map<String, String> group =
         Map.of("consumerGroup", "credits", "topic", "transfers", "queueId", "0");
-    call(EXCHANGE_CHECKPOINT, SOURCE, with(group, Map.of("action", "POLL", "member", "one")), new ByteWriter());
+    call(
+        EXCHANGE_CHECKPOINT,
+        SOURCE,
+        with(group, Map.of("action", "POLL", "member", "one")),
+        new ByteWriter());
     RemotingCommand pull = RemotingCommand.createRequestCommand(PULL, null);
-    with(group, Map.of("queueOffset", "0", "maxMsgNums", "32", "sysFlag", "4", "commitOffset", "0", "suspendTimeoutMillis", "0", "subscription", "*", "subVersion", "0"))
+    with(
+            group,
+            Map.of(
+                "queueOffset",
+                "0",
+                "maxMsgNums",
+                "32",
+                "sysFlag",
+                "4",
+                "commitOffset",
+                "0",
+                "suspendTimeoutMillis",
+                "0",
+                "subscription",
+                "*",
+                "subVersion",
+                "0"))
         .forEach(pull::addExtField);
     assertThat(relay.invokeSync(broker, pull, TIMEOUT.toMillis()).getBody()).isNullOrEmpty();
 
