@@ -32,8 +32,8 @@ final class RaftWarningFilter extends TurboFilter
   private static final int MAX_KINDS = 500;
 
   /**
-   * Warnings that are always dropped: about unreachable members, and about directories that are
-   * still empty.
+   * Warnings that are always dropped: about unreachable members, directories that are still empty,
+   * the late messages of every election, and a property that the library sets for itself.
    */
   private static final List<String> SUPPRESSED_PREFIXES =
       List.of(
@@ -47,7 +47,13 @@ final class RaftWarningFilter extends TurboFilter
           "Node {} channel init failed",
           "Channel in TRANSIENT_FAILURE",
           "No data for snapshot reader",
-          "JRaft SET bolt");
+          "Node {} received invalid PreVoteResponse",
+          "Node {} received invalid RequestVoteResponse",
+          "Node {} received stale RequestVoteResponse",
+          "Node {} raise term",
+          "Node {} ignore stale AppendEntriesRequest",
+          "ThreadId: {} already destroyed",
+          "JRaft SET {}");
 
   private final TimeSource clock;
 

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.core.spi.FilterReply;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RaftWarningFilterTest {
@@ -40,6 +41,20 @@ final class RaftWarningFilterTest {
                 Level.WARN,
                 "Fail to issue RPC to {}, consecutiveErrorTimes={}, error={}, groupId={}"))
         .isEqualTo(FilterReply.DENY);
+  }
+
+  /** The formats are those of JRaft 1.4.1. */
+  @Test
+  void aStartWithItsElectionsIsQuiet() {
+    assertThat(
+            List.of(
+                "JRaft SET {} to be false for replicator pipeline optimistic.",
+                "Node {} received invalid PreVoteResponse from {}, term={}, currTerm={}.",
+                "Node {} received invalid RequestVoteResponse from {}, state not in STATE_CANDIDATE but {}.",
+                "Node {} ignore stale AppendEntriesRequest from {}, term={}, currTerm={}.",
+                "ThreadId: {} already destroyed, ignore error code: {}"))
+        .map(format -> reply("com.alipay.sofa.jraft.core.NodeImpl", Level.WARN, format))
+        .containsOnly(FilterReply.DENY);
   }
 
   @Test

@@ -42,6 +42,13 @@ final class ReplicaFaultsIT {
   @Test
   void aKillOfALeaderLosesNothing() throws Exception {
     try (ReplicatedServers servers = start()) {
+      servers.awaitWell();
+      for (int member = 0; member < ReplicatedServers.MEMBERS; member++) {
+        // Other warnings can be right on a busy machine, where a leader may lose its lease.
+        assertThat(servers.server(member).log())
+            .content()
+            .doesNotContain("JRaft SET", "VoteResponse", "Vulnerable protobuf", "WARNING:");
+      }
       underLoad(
           servers,
           1,

@@ -13,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
@@ -121,6 +122,18 @@ final class SecuredClusterIT {
       } catch (Exception e) {
         throw new AssertionError(e);
       }
+    }
+  }
+
+  @Test
+  @Order(0)
+  void theServersStartWithoutAWarning() throws Exception {
+    for (ServerProcess server : List.of(one, two)) {
+      assertThat(
+              Files.readAllLines(server.log()).stream()
+                  .takeWhile(it -> !it.startsWith("EscrowMQ ready")))
+          .isNotEmpty()
+          .noneMatch(line -> line.contains("WARN"));
     }
   }
 

@@ -31,6 +31,8 @@ final class ProcessIT {
             "--escrowmq.storage.type=commitlog")) {
       String ready = server.awaitLine("EscrowMQ ready");
       System.out.println(ready);
+      assertThat(server.lines())
+          .noneMatch(line -> line.matches("(?i).*\\b(warn|warning|error)\\b.*"));
       assertThat(ready)
           .contains(" nameServer=127.0.0.1:")
           .contains(" remoting=127.0.0.1:")

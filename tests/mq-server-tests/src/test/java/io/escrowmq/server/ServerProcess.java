@@ -58,6 +58,11 @@ final class ServerProcess implements AutoCloseable {
     throw new IllegalStateException("the process ended: " + lines + errors());
   }
 
+  /** Returns the lines that {@link #awaitLine} has read. */
+  List<String> lines() {
+    return List.copyOf(lines);
+  }
+
   String errors() throws IOException {
     return Files.readString(errors);
   }

@@ -62,6 +62,7 @@ public final class EntryLogStorage implements LogStorage {
 
   @Override
   public boolean init(LogStorageOptions options) {
+    ProtobufWarning.silence();
     LogEntryCodecFactory codec = options.getLogEntryCodecFactory();
     try {
       LegacyLogMigration.replace(directory, options);
