@@ -21,6 +21,7 @@ const LOOK_EVERY_MS = 10_000;
  */
 export function ClusterPage({cluster}) {
   const {data, error, reload} = cluster;
+  const id = /** @type {Answer<{clusterId: string}>} */ (useApi('cluster/id')).data?.clusterId;
   if (!data) {
     return html`<${Problem} error=${error} retry=${reload} />`;
   }
@@ -34,6 +35,7 @@ export function ClusterPage({cluster}) {
     </p>
     ${data.brokers.length > 1 && html`<${BrokerDifferences} />`}
     <dl class="properties">
+      ${id && html`<dt>${t('cluster.id')}</dt><dd><${Id} value=${id} /></dd>`}
       <dt>${t('cluster.storage')}</dt><dd>${data.storage}, ${t(`durability.${data.durability}`)}</dd>
       <dt>${t('cluster.survives')}</dt><dd>${data.survives.map((it) => t(`survives.${it}`)).join(', ') || t('survives.NOTHING')}</dd>
       <dt>${t('cluster.version')}</dt><dd>${data.version}</dd>

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -132,13 +133,21 @@ final class RestoredNodeIT {
         settings.withSite(LinkedNodes.site("shop", LinkedNodes.address(original), TOPIC, "", 0));
     original.close();
 
+    List<String> announced = new ArrayList<>();
     OfflineStore.amend(
         new StorageCopy.StoreLocation(settings.storageType(), settings.storage(), "copy"),
         StorageContext.system(),
-        it -> StoreAmendments.newIds(it, false, RandomBytesSource.system(), TimeSource.system()));
+        it -> {
+          var rows =
+              StoreAmendments.newIds(it, false, RandomBytesSource.system(), TimeSource.system());
+          announced.add(StoreAmendments.clusterIdAfter(it, rows));
+          return rows;
+        });
 
     assertThatThrownBy(() -> nodes.start(linked)).hasMessageContaining("this store is a copy");
-    assertThat(idsOf(nodes.start(settings))).doesNotContainAnyElementsOf(ids);
+    assertThat(idsOf(nodes.start(settings)))
+        .doesNotContainAnyElementsOf(ids)
+        .startsWith(announced.getFirst());
   }
 
   private void backUp() throws IOException {

@@ -8,6 +8,7 @@ import io.escrowmq.commandline.text.FindingPrinter;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -21,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Command(
     name = "status",
     description = {
-      "Shows the health and the findings of every broker.",
+      "Shows the cluster's id, and the health and the findings of every broker.",
       "Exits with 1 if a finding is urgent or a broker does not answer."
     })
 final class StatusCommand implements Callable<Integer> {
@@ -32,6 +33,7 @@ final class StatusCommand implements Callable<Integer> {
   public Integer call() {
     ObjectNode cluster = (ObjectNode) api.get("/api/v1/cluster");
     ObjectNode status = cluster.deepCopy().retain("cluster", "version", "storage");
+    clusterId().ifPresent(id -> status.put("clusterId", id));
     ArrayNode brokers = status.putArray("brokers").addAll(overviews(api, cluster));
     boolean isHealthy = brokers.valueStream().allMatch(it -> it.path("well").asBoolean());
     int exitCode =
@@ -42,6 +44,18 @@ final class StatusCommand implements Callable<Integer> {
               printFindings(brokers, out);
             });
     return isHealthy ? exitCode : ExitCode.FAILED;
+  }
+
+  /**
+   * Returns empty if the server lacks the route, or if the first broker does not answer, which that
+   * broker's overview reports.
+   */
+  private Optional<String> clusterId() {
+    try {
+      return api.get("/api/v1/cluster/id").path("clusterId").stringValueOpt();
+    } catch (CliException _) {
+      return Optional.empty();
+    }
   }
 
   /** Returns the overview of the chosen broker, or of every broker of the cluster. */
@@ -73,10 +87,11 @@ final class StatusCommand implements Callable<Integer> {
 
   private static void print(JsonNode status, PrintWriter out) {
     out.printf(
-        "cluster %s, version %s, storage %s%n%n",
+        "cluster %s, version %s, storage %s%ncluster id: %s%n%n",
         status.path("cluster").asString(),
         status.path("version").asString(),
-        status.path("storage").asString());
+        status.path("storage").asString(),
+        status.path("clusterId").asString("unknown"));
     new ConsoleTable("BROKER", "TO DECIDE", "LAGGING GROUPS", "DEAD LETTERS", "HEALTH")
         .rows(
             status.path("brokers"),

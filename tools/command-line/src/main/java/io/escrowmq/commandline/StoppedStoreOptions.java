@@ -49,7 +49,7 @@ final class StoppedStoreOptions {
     return StoreOption.location(settings()).name();
   }
 
-  /** Writes one batch to each shard. */
+  /** Writes one batch to each shard, in the order of their numbers. */
   void amend(Function<Storage, List<Mutation>> change) {
     EscrowSettings settings = settings();
     StoreLocation store = StoreOption.location(settings);

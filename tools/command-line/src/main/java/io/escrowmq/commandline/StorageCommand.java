@@ -7,10 +7,12 @@ import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.node.ClusterSettings;
 import io.escrowmq.node.backup.StoreAmendments;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.ShardGrants;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -183,12 +185,20 @@ final class StorageCommand extends ParentCommand {
       confirmation.require(
           "give " + name + " new ids? Applications of the original cluster will refuse this store.",
           "the ids were not changed");
-      store.amend(shard -> StoreAmendments.newIds(shard, allowLinks));
+      List<String> clusterId = new ArrayList<>();
+      store.amend(shard -> {
+        List<Mutation> rows = StoreAmendments.newIds(shard, allowLinks);
+        if (clusterId.isEmpty()) {
+          clusterId.add(StoreAmendments.clusterIdAfter(shard, rows));
+        }
+        return rows;
+      });
       spec.commandLine()
           .getOut()
           .println(
               name
                   + " has new ids, and its SQL jobs with deliveries are stopped; start the servers");
+      spec.commandLine().getOut().println("cluster id: " + clusterId.getFirst());
       return ExitCode.OK;
     }
   }

@@ -6,6 +6,7 @@ import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.tx.RandomBytesSource;
 import io.escrowmq.tx.ServerSecret;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -15,6 +16,7 @@ import java.util.Optional;
 public final class StoreIds {
   private static final Bytes SALT = Bytes.utf8("id-salt");
   private static final Bytes LINK_BAN = Bytes.utf8("link-ban");
+  private static final String CLUSTER_ID = "cluster id";
   private static final int ID_BYTES = 8;
 
   private StoreIds() {}
@@ -26,7 +28,20 @@ public final class StoreIds {
 
   /** Returns empty if no broker has opened shard 0 yet. */
   public static Optional<String> clusterId(Tables firstShard) {
-    return derived(firstShard, "cluster id").map(StoreIds::text);
+    return derived(firstShard, CLUSTER_ID).map(StoreIds::text);
+  }
+
+  /** Returns the cluster's id after shard 0 has stored these rows. */
+  public static Optional<String> clusterIdAfter(Tables firstShard, List<Mutation> rows) {
+    for (Mutation row : rows.reversed()) {
+      if (row instanceof Mutation.Put put
+          && put.table().equals(ShardHistory.TABLE)
+          && put.key().equals(SALT)) {
+        return ServerSecret.derived(firstShard, CLUSTER_ID + put.value().asUtf8())
+            .map(StoreIds::text);
+      }
+    }
+    return clusterId(firstShard);
   }
 
   private static Optional<byte[]> derived(Tables shard, String purpose) {

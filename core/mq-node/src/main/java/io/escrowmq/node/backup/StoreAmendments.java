@@ -60,6 +60,11 @@ public final class StoreAmendments {
     return rows;
   }
 
+  /** Returns the id that the cluster gets from the rows of {@code newIds} for its first shard. */
+  public static String clusterIdAfter(Storage firstShard, List<Mutation> newIds) {
+    return StoreIds.clusterIdAfter(firstShard.tables(), newIds).orElseThrow();
+  }
+
   /** Like the other {@code newIds}, with the machine's clock and randomness. */
   public static List<Mutation> newIds(Storage shard, boolean allowLinks) {
     return newIds(shard, allowLinks, RandomBytesSource.system(), TimeSource.system());

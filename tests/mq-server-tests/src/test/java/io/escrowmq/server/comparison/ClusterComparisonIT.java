@@ -36,7 +36,7 @@ final class ClusterComparisonIT {
   /** Patterns of the routes that are not compared, with the reasons. */
   private static final Map<String, String> ABOUT_ONE_SERVER =
       Map.of(
-          "REST \\w+ cluster(/(status|drain|shards|members.*))?",
+          "REST \\w+ cluster(/(id|status|drain|shards|members.*))?",
               "describes or changes the servers and shards themselves",
           "REST \\w+ backups.*", "writes to the disk of the server that is asked",
           "REST GET encryption-keys", "reports the key file of the server that is asked",

@@ -70,8 +70,10 @@ final class StagingCopyDrill implements Drill {
   private static void runStaging(
       Site site, Load load, BankDatabase debit, BankApplication debitBank) throws Exception {
     Machine server = site.staging().server();
-    server.setVariable(
-        "CLUSTER", debitBank.awaitLog("is refused the copied outbox", CLUSTER_IN_REFUSAL));
+    String refusing = debitBank.awaitLog("is refused the copied outbox", CLUSTER_IN_REFUSAL);
+    require(
+        "the refusal names the id that new-ids has printed",
+        server.run("echo \"$CLUSTER\"").strip().equals(refusing));
     for (BankService service : BankService.values()) {
       server.setVariable(
           "APPLICATION_URL", site.applicationDatabases().administratorUrl(copyOf(service)));
