@@ -534,6 +534,7 @@ interface Job {
   failed: number;
   late: number;
   unmatched: number;
+  deadLetters?: number;
   missingTopics: string[];
   defects: string[];
   deliveries: Array<{table: string; destination: string; group: string; lag: number; error?: string; lastRejection?: string}>;

@@ -82,11 +82,11 @@ export function JobDetails({name, changed, edit}) {
     })}
     <h3>${t('sql.script')}</h3>
     <pre>${job.script}</pre>
-    ${verb && html`<${ControlJob} name=${name} verb=${verb} changed=${changed} close=${close} />`}`;
+    ${verb && html`<${ControlJob} name=${name} deadLetters=${job.deadLetters} verb=${verb} changed=${changed} close=${close} />`}`;
 }
 
-/** @param {{name: string, verb: string, changed: () => void, close: () => void}} props */
-function ControlJob({name, verb, changed, close}) {
+/** @param {{name: string, deadLetters?: number, verb: string, changed: () => void, close: () => void}} props */
+function ControlJob({name, deadLetters, verb, changed, close}) {
   const [reason, setReason] = useState('');
   const isDeletion = verb === 'delete';
   const run = async () => {
@@ -102,6 +102,7 @@ function ControlJob({name, verb, changed, close}) {
   return html`<${Change} title=${`${t(`sql.${verb}`)} ${name}`} action=${t(`sql.${verb}`)} danger=${isDeletion}
     command=${command(['sql', verb], [name], {reason: reason || undefined})} run=${run} close=${close}>
     ${isDeletion && html`<p>${t('sql.delete.more')}</p>`}
+    ${isDeletion && deadLetters !== undefined && html`<p><strong>${t('sql.delete.letters', {count: deadLetters})}</strong></p>`}
     <${Field} label=${t('reason')} name="reason" value=${reason} onChange=${setReason} />
   <//>`;
 }

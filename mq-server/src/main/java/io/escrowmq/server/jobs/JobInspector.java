@@ -88,6 +88,9 @@ record JobInspector(
             .flatMap(it -> it.tasks().stream())
             .mapToLong(it -> it.row().unmatched())
             .sum(),
+        job.plan().groups(job.name()).stream()
+            .mapToLong(group -> TopicQueues.deadLettersOf(broker, group))
+            .sum(),
         missingTopics(),
         report.map(JobReport::defects).orElse(List.of()),
         deliveries);

@@ -1,5 +1,6 @@
 package io.escrowmq.server.jobs;
 
+import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.OffsetServices;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -24,6 +25,12 @@ public record TopicQueues(BrokerServices broker, String topic) {
     return broker
         .offsets()
         .offsetAt(queue, timeMs > 0 ? timeMs : OffsetServices.OLDEST_LOCAL, false);
+  }
+
+  /** Returns the number of a group's dead letters on a broker. */
+  public static long deadLettersOf(BrokerServices broker, String group) {
+    return new TopicQueues(broker, TopicNames.deadLetterOf(group))
+        .list().stream().mapToLong(queue -> broker.offsets().bounds(queue).size()).sum();
   }
 
   /** Returns the number of messages that were stored in the topic's queues since {@code timeMs}. */

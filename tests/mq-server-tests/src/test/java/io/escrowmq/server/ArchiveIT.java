@@ -80,6 +80,9 @@ final class ArchiveIT {
       assertThat(mq(server, "message get --topic payments --key t-7"))
           .startsWith("0")
           .contains("offset 7");
+      assertThat(mq(server, "archive drop payments"))
+          .startsWith("1")
+          .containsPattern("Drop the [1-9]\\d* archived messages of payments");
       assertThat(mq(server, "archive drop payments --yes")).startsWith("0");
       assertThat(server.node().broker().offsets().bounds(QUEUE).min()).isPositive();
       assertThat(mq(server, "archive drop other --yes")).startsWith("0");

@@ -112,7 +112,9 @@ final class OperatorApiIT {
               "\"page\":\"groups/see-deserted\"",
               "\"command\":\"./mq group show see-deserted\"");
       CliRun status = CliRun.of("status", "--data=" + directory);
+      String clusterId = server.node().broker().offsets().positions().identity().clusterId();
       assertThat(status.out())
+          .contains("cluster id: " + clusterId)
           .contains("Warning on ", "see-deserted has 2 messages", "./mq group show see-deserted");
       assertThat(finding(overview, "GROUP_FAILING", "see-failing").path("count").asInt())
           .isEqualTo(1);
@@ -723,7 +725,7 @@ final class OperatorApiIT {
         .isEqualTo(2);
 
     assertThat(CliRun.of("group", "delete", "commanded-group", data).err())
-        .contains("was not deleted", "--yes");
+        .contains("was not deleted", "--yes", "with 0 dead letters", "3 unread messages");
     assertThat(CliRun.of("group", "delete", "commanded-group", "--yes", data).out())
         .contains("deleted commanded-group with 0 dead letters");
     assertThat(CliRun.of("group", "delete", "commanded-group", "--yes", data).code()).isEqualTo(3);

@@ -426,6 +426,7 @@ final class SqlJobsIT {
     server.admin("sql apply risk -e", "SET 'on-error' = 'dead-letter'; " + script);
     server.awaitBodies("scores", "{'id':'1','score':7}", "{'id':'3','score':7}");
     server.awaitBodies("%DLQ%risk-loans", "{'id':'bad'}");
+    assertThat(server.mq(ADMIN, "sql delete risk")).contains("its state and 1 dead letters?");
     SqlTestServer.eventually(() ->
         assertThat(server.admin("sql show risk"))
             .contains("last rejection", "status 422: {\"id\":\"bad\""));

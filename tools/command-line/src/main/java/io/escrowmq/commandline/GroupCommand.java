@@ -163,10 +163,11 @@ final class GroupCommand extends ParentCommand {
       if (!e.errorCode().equals("CONFIRMATION_REQUIRED")) {
         throw e;
       }
-      String loss = "the expired messages or dead letters that " + group + " keeps";
       confirmation.require(
-          "let retention delete " + loss + "?",
-          "nothing was changed, because retention would delete " + loss);
+          e.getMessage() + ". Change the group?",
+          "nothing was changed, because retention would delete the expired messages or dead letters that "
+              + group
+              + " keeps");
       body.put("confirm", true);
       return api.send("PUT", path(group), body);
     }
@@ -352,6 +353,11 @@ final class GroupCommand extends ParentCommand {
     String what =
         "%s with %s dead letters and %s pending retries"
             .formatted(group, loss.path("deadLetters"), loss.path("waitingForRetry"));
+    if (loss.path("unread").asLong(0) > 0) {
+      what +=
+          " (%s unread messages stay only for their topics' retention)"
+              .formatted(loss.path("unread"));
+    }
     if (changeOptions.preview) {
       return api.print(loss, "would delete " + what);
     }

@@ -306,7 +306,8 @@ final class LinkCommand extends ParentCommand {
     String removed =
         "the site "
             + site
-            + (forget ? " with its user, group and positions" : " with its user and group");
+            + (forget ? " with its user, group and positions" : " with its user and group")
+            + uncopied(api, site);
     if (change.preview) {
       return api.print(api.get(path(site)), "would remove " + removed);
     }
@@ -317,6 +318,20 @@ final class LinkCommand extends ParentCommand {
             + AdminApiClient.queryString(RestFields.of("forget", forget, "reason", change.reason)),
         null);
     return api.done("removed " + removed);
+  }
+
+  /** Describes the messages that wait for a site. A site with only a user has no link to show. */
+  private static String uncopied(AdminApiClient api, String site) {
+    try {
+      long waiting = api.get(path(site)).path("outbound").asLong(0);
+      return waiting == 0
+          ? ""
+          : " (%s uncopied messages stay only for their topics' retention)".formatted(waiting);
+    } catch (CliException e) {
+      return e.exitCode() == ExitCode.NOT_FOUND
+          ? ""
+          : " (the number of uncopied messages is unknown: %s)".formatted(e.getMessage());
+    }
   }
 
   @Command(

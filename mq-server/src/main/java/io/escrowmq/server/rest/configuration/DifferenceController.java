@@ -163,7 +163,11 @@ record DifferenceController(
     SortedMap<Integer, GroupConfig> stored = scope.byShard(CatalogKind.GROUP, name);
     GroupConfig kept = stored.get(shard);
     if (kept != null) {
-      stored.values().forEach(it -> GroupWriteService.requireConfirmation(it, kept, confirmed));
+      try {
+        stored.values().forEach(it -> GroupWriteService.requireConfirmation(it, kept, confirmed));
+      } catch (ApiException e) {
+        throw new GroupWriteService(scope).withKeptMessages(e, name);
+      }
     }
   }
 

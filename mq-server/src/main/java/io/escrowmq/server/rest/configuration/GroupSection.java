@@ -229,12 +229,17 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
             .anyMatch(it ->
                 wanted.containsKey(it.getKey())
                     && GroupRetentionPolicy.shortens(it.getValue(), group));
-    return Operation.update(
-        wanted,
-        keepsLess,
+    ConfigurationEdit edit =
         object.brokers().isPresent()
             ? new ConfigurationEdit.GroupOverride(group, wanted.keySet())
-            : ConfigurationEdit.put(CatalogKind.GROUP, name, group));
+            : ConfigurationEdit.put(CatalogKind.GROUP, name, group);
+    Optional<String> note =
+        keepsLess
+            ? Optional.of(
+                "Retention can then delete the expired messages that the group keeps; %s."
+                    .formatted(new GroupWriteService(scope).describeKeptMessages(name)))
+            : Optional.empty();
+    return new Operation<>(wanted, keepsLess, TopicChanges.Loss.NONE, note, _ -> edit);
   }
 
   @Override

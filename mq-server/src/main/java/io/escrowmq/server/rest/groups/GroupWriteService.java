@@ -9,6 +9,7 @@ import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupConfig;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +20,8 @@ import java.util.function.UnaryOperator;
 
 /** Creates, changes and pauses groups, and previews their deletion on all shards. Blocking. */
 public final class GroupWriteService {
+  private static final String UNCONFIRMED = "CONFIRMATION_REQUIRED";
+
   private final ConfigurationScope scope;
 
   public GroupWriteService(ConfigurationScope scope) {
@@ -61,9 +64,34 @@ public final class GroupWriteService {
   /** Changes a group, and creates it on the shards that lack it. */
   GroupConfig update(String name, UnaryOperator<GroupConfig> change) {
     GroupConfig model = scope.find(CatalogKind.GROUP, name).orElse(defaults(name));
-    return scope
-        .update(CatalogKind.GROUP, name, it -> Optional.of(change.apply(it.orElse(model))))
-        .orElseThrow();
+    try {
+      return scope
+          .update(CatalogKind.GROUP, name, it -> Optional.of(change.apply(it.orElse(model))))
+          .orElseThrow();
+    } catch (ApiException e) {
+      throw withKeptMessages(e, name);
+    }
+  }
+
+  /** Adds the group's numbers to a rejection by {@link #requireConfirmation}. */
+  public ApiException withKeptMessages(ApiException e, String name) {
+    return e.code().equals(UNCONFIRMED)
+        ? e.reworded(e.getMessage() + "; " + describeKeptMessages(name), e.hint())
+        : e;
+  }
+
+  /**
+   * States the messages that a shorter retention of the group can delete. A caller who may change
+   * the group need not be allowed to count them, and a broker may be missing.
+   */
+  public String describeKeptMessages(String name) {
+    try {
+      GroupAdmin.DeletionEffect kept = previewDeletion(name);
+      return "the group has %s unfinished messages and %s dead letters"
+          .formatted(kept.unread() + kept.retries(), kept.deadLetters());
+    } catch (ApiException | BrokerException e) {
+      return "the group's messages cannot be counted: " + e.getMessage();
+    }
   }
 
   /**
@@ -72,7 +100,7 @@ public final class GroupWriteService {
   public static void requireConfirmation(GroupConfig before, GroupConfig after, boolean confirmed) {
     if (!confirmed && GroupRetentionPolicy.shortens(before, after)) {
       throw ApiException.conflict(
-          "CONFIRMATION_REQUIRED",
+          UNCONFIRMED,
           "Nothing was changed: the request lets retention delete the expired messages or dead letters that group "
               + before.name()
               + " keeps",

@@ -261,12 +261,21 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
       }
       old.plan().groups(job.name()).stream()
           .filter(it -> !job.plan().groups(job.name()).contains(it))
-          .forEach(it ->
-              warnings.add(
-                  "consumer group " + it + " is deleted with its positions and dead letters"));
+          .forEach(it -> warnings.addAll(deletionWarnings(it)));
     });
     warnings.addAll(backlogWarnings(job));
     return warnings;
+  }
+
+  private List<String> deletionWarnings(String group) {
+    String deletion = "consumer group " + group + " is deleted with its positions and dead letters";
+    long letters = TopicQueues.deadLettersOf(broker, group);
+    return letters == 0
+        ? List.of(deletion)
+        : List.of(
+            deletion,
+            "consumer group %s has %s dead letters on %s"
+                .formatted(group, letters, broker.identity().name()));
   }
 
   private List<String> backlogWarnings(StoredJob job) {

@@ -164,14 +164,24 @@ public final class ArchiveCommand extends ParentCommand {
       @Mixin ReasonOption reason,
       @Mixin ConfirmationOption confirmation) {
     String names = String.join(", ", topics);
-    confirmation.require("Drop the archived messages of " + names + "?", "nothing was dropped");
+    long messages =
+        new ArchiveQueries(api)
+            .topics()
+            .valueStream()
+            .filter(it -> topics.contains(it.path("topic").asString()))
+            .mapToLong(it -> it.path("messages").asLong())
+            .sum();
+    confirmation.require(
+        "Drop the %s archived messages of %s?".formatted(messages, names), "nothing was dropped");
 
     topics.forEach(
         topic -> api.send("DELETE", ArchiveQueries.topicPath(topic) + reason.query(), null));
     return api.done(
         "no longer archived: "
             + names
-            + ". Unless these topics set their own retention, they now use"
+            + ". The archive had "
+            + messages
+            + " of their messages. Unless these topics set their own retention, they now use"
             + " escrowmq.storage.retention.max-age. Exclude them in escrowmq.archive.topics");
   }
 }

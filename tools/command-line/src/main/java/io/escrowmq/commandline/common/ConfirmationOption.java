@@ -19,7 +19,7 @@ public final class ConfirmationOption {
 
   /**
    * Asks the user to confirm, unless {@code --yes} was given. Throws if the answer is not yes, or
-   * if there is no terminal to ask on.
+   * if there is no terminal to ask on; that error quotes the question, which states the loss.
    *
    * @param refusal the error message if the user does not confirm
    */
@@ -29,14 +29,13 @@ public final class ConfirmationOption {
       return;
     }
     Console console = System.console();
-    if (console == null
-        || !console.isTerminal()
-        || !"yes".equalsIgnoreCase(console.readLine("%s [yes/no] ", question))) {
-      throw new CliException(
-          ExitCode.FAILED,
-          refusal,
-          "This action needs confirmation: answer 'yes' at the prompt in a terminal, or"
-              + " pass --yes.");
+    String hint =
+        "This action needs confirmation: answer 'yes' at the prompt in a terminal, or pass --yes.";
+    if (console == null || !console.isTerminal()) {
+      throw new CliException(ExitCode.FAILED, refusal, hint + " The prompt is: " + question);
+    }
+    if (!"yes".equalsIgnoreCase(console.readLine("%s [yes/no] ", question))) {
+      throw new CliException(ExitCode.FAILED, refusal, hint);
     }
   }
 }

@@ -322,9 +322,13 @@ public final class SqlCommand extends ParentCommand {
           "Deletes a job with its state, consumer groups and dead letters. Its topics are kept.")
   int delete(
       @Mixin AdminApiClient api, @Mixin JobOptions job, @Mixin ConfirmationOption confirmation) {
-    confirmation.require(
-        "Delete job " + job.name + " with its state and dead letters?",
-        "job " + job.name + " was not deleted");
+    if (confirmation.prompts()) {
+      JsonNode letters = api.get(JOBS + "/" + AdminApiClient.encode(job.name)).path("deadLetters");
+      confirmation.require(
+          "Delete job %s with its state and %s dead letters?"
+              .formatted(job.name, letters.asString("its")),
+          "job " + job.name + " was not deleted");
+    }
     api.send("DELETE", job.path(""), null);
     return api.done("Job " + job.name + " deleted.");
   }
