@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Determines the age of stored data from the time observed to pass while the store was open. The
@@ -54,6 +55,9 @@ public final class RetentionClock {
 
   /** True until the time since this instance was created has been added to the persisted value. */
   private boolean startupTimeUnrecorded = true;
+
+  /** Whether this instance has written the last time mark, and has been counting since then. */
+  private boolean counting;
 
   /**
    * A pair of elapsed time and store time.
@@ -107,7 +111,8 @@ public final class RetentionClock {
               .toCompletableFuture()
               .join();
       startupTimeUnrecorded = false;
-      warnIfAhead(new TimeMark(now.seenMs, receipt.storeTimeMs()));
+      logIfAhead(new TimeMark(now.seenMs, receipt.storeTimeMs()));
+      counting = true;
       version = tables.get(TABLE, SEEN).map(TableRow::version).orElse(VERSION_NOT_LOADED);
       add(new TimeMark(now.seenMs, receipt.storeTimeMs()));
     } catch (CompletionException | StorageException e) {
@@ -135,15 +140,17 @@ public final class RetentionClock {
     return all;
   }
 
-  private void warnIfAhead(TimeMark now) {
+  private void logIfAhead(TimeMark now) {
     TimeMark last = marks.getLast();
     Duration unseen = Duration.ofMillis(now.storeMs - last.storeMs - (now.seenMs - last.seenMs));
     if (unseen.compareTo(SKEW_WARNING_THRESHOLD) > 0) {
-      LOG.warn(
-          "the system clock is {} ahead of the elapsed time measured by this store. This is"
-              + " normal after a stop of that length; otherwise correct the clock. No messages are"
-              + " deleted early: retention is extended by that amount",
-          unseen.truncatedTo(ChronoUnit.MINUTES));
+      // Every start after a longer stop finds such a difference.
+      LOG.atLevel(counting ? Level.WARN : Level.INFO)
+          .log(
+              "the system clock is {} ahead of the elapsed time measured by this store. This is"
+                  + " normal after a stop of that length; otherwise correct the clock. No messages are"
+                  + " deleted early: retention is extended by that amount",
+              unseen.truncatedTo(ChronoUnit.MINUTES));
     }
   }
 
@@ -154,6 +161,7 @@ public final class RetentionClock {
   public synchronized void pause() {
     seenAtNanos = time.nanos();
     startupTimeUnrecorded = false;
+    counting = false;
     version = VERSION_NOT_LOADED;
   }
 

@@ -2,6 +2,10 @@ package io.escrowmq.spi.storage.testkit.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Mutation;
@@ -16,6 +20,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Ages by time that was seen to pass, over stores that are opened by right and wrong clocks. */
 final class RetentionClockTest {
@@ -59,6 +64,27 @@ final class RetentionClockTest {
     }
     pass(DAY.multipliedBy(2));
     assertThat(isOld(writtenMs)).as("three days were seen").isTrue();
+  }
+
+  @Test
+  void aJumpOfTheClockIsAWarningButAStartAfterALongStopIsNone() {
+    Logger logger = (Logger) LoggerFactory.getLogger(RetentionClock.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      pass(DAY);
+      clock = open();
+      time.stepWallTo(time.nowMs() + DAY.toMillis());
+      pass(DAY);
+      assertThat(log.list).noneMatch(event -> event.getLevel().equals(Level.WARN));
+
+      time.stepWallTo(time.nowMs() + DAY.toMillis());
+      pass(DAY);
+      assertThat(log.list).filteredOn(event -> event.getLevel().equals(Level.WARN)).hasSize(1);
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 
   @Test
