@@ -52,6 +52,9 @@ record RestoreScenario(long seed, RestoreConfiguration configuration, List<Resto
       steps.addAll(Outages.of(stores, random));
     }
     steps.addAll(stepsOf(weighted, random.nextInt(MIN_STEPS), random));
+    if (stores.contains(Kind.RESTORE_SENDER) || stores.contains(Kind.RESTORE_MIDDLE)) {
+      steps.add(Outages.anyDecision(random));
+    }
     return steps;
   }
 

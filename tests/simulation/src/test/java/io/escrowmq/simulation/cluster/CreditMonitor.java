@@ -90,6 +90,10 @@ final class CreditMonitor implements ServiceObserver {
     return requested.get(action).contains(credit);
   }
 
+  boolean mayHaveDecisions() {
+    return requested.values().stream().anyMatch(it -> !it.isEmpty());
+  }
+
   /** Returns the credits that must exist in the end, with or without a debit. */
   Stream<Credit> released() {
     return released.stream();

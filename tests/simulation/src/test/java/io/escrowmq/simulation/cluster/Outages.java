@@ -42,8 +42,7 @@ public final class Outages {
     }
     steps.addAll(restores(stores, random));
     if (random.nextInt(3) == 0) {
-      steps.add(
-          RestoreStep.of(random.nextBoolean() ? Kind.RELEASE_HELD : Kind.DISCARD_HELD, random));
+      steps.add(anyDecision(random));
     }
     for (int service : shuffled(stopped, random)) {
       int gapMs = random.nextInt(MAX_GAPS_MS.get(random.nextInt(MAX_GAPS_MS.size())));
@@ -53,6 +52,10 @@ public final class Outages {
       }
     }
     return steps;
+  }
+
+  public static RestoreStep anyDecision(SplittableRandom random) {
+    return RestoreStep.of(random.nextBoolean() ? Kind.RELEASE_HELD : Kind.DISCARD_HELD, random);
   }
 
   private static List<RestoreStep> restores(List<Kind> stores, SplittableRandom random) {

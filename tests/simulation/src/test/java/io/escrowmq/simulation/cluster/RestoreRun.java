@@ -348,7 +348,8 @@ public final class RestoreRun implements AutoCloseable {
     ledger.checkCredits(sender, receiver);
     return ledger
         .compare(Role.MIDDLE, sender, middle, reports)
-        .or(() -> ledger.compare(Role.RECEIVER, middle, receiver, reports));
+        .or(() -> ledger.compare(Role.RECEIVER, middle, receiver, reports))
+        .or(() -> ledger.compareLosses(reports));
   }
 
   private void record(RecoveryEvent event) {
@@ -356,10 +357,11 @@ public final class RestoreRun implements AutoCloseable {
         .history()
         .record(
             event.kind().name(),
-            "%s %s: repaired %s, held %s, %d messages and the periods %s remain"
+            "%s %s: loss %s, repaired %s, held %s, %d messages and the periods %s remain"
                 .formatted(
                     event.subject(),
                     period(event.fromMs(), event.toMs()),
+                    event.loss(),
                     new TreeMap<>(event.repaired()),
                     new TreeMap<>(event.held()),
                     event.unresolvedMessages(),

@@ -232,7 +232,8 @@ final class TransferLedger {
                 "listed messages have a debit, or are neither credited nor held: %s",
                 listed.stream()
                     .filter(it ->
-                        isExact() && (debits.contains(it.transfer()) || !isAccountedFor.test(it)))))
+                        (isExact() || !saysUnknown(reports))
+                            && (debits.contains(it.transfer()) || !isAccountedFor.test(it)))))
         .or(() ->
             unlessEmpty(
                 Invariant.RECOVERY_EVENT,
@@ -245,9 +246,30 @@ final class TransferLedger {
   }
 
   private boolean isCovered(Credit credit, Reports latest) {
-    return isLostAtBothEnds(credit)
+    return (isLostAtBothEnds(credit) && saysUnknown(latest))
         || Stream.concat(exported.stream(), Stream.of(latest))
             .anyMatch(it -> isInReportedPeriod(credit, it) || listed(it).anyMatch(credit::equals));
+  }
+
+  private boolean saysUnknown(Reports latest) {
+    return Stream.concat(exported.stream(), Stream.of(latest))
+        .flatMap(it -> it.events().stream())
+        .anyMatch(it -> it.loss() == RecoveryEvent.Loss.UNKNOWN);
+  }
+
+  /** Returns a violation while an event calls a loss unknown that the broker can know. */
+  Optional<Violation> compareLosses(Reports reports) {
+    boolean knowable = isExact() && !monitor.mayHaveDecisions();
+    return unlessEmpty(
+        Invariant.RECOVERY_EVENT,
+        "the losses of these events stay unknown: %s",
+        reports.events().stream()
+            .filter(it ->
+                it.replaying()
+                    || (knowable
+                        && it.kind() != RecoveryKind.BROKER_REWOUND
+                        && it.loss() == RecoveryEvent.Loss.UNKNOWN))
+            .map(it -> it.kind() + " " + it.subject()));
   }
 
   Stream<Credit> listed(Reports reports) {
@@ -267,7 +289,7 @@ final class TransferLedger {
   }
 
   private static Optional<Violation> unlessEmpty(
-      Invariant invariant, String symptom, Stream<Credit> found) {
+      Invariant invariant, String symptom, Stream<?> found) {
     return Optional.of(found.toList())
         .filter(it -> !it.isEmpty())
         .map(it -> invariant.violation(symptom, it));
