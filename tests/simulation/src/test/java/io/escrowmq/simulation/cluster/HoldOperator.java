@@ -1,5 +1,6 @@
 package io.escrowmq.simulation.cluster;
 
+import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.recovery.HeldDelivery;
 import io.escrowmq.broker.recovery.HeldDelivery.Reason;
 import io.escrowmq.broker.recovery.HoldDecision;
@@ -38,6 +39,10 @@ final class HoldOperator {
     this.credits = credits;
   }
 
+  private static RecoveryEvents eventsOf(MessageBroker broker) {
+    return broker.recovery().events();
+  }
+
   static List<HeldDelivery> heldIn(RecoveryEvents recovery, String event) {
     return recovery.held(event, "", MAX_MESSAGES).messages().stream()
         .map(RecoveryEvents.ListedHold::message)
@@ -64,7 +69,7 @@ final class HoldOperator {
 
   private Optional<Selection> select(Predicate<Reason> reasons, int limit) {
     return client
-        .attempt(cluster.anyShard(), it -> select(it.recovery().events(), reasons, limit))
+        .attempt(cluster.anyShard(), it -> select(eventsOf(it), reasons, limit))
         .flatMap(it -> it);
   }
 
@@ -95,7 +100,7 @@ final class HoldOperator {
     cluster.record("deciding", action + " " + decided);
     long requestedAtMs = process.nowMs();
     client
-        .attempt(0, it -> it.recovery().events().decide(selection.event(), decision))
+        .attempt(0, it -> eventsOf(it).decide(selection.event(), decision))
         .ifPresent(count -> {
           Invariant.RECOVERY_EVENT.require(
               count == messages.size(), "a decision has counted %s of %s", count, decided);
