@@ -11,9 +11,16 @@ import java.util.stream.Stream;
  * Checks one caller's permissions on acknowledgements. An operator cannot acknowledge a finding
  * about a denied topic or group, because the operator cannot examine the loss.
  */
-record CheckedAcknowledgements(
-    FindingAcknowledgements acknowledgements, PermissionChecker permissionChecker)
-    implements FindingAcknowledgements {
+final class CheckedAcknowledgements implements FindingAcknowledgements {
+
+  private final FindingAcknowledgements acknowledgements;
+  private final PermissionChecker permissionChecker;
+
+  CheckedAcknowledgements(
+      FindingAcknowledgements acknowledgements, PermissionChecker permissionChecker) {
+    this.acknowledgements = acknowledgements;
+    this.permissionChecker = permissionChecker;
+  }
 
   @Override
   public Optional<Acknowledgement> find(String id) {
