@@ -53,7 +53,8 @@ public final class ReadComponents {
     this.core = core;
     TimeSource time = core.runtime().time();
     ReplayTracker replays =
-        new ReplayTracker(core.storage(), core.topicManager(), core.offsets(), core.recovery());
+        new ReplayTracker(
+            core.storage(), time, core.topicManager(), core.offsets(), core.recovery());
     core.offsets().history().setReplaySkips(replays::skipsInReplay);
     holds =
         new HoldService(core.storage(), time, core.offsets(), core.recovery(), replays, senders);
@@ -96,7 +97,7 @@ public final class ReadComponents {
 
   private static Map<QueueId, Long> finishedOffsets(Tables tables, String group, String topic) {
     return QueueHoldRow.belowBlocking(
-        tables, group, topic, OffsetTable.storedIn(tables, group, topic));
+        tables, group, topic, () -> OffsetTable.storedIn(tables, group, topic));
   }
 
   private PullService createPullService(RedeliveryService redelivery) {

@@ -12,14 +12,13 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,9 +28,6 @@ import org.slf4j.LoggerFactory;
  * thread-safe; blocks. After an exception the object must be replaced.
  */
 final class GroupHolds {
-
-  /** The tolerated difference between the clocks of two servers. */
-  private static final long MAX_CLOCK_SKEW_MS = Duration.ofMinutes(5).toMillis();
 
   private static final Logger LOG = LoggerFactory.getLogger(GroupHolds.class);
 
@@ -80,7 +76,7 @@ final class GroupHolds {
         time,
         recovery,
         replays,
-        messages -> new HoldRules(senders, checks, recovery, messages, !withRows().isEmpty()),
+        new HoldRules(senders, checks, recovery),
         summary,
         stored);
   }
@@ -98,22 +94,29 @@ final class GroupHolds {
     return queues.computeIfAbsent(queue, _ -> load(QueueHoldRow.empty(group, queue), false));
   }
 
+  Map<QueueId, Long> finishedBelow() {
+    return withRows().stream()
+        .collect(Collectors.toMap(QueueHolds::queue, QueueHolds::finishedBelow));
+  }
+
   /**
    * Returns the group to the offsets of its restored database.
    *
-   * @param checkpointAtMs the time of those offsets; empty if the group is not to read again
+   * @param deliveredAfterMs the released messages that the group has finished since are read again
    */
-  void returnTo(Map<QueueId, Long> checkpoint, OptionalLong checkpointAtMs, RecoveryId report) {
+  void returnTo(Map<QueueId, Long> checkpoint, long deliveredAfterMs, RecoveryId report) {
     checks.beginAll(report);
     Map<QueueId, Long> targets = new TreeMap<>(checkpoint);
     List<Mutation> rows = new ArrayList<>();
-    checkpointAtMs.ifPresent(atMs ->
-        withRows()
-            .forEach(it ->
-                targets.computeIfPresent(
-                    it.queue(),
-                    (_, offset) -> it.beforeReturn(offset, atMs - MAX_CLOCK_SKEW_MS, rows))));
+    for (QueueHolds it : withRows()) {
+      targets.computeIfPresent(
+          it.queue(), (_, offset) -> it.beforeReturn(offset, deliveredAfterMs, rows));
+    }
     replays.begin(group, targets.keySet(), report);
+    reset(targets, rows);
+  }
+
+  private void reset(Map<QueueId, Long> targets, List<Mutation> rows) {
     StoreWrites.thenFinish(
         () -> offsets.reset(group, targets, () -> rows), () -> afterReset.accept(targets));
   }
@@ -124,26 +127,17 @@ final class GroupHolds {
       considered = null;
     }
     List<QueueHolds> active = withRows();
-    Map<QueueId, Long> returned = new TreeMap<>();
-    try {
-      reconsider(active, returned);
-      for (QueueHolds it : active) {
-        it.updatePass(() -> committed(it.queue()))
-            .ifPresent(offset -> reset(it.queue(), offset, List.of(), returned));
-      }
-    } finally {
-      // Readers are woken only when the records show the releases.
-      if (!returned.isEmpty()) {
-        afterReset.accept(returned);
-      }
+    if (!active.isEmpty()) {
+      reconsider(active);
     }
     replays.endFinished(group, queue -> !in(queue).awaitsReturn());
+    for (QueueHolds it : active) {
+      it.updatePass(() -> committed(it.queue()))
+          .ifPresent(offset -> reset(Map.of(it.queue(), offset), List.of()));
+    }
   }
 
-  private void reconsider(List<QueueHolds> active, Map<QueueId, Long> returned) {
-    if (active.isEmpty()) {
-      return;
-    }
+  private void reconsider(List<QueueHolds> active) {
     boolean held = active.stream().anyMatch(QueueHolds::hasHeldMessages);
     Facts facts =
         new Facts(
@@ -152,25 +146,20 @@ final class GroupHolds {
             recovery.revision(),
             held ? recovery.decisions().revision() : 0);
     if (!facts.equals(considered)) {
-      active.forEach(it -> it.reconsider(first -> beginPass(it, first, returned)));
+      active.forEach(it -> it.reconsider(first -> beginPass(it, first)));
       considered = facts;
     }
   }
 
-  private void beginPass(QueueHolds holds, HoldRow first, Map<QueueId, Long> returned) {
+  private void beginPass(QueueHolds holds, HoldRow first) {
     QueueId queue = holds.queue();
     long committed = committed(queue);
     long from = Math.max(Math.min(first.offset(), committed), storage.log().bounds(queue).min());
     LOG.info("group {} returns to offset {} of {} for released messages", group, from, queue);
     // The replay's filter keeps dead letters from being delivered again.
-    replays.begin(
-        group, Set.of(queue), replays.reportOf(group, queue).orElse(first.reports().getLast()));
-    reset(queue, from, holds.beginPass(from, committed), returned);
-  }
-
-  private void reset(QueueId queue, long offset, List<Mutation> rows, Map<QueueId, Long> returned) {
-    offsets.reset(group, Map.of(queue, offset), () -> rows);
-    returned.put(queue, offset);
+    RecoveryId report = replays.reportOf(group, queue).orElseGet(() -> recovery.reportOf(first));
+    replays.begin(group, Set.of(queue), report);
+    reset(Map.of(queue, from), holds.beginPass(from, committed));
   }
 
   private long committed(QueueId queue) {
@@ -186,6 +175,6 @@ final class GroupHolds {
   }
 
   void deleteAll() {
-    withRows().forEach(it -> it.delete(Long.MAX_VALUE, _ -> true));
+    withRows().forEach(QueueHolds::deleteAll);
   }
 }

@@ -22,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -74,6 +73,11 @@ public final class GroupRewinder {
     request.topics().stream()
         .flatMap(topic -> topics.readQueues(topic).stream())
         .forEach(queue -> committed.computeIfAbsent(queue, _ -> log.bounds(queue).min()));
+    // The records of held messages say which earlier messages a release pass has yet to deliver.
+    holds
+        .finishedBelow(request.group())
+        .forEach((queue, finished) ->
+            committed.computeIfPresent(queue, (_, it) -> Math.max(it, finished)));
     SortedMap<QueueId, GroupPositions.Position> queues = new TreeMap<>();
     committed.forEach((queue, offset) ->
         queues.put(queue, new GroupPositions.Position(offset, resets.apply(queue).count())));
@@ -138,7 +142,7 @@ public final class GroupRewinder {
     holds.returnTo(
         group,
         targets,
-        refusal.isPresent() ? OptionalLong.empty() : OptionalLong.of(to.atMs()),
+        refusal.isPresent() ? Long.MAX_VALUE : to.atMs() - MAX_CLOCK_SKEW_MS,
         report);
   }
 

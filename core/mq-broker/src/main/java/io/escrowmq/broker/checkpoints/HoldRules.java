@@ -5,24 +5,25 @@ import io.escrowmq.broker.outbox.SenderLosses;
 import io.escrowmq.broker.outbox.SenderStates;
 import io.escrowmq.broker.recovery.HeldDelivery;
 import io.escrowmq.broker.recovery.HeldDelivery.Reason;
-import io.escrowmq.broker.recovery.HoldDecision;
+import io.escrowmq.broker.recovery.HoldDecisionTable;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.recovery.ReplayLog;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Decides whether one group may receive messages: only if the delivery cannot create money, or if
- * an operator has released the message. For one list of messages; blocks.
+ * an operator has released the message. Not thread-safe; blocks.
  */
 final class HoldRules {
 
   /** The decision on one message, regardless of the order of its key. */
   sealed interface Verdict {}
 
-  /** The verdicts that need no report. */
+  /** The verdicts without further data. */
   enum Outcome implements Verdict {
     DELIVER,
     /** Deliver, although the message came through no outbox. */
@@ -36,54 +37,77 @@ final class HoldRules {
   /** The message waits for its sender or for an operator. */
   record Hold(Reason reason, RecoveryId report) implements Verdict {}
 
+  /** An operator has released the message. */
+  record Released(long atMs) implements Verdict {}
+
   private final SenderStates senders;
   private final SenderChecks checks;
-  private final SenderLosses losses;
-  private final ReplayLog.SenderListings listings;
-  private final Function<HeldDelivery, Optional<HoldDecision.Action>> decisions;
+  private final RecoveryLog recovery;
 
-  /**
-   * Reads the facts about the messages.
-   *
-   * @param mayBeDecided whether the group has ever held a message
-   */
-  HoldRules(
-      SenderStates senders,
-      SenderChecks checks,
-      RecoveryLog recovery,
-      List<HeldDelivery> messages,
-      boolean mayBeDecided) {
+  HoldRules(SenderStates senders, SenderChecks checks, RecoveryLog recovery) {
     this.senders = senders;
     this.checks = checks;
-    this.losses = senders.losses();
-    this.listings =
+    this.recovery = recovery;
+  }
+
+  /**
+   * Returns a verdict for each message.
+   *
+   * @param recorded whether the messages have records, on which operators may have decided. For the
+   *     others, shard 0 is read only if they would be withheld
+   */
+  List<Verdict> verdictsOn(List<HeldDelivery> messages, boolean recorded) {
+    SenderLosses losses = senders.losses();
+    ReplayLog.SenderListings listings =
         recovery
             .replays()
             .listingsOf(
                 messages.stream()
-                    .filter(it -> senders.known(it.stamp()).map(losses::isLost).orElse(true))
+                    .filter(it -> senders.known(it.stamp()).map(losses::mayBeListed).orElse(true))
                     .toList());
-    this.decisions = recovery.decisions().find(mayBeDecided ? messages : List.of());
+    List<Verdict> verdicts = new ArrayList<>();
+    List<HeldDelivery> decidable = new ArrayList<>();
+    for (HeldDelivery message : messages) {
+      Verdict verdict = bySender(message, losses, listings);
+      verdicts.add(verdict);
+      if (recorded || (verdict != Outcome.DELIVER && verdict != Outcome.DELIVER_UNCHECKED)) {
+        decidable.add(message);
+      }
+    }
+    var decisions = recovery.decisions().find(decidable);
+    return IntStream.range(0, messages.size())
+        .mapToObj(i -> decisions.apply(messages.get(i)).map(HoldRules::of).orElse(verdicts.get(i)))
+        .toList();
   }
 
-  /** Decides on a message, whose reason is that of its record, if it has one. */
-  Verdict verdictOn(HeldDelivery message) {
-    Optional<HoldDecision.Action> decision = decisions.apply(message);
-    if (decision.isPresent()) {
-      return decision.get() == HoldDecision.Action.RELEASE ? Outcome.DELIVER : Outcome.DISCARD;
-    }
+  private static Verdict of(HoldDecisionTable.StoredDecision decision) {
+    return switch (decision.action()) {
+      case RELEASE -> new Released(decision.atMs());
+      case DISCARD -> Outcome.DISCARD;
+    };
+  }
+
+  /** Whether the sender's database has a transaction again that it had lost. */
+  boolean hasReturned(HeldDelivery lost) {
+    SenderLosses losses = senders.losses();
+    return senders
+        .known(lost.stamp())
+        .filter(it -> losses.listed().containsKey(it.source()) && !losses.mayBeListed(it))
+        .isPresent();
+  }
+
+  private Verdict bySender(
+      HeldDelivery message, SenderLosses losses, ReplayLog.SenderListings listings) {
     RecoveryId listedIn = listings.listed().get(message.messageId());
     Optional<BatchStamp> stamp = senders.known(message.stamp());
+    if (listedIn != null && stamp.map(losses::mayBeListed).orElse(true)) {
+      return new Hold(Reason.NO_TRANSACTION, listedIn);
+    }
     if (stamp.isEmpty()) {
-      return listedIn == null
-          ? Outcome.DELIVER_UNCHECKED
-          : new Hold(Reason.NO_TRANSACTION, listedIn);
+      return Outcome.DELIVER_UNCHECKED;
     }
     if (!losses.isLost(stamp.get())) {
-      return unlessLost(message, stamp.get());
-    }
-    if (listedIn != null) {
-      return new Hold(Reason.NO_TRANSACTION, listedIn);
+      return unlessLost(message, stamp.get(), losses);
     }
     // Without keep-sent, a sender's event has only a period.
     return listings.sentAgain().contains(message.messageId())
@@ -94,7 +118,7 @@ final class HoldRules {
             .orElse(Outcome.UNDECIDED);
   }
 
-  private Verdict unlessLost(HeldDelivery message, BatchStamp stamp) {
+  private Verdict unlessLost(HeldDelivery message, BatchStamp stamp, SenderLosses losses) {
     // The expiry of a loss does not bring its transactions back.
     boolean lossExpired =
         message.reason() == Reason.NO_TRANSACTION && !losses.listed().containsKey(stamp.source());

@@ -17,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -110,7 +109,7 @@ public final class HoldService implements ReplayGate {
       String group, QueueId queue, long fromOffset, List<Message> messages, MessageFilter filter) {
     GroupSlot slot = groups.get(group);
     if (slot == null || messages.isEmpty() || !screens(group, queue)) {
-      return new Screening(NO_LIMIT, filter);
+      return new Screening(NO_LIMIT, 0, filter);
     }
     QueueHolds.Result result =
         call(group, slot, holds -> holds.in(queue).screen(fromOffset, messages, filter));
@@ -119,6 +118,7 @@ public final class HoldService implements ReplayGate {
     }
     return new Screening(
         result.limit(),
+        result.skipTo(),
         result.withheld().isEmpty()
             ? filter
             : new ReplayFilter(
@@ -127,11 +127,19 @@ public final class HoldService implements ReplayGate {
   }
 
   @Override
-  public boolean holdsRedelivery(String group, Message message) {
+  public Redelivery screenRedelivery(String group, Message message) {
     GroupSlot slot = groups.get(group);
-    return slot != null
-        && screens(group, message.queueId())
-        && call(group, slot, holds -> holds.in(message.queueId()).holdsRedelivery(message));
+    QueueId queue = message.queueId();
+    if (slot == null || !screens(group, queue)) {
+      return Redelivery.DELIVER;
+    }
+    QueueHolds.Result result =
+        call(group, slot, holds -> holds.in(queue).screenRedelivery(message));
+    if (result.limit() != NO_LIMIT) {
+      slot.limits.putIfAbsent(queue, NO_LIMIT);
+      return Redelivery.WAIT;
+    }
+    return result.withheld().isEmpty() ? Redelivery.DELIVER : Redelivery.WITHHOLD;
   }
 
   @Override
@@ -140,16 +148,24 @@ public final class HoldService implements ReplayGate {
     return slot == null ? NO_LIMIT : slot.limits.getOrDefault(queue, NO_LIMIT);
   }
 
+  /**
+   * Returns the offsets that a group had reached in the queues whose release passes are running.
+   */
+  Map<QueueId, Long> finishedBelow(String group) {
+    GroupSlot slot = groups.get(group);
+    return slot == null || slot.empty ? Map.of() : call(group, slot, GroupHolds::finishedBelow);
+  }
+
   /** See {@link GroupHolds#returnTo}. */
   void returnTo(
-      String group, Map<QueueId, Long> checkpoint, OptionalLong checkpointAtMs, RecoveryId report) {
+      String group, Map<QueueId, Long> checkpoint, long deliveredAfterMs, RecoveryId report) {
     GroupSlot slot = groups.computeIfAbsent(group, _ -> new GroupSlot());
     run(
         group,
         slot,
         holds -> {
           slot.empty = false;
-          holds.returnTo(checkpoint, checkpointAtMs, report);
+          holds.returnTo(checkpoint, deliveredAfterMs, report);
         });
   }
 

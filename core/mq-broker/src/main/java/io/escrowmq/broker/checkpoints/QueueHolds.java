@@ -1,13 +1,10 @@
 package io.escrowmq.broker.checkpoints;
 
-import io.escrowmq.broker.checkpoints.HoldRules.Hold;
 import io.escrowmq.broker.checkpoints.HoldRules.Outcome;
+import io.escrowmq.broker.checkpoints.HoldRules.Released;
 import io.escrowmq.broker.checkpoints.HoldRules.Verdict;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ReplayGate;
-import io.escrowmq.broker.messages.OriginalReference;
-import io.escrowmq.broker.outbox.BatchStamp;
-import io.escrowmq.broker.recovery.HeldDelivery;
 import io.escrowmq.broker.recovery.HeldDelivery.Reason;
 import io.escrowmq.broker.recovery.HoldRow;
 import io.escrowmq.broker.recovery.HoldRow.State;
@@ -16,17 +13,13 @@ import io.escrowmq.broker.recovery.QueueHoldRow.ReleasePass;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryLog;
-import io.escrowmq.broker.recovery.UnrepairedPeriod;
+import io.escrowmq.broker.recovery.RecoveryReport;
 import io.escrowmq.broker.runtime.StoreWrites;
-import io.escrowmq.codec.HashFunctions;
-import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,8 +29,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -50,36 +43,41 @@ import java.util.stream.Stream;
  */
 final class QueueHolds {
 
-  private static final String DELETED =
+  private static final String MESSAGE_DELETED =
       "A held message was deleted from its topic before its release. Send it again from the sender's records.";
+  private static final String GROUP_DELETED =
+      "The group was deleted while it held messages of this period. Compare them with its database.";
+  private static final String DEBIT_RETURNED =
+      "A message of this period was discarded, and its sender's database has the transaction again. Send it again from the sender's records.";
 
   private final Storage storage;
   private final TimeSource time;
   private final RecoveryLog recovery;
   private final ReplayTracker replays;
-  private final Function<List<HeldDelivery>, HoldRules> rules;
+  private final HoldRules rules;
+  private final HoldTransitions transitions;
   private final String group;
   private final QueueId queue;
-
-  /** For each ordering hash, the first message that later ones wait for. */
-  private final Map<Long, Blocker> blockers = new HashMap<>();
 
   private QueueHoldRow summary;
   private boolean stored;
   private boolean passBegun;
   private boolean passIgnored;
 
-  private record Blocker(long offset, RecoveryId report) {}
-
-  /** The result of a read: the first offset to wait at, and the offsets to omit. */
-  record Result(long limit, Set<Long> withheld) {}
+  /**
+   * The result of a read.
+   *
+   * @param limit the first offset to wait at
+   * @param skipTo the reader passes all messages below this offset
+   */
+  record Result(long limit, long skipTo, Set<Long> withheld) {}
 
   QueueHolds(
       Storage storage,
       TimeSource time,
       RecoveryLog recovery,
       ReplayTracker replays,
-      Function<List<HeldDelivery>, HoldRules> rules,
+      HoldRules rules,
       QueueHoldRow summary,
       boolean stored) {
     this.storage = storage;
@@ -87,12 +85,13 @@ final class QueueHolds {
     this.recovery = recovery;
     this.replays = replays;
     this.rules = rules;
+    this.transitions = new HoldTransitions(time, recovery);
     this.group = summary.group();
     this.queue = summary.queue();
     this.summary = summary;
     this.stored = stored;
     if (summary.firstBlocking() != QueueHoldRow.NONE) {
-      pages(summary.firstBlocking()).flatMap(List::stream).forEach(this::noteBlocker);
+      rowsFrom(summary.firstBlocking()).forEach(transitions::onRecorded);
     }
   }
 
@@ -111,31 +110,45 @@ final class QueueHolds {
   /** Decides on the messages of a read that began at an offset. */
   Result screen(long fromOffset, List<Message> messages, MessageFilter filter) {
     if (awaitsReturn()) {
-      if (fromOffset > Math.max(passStart(), storage.log().bounds(queue).min())) {
+      if (fromOffset > passStart()) {
         // A reader that has not returned could overtake the released messages.
         passIgnored = true;
-        return new Result(fromOffset, Set.of());
+        return new Result(fromOffset, 0, Set.of());
       }
       passBegun = true;
     }
     long finishedBelow = finishedBelow();
     Set<Long> withheld = new HashSet<>();
+    List<Message> open = open(messages, finishedBelow, withheld);
+    long end = messages.getLast().queueOffset() + 1;
+    if (open.isEmpty() && end < finishedBelow) {
+      return new Result(ReplayGate.NO_LIMIT, firstReleased(end, finishedBelow), withheld);
+    }
     long limit = ReplayGate.NO_LIMIT;
     for (int from = 0;
-        from < messages.size() && limit == ReplayGate.NO_LIMIT;
+        from < open.size() && limit == ReplayGate.NO_LIMIT;
         from += HoldBatch.MAX_MESSAGES) {
-      List<Message> part =
-          messages.subList(from, Math.min(messages.size(), from + HoldBatch.MAX_MESSAGES));
-      limit = decide(open(part, finishedBelow, withheld), filter, withheld);
+      List<Message> part = open.subList(from, Math.min(open.size(), from + HoldBatch.MAX_MESSAGES));
+      limit = decide(part, filter, withheld);
     }
-    return new Result(limit, withheld);
+    return new Result(limit, 0, withheld);
   }
 
-  /** Whether a message that the group has received before must be held. */
-  boolean holdsRedelivery(Message message) {
+  /** Decides on a message that the group has received before. */
+  Result screenRedelivery(Message message) {
     Set<Long> withheld = new HashSet<>();
-    long _ = decide(open(List.of(message), 0, withheld), MessageFilter.all(), withheld);
-    return !withheld.isEmpty();
+    long limit = decide(open(List.of(message), 0, withheld), MessageFilter.all(), withheld);
+    return new Result(limit, 0, withheld);
+  }
+
+  /** Returns the offset of a range's first released message, or else the range's end. */
+  private long firstReleased(long fromOffset, long endOffset) {
+    return rowsFrom(fromOffset)
+        .takeWhile(it -> it.offset() < endOffset)
+        .filter(it -> it.state() == State.RELEASED)
+        .findFirst()
+        .map(HoldRow::offset)
+        .orElse(endOffset);
   }
 
   /** Returns the messages that need a verdict, and adds the offsets of the others to a set. */
@@ -155,8 +168,10 @@ final class QueueHolds {
     }
     List<Message> open = new ArrayList<>();
     for (Message message : messages) {
-      State state = states.get(message.queueOffset());
-      if (state == null ? message.queueOffset() >= finishedBelow : state == State.RELEASED) {
+      State state = states.getOrDefault(message.queueOffset(), State.DELIVERED);
+      if (state == State.DELIVERED
+          ? message.queueOffset() >= finishedBelow
+          : state == State.RELEASED) {
         open.add(message);
       } else {
         withheld.add(message.queueOffset());
@@ -167,123 +182,47 @@ final class QueueHolds {
 
   /** Stores the records of the messages to withhold, and returns the offset to wait at. */
   private long decide(List<Message> messages, MessageFilter filter, Set<Long> withheld) {
-    List<HoldRow> rows = messages.stream().map(this::rowOf).toList();
-    HoldRules facts = rules.apply(rows.stream().map(HoldRow::message).toList());
+    Optional<RecoveryId> replay = replays.reportOf(group, queue);
+    List<HoldRow> rows = messages.stream().map(it -> transitions.rowOf(group, it, replay)).toList();
+    List<Verdict> verdicts = rules.verdictsOn(rows.stream().map(HoldRow::message).toList(), false);
     HoldBatch batch = new HoldBatch(recovery.replays());
-    List<Message> unchecked = new ArrayList<>();
     long limit = ReplayGate.NO_LIMIT;
-    for (int i = 0; i < rows.size() && limit == ReplayGate.NO_LIMIT; i++) {
-      Message message = messages.get(i);
-      Verdict verdict = facts.verdictOn(rows.get(i).message());
-      HoldRow next = apply(verdict, rows.get(i));
-      if (verdict == Outcome.DELIVER_UNCHECKED) {
-        unchecked.add(message);
-      }
-      if (verdict == Outcome.UNDECIDED) {
+    int decided = 0;
+    for (; decided < rows.size() && limit == ReplayGate.NO_LIMIT; decided++) {
+      Message message = messages.get(decided);
+      HoldRow next = transitions.apply(verdicts.get(decided), rows.get(decided));
+      if (verdicts.get(decided) == Outcome.UNDECIDED) {
         limit = filter.matches(message) ? message.queueOffset() : limit;
       } else if (next.state() != State.RELEASED && filter.matches(message)) {
         withheld.add(message.queueOffset());
         batch.replace(null, next);
-        noteBlocker(next);
+        transitions.onRecorded(next);
         batch.addAll(change(summary.including(next)));
       }
     }
-    batch.addAll(count(unchecked, filter));
+    List<Message> passed = messages.subList(0, decided);
+    replay
+        .flatMap(recovery::report)
+        .filter(it -> it.kind() == RecoveryKind.RECEIVER_REWOUND)
+        .ifPresent(it -> batch.addAll(countUnchecked(it, passed, verdicts, filter)));
     batch.write(storage);
     return limit;
   }
 
-  /** Returns the row of a message that nothing holds so far. */
-  private HoldRow rowOf(Message message) {
-    String topic = OriginalReference.topicOf(message).orElse(message.topic());
-    return new HoldRow(
-        State.RELEASED,
-        new HeldDelivery(
-            group,
-            message.uniqueKey().orElse(""),
-            topic,
-            message.property(MessageProperties.KEYS).orElse(""),
-            queue,
-            message.queueOffset(),
-            message.storeTimeMs(),
-            BatchStamp.textOf(message),
-            Reason.KEY_ORDER),
-        message
-            .property(PropertyNames.ORDERING_KEY)
-            .map(key -> ByteBuffer.wrap(HashFunctions.sha256(topic + " " + key)).getLong() | 1)
-            .orElse(HoldRow.UNORDERED),
-        replays.reportOf(group, queue).stream().toList(),
-        time.nowMs());
-  }
-
-  private List<Mutation> count(List<Message> unchecked, MessageFilter filter) {
-    return replays
-        .reportOf(group, queue)
-        .flatMap(recovery::report)
-        .filter(it -> it.kind() == RecoveryKind.RECEIVER_REWOUND)
-        .map(report ->
-            recovery
-                .replays()
-                .unchecked(
-                    report.id(),
-                    group,
-                    queue,
-                    unchecked.stream()
-                        .filter(
-                            it -> it.storeTimeMs() <= report.noticedAtMs() && filter.matches(it))
-                        .map(Message::queueOffset)
-                        .toList()))
-        .orElse(List.of());
-  }
-
-  private HoldRow apply(Verdict verdict, HoldRow row) {
-    return switch (verdict) {
-      case Hold(Reason reason, RecoveryId report) -> held(row, reason, report);
-      case Outcome.DELIVER, Outcome.DELIVER_UNCHECKED -> {
-        Blocker blocker = blockers.get(row.orderingHash());
-        yield blocker != null && blocker.offset() < row.offset()
-            ? held(row, Reason.KEY_ORDER, blocker.report())
-            : changed(row, State.RELEASED, row.message().reason(), row.reports());
+  /** A debit that was booked for an earlier release may be lost again, so it is unchecked too. */
+  private List<Mutation> countUnchecked(
+      RecoveryReport report, List<Message> messages, List<Verdict> verdicts, MessageFilter filter) {
+    List<Long> offsets = new ArrayList<>();
+    for (int i = 0; i < messages.size(); i++) {
+      boolean unchecked =
+          verdicts.get(i) == Outcome.DELIVER_UNCHECKED
+              || (verdicts.get(i) instanceof Released(long atMs) && atMs < report.noticedAtMs());
+      Message message = messages.get(i);
+      if (unchecked && message.storeTimeMs() <= report.noticedAtMs() && filter.matches(message)) {
+        offsets.add(message.queueOffset());
       }
-      case Outcome.UNDECIDED -> row;
-      case Outcome.DISCARD -> changed(row, State.DISCARDED, row.message().reason(), row.reports());
-      case Outcome.SENT_AGAIN ->
-          changed(row, State.SENT_AGAIN, Reason.NO_TRANSACTION, row.reports());
-    };
-  }
-
-  /** A message appears in the event of its cause, and in that of the replay that has met it. */
-  private HoldRow held(HoldRow row, Reason reason, RecoveryId cause) {
-    RecoveryId existing =
-        recovery.report(cause).isPresent()
-            ? cause
-            : recovery.open(RecoveryKind.RECEIVER_REWOUND, group, cause.text(), 0, time.nowMs());
-    Stream<RecoveryId> replay =
-        row.reports().stream()
-            .filter(id ->
-                recovery
-                    .report(id)
-                    .filter(it -> it.kind() == RecoveryKind.RECEIVER_REWOUND)
-                    .isPresent())
-            .limit(1);
-    return changed(
-        row, State.HELD, reason, Stream.concat(Stream.of(existing), replay).distinct().toList());
-  }
-
-  private HoldRow changed(HoldRow row, State state, Reason reason, List<RecoveryId> reports) {
-    return state == row.state() && reason == row.message().reason() && reports.equals(row.reports())
-        ? row
-        : new HoldRow(
-            state, row.message().withReason(reason), row.orderingHash(), reports, time.nowMs());
-  }
-
-  private void noteBlocker(HoldRow row) {
-    if (row.blocksKey()) {
-      blockers.merge(
-          row.orderingHash(),
-          new Blocker(row.offset(), row.reports().getFirst()),
-          (a, b) -> a.offset() < b.offset() ? a : b);
     }
+    return recovery.replays().unchecked(report.id(), group, queue, offsets);
   }
 
   /**
@@ -292,18 +231,20 @@ final class QueueHolds {
    * @param beforeRelease receives the first released message, and must return the group to it
    */
   void reconsider(Consumer<HoldRow> beforeRelease) {
-    blockers.clear();
+    transitions.clear();
     QueueHoldRow remaining = QueueHoldRow.empty(group, queue);
     boolean released = false;
     for (Iterator<List<HoldRow>> pages = pages(0).iterator(); pages.hasNext(); ) {
+      List<HoldRow> page = pages.next();
       List<HoldRow> rows =
-          pages.next().stream()
+          page.stream()
               .filter(it -> it.state() == State.HELD || it.state() == State.SENT_AGAIN)
               .toList();
-      HoldRules facts = rules.apply(rows.stream().map(HoldRow::message).toList());
+      List<Verdict> verdicts = rules.verdictsOn(rows.stream().map(HoldRow::message).toList(), true);
       HoldBatch batch = new HoldBatch(recovery.replays());
-      for (HoldRow row : rows) {
-        HoldRow next = apply(facts.verdictOn(row.message()), row);
+      for (int i = 0; i < rows.size(); i++) {
+        HoldRow row = rows.get(i);
+        HoldRow next = transitions.apply(verdicts.get(i), row);
         if (next.state() == State.RELEASED) {
           if (!released) {
             beforeRelease.accept(row);
@@ -315,23 +256,32 @@ final class QueueHolds {
           batch.replace(row, next);
           batch.addAll(change(summary.including(next)));
         }
-        noteBlocker(next);
+        transitions.onRecorded(next);
         remaining = remaining.including(next);
       }
+      reportReturnedDebits(page, batch);
       batch.write(storage);
     }
     StoreWrites.inChunks(storage, change(remaining.withPass(summary.pass())));
   }
 
+  /** A discard is final, so a person must send the message again. */
+  private void reportReturnedDebits(List<HoldRow> rows, HoldBatch batch) {
+    for (HoldRow row : rows) {
+      if (row.state() == State.DISCARDED
+          && row.message().reason() == Reason.NO_TRANSACTION
+          && rules.hasReturned(row.message())) {
+        batch.addAll(recovery.unrepaired(row, DEBIT_RETURNED));
+        batch.replace(row, row.discardedWithDebit(time.nowMs()));
+      }
+    }
+  }
+
   /** Retention keeps held messages, but not against a topic's own limits or its deletion. */
   private List<Mutation> reportIfDeleted(HoldRow row) {
-    if (row.offset() >= storage.log().bounds(queue).min()) {
-      return List.of();
-    }
-    HeldDelivery it = row.message();
-    return recovery.unrepaired(
-        row.reports().getFirst(),
-        new UnrepairedPeriod("group " + group, it.storedAtMs(), it.storedAtMs(), DELETED));
+    return row.offset() < firstStoredOffset()
+        ? recovery.unrepaired(row, MESSAGE_DELETED)
+        : List.of();
   }
 
   /** Returns the rows of a return from the committed offset to a released message. */
@@ -341,26 +291,21 @@ final class QueueHolds {
 
   /**
    * Prepares the return of a restored database to a checkpoint. Returns the offset to read from,
-   * which lies before the messages that were released after the checkpoint.
+   * which lies before the released messages that the database may lack.
    *
-   * @param rows receives the changes, which must be written with the reset
+   * @param rows receives the changes that must be written with the reset
    */
-  long beforeReturn(long checkpointOffset, long releasedAfterMs, List<Mutation> rows) {
-    List<HoldRow> released =
-        pages(0)
-            .flatMap(List::stream)
-            .takeWhile(it -> it.offset() < checkpointOffset)
-            .filter(it -> it.state() == State.RELEASED && it.changedAtMs() > releasedAfterMs)
-            .limit(1)
-            .toList();
-    if (released.isEmpty()) {
-      rows.addAll(change(summary.withPass(Optional.empty())));
-      return checkpointOffset;
-    }
-    long first = Math.max(released.getFirst().offset(), storage.log().bounds(queue).min());
-    rows.addAll(reportIfDeleted(released.getFirst()));
-    rows.addAll(setPass(Math.min(first, checkpointOffset), checkpointOffset));
-    return Math.min(first, checkpointOffset);
+  long beforeReturn(long checkpointOffset, long deliveredAfterMs, List<Mutation> rows) {
+    update(
+        checkpointOffset,
+        it -> it.state() == State.DELIVERED && it.changedAtMs() > deliveredAfterMs,
+        (row, batch) -> {
+          batch.addAll(reportIfDeleted(row));
+          batch.replace(row, row.withState(State.RELEASED, time.nowMs()));
+        });
+    long first = firstReleased(firstStoredOffset(), checkpointOffset);
+    rows.addAll(setPass(first, checkpointOffset));
+    return first;
   }
 
   private List<Mutation> setPass(long fromOffset, long finishedBelow) {
@@ -372,16 +317,9 @@ final class QueueHolds {
             Optional.of(new ReleasePass(fromOffset, finishedBelow, resetCount, false))));
   }
 
-  /** An operator's later reset repeats the finished messages too. */
-  private long finishedBelow() {
-    return summary
-        .pass()
-        .map(it ->
-            replays
-                .resetsOf(group)
-                .apply(queue)
-                .lowestSince(new GroupPositions.Position(it.finishedBelow(), it.resetCount())))
-        .orElse(0L);
+  /** Returns the offset below which the group has finished all but the released messages, or 0. */
+  long finishedBelow() {
+    return replays.finishedBelow(summary);
   }
 
   /** Whether the group was returned to released messages, and no consumer has followed yet. */
@@ -395,7 +333,11 @@ final class QueueHolds {
   }
 
   private long passStart() {
-    return summary.pass().map(ReleasePass::fromOffset).orElse(0L);
+    return Math.max(summary.pass().map(ReleasePass::fromOffset).orElse(0L), firstStoredOffset());
+  }
+
+  private long firstStoredOffset() {
+    return storage.log().bounds(queue).min();
   }
 
   /**
@@ -407,48 +349,64 @@ final class QueueHolds {
       return OptionalLong.empty();
     }
     if (awaitsReturn()) {
-      long start = Math.max(passStart(), storage.log().bounds(queue).min());
-      boolean ignored = passIgnored || committed.getAsLong() > start;
+      boolean ignored = passIgnored || committed.getAsLong() > passStart();
       passIgnored = false;
-      return ignored ? OptionalLong.of(start) : OptionalLong.empty();
+      return ignored ? OptionalLong.of(passStart()) : OptionalLong.empty();
     }
-    StoreWrites.inChunks(
-        storage,
-        change(
-            summary.withPass(
-                summary
-                    .pass()
-                    .filter(_ -> replays.isReplaying(group, queue))
-                    .map(it ->
-                        new ReleasePass(
-                            it.fromOffset(), it.finishedBelow(), it.resetCount(), true)))));
+    Optional<ReleasePass> running = summary.pass().filter(_ -> replays.isReplaying(group, queue));
+    if (running.isEmpty()) {
+      update(
+          committed.getAsLong(),
+          it -> it.state() == State.RELEASED,
+          (row, batch) -> batch.replace(row, row.withState(State.DELIVERED, time.nowMs())));
+    }
+    StoreWrites.inChunks(storage, change(summary.withPass(running.map(ReleasePass::asBegun))));
     return OptionalLong.empty();
   }
 
   /** Deletes the settled records of deleted messages, which no replay can meet again. */
   void deleteSettledBefore(long timeMs) {
-    delete(
-        storage.log().bounds(queue).min(),
-        it -> it.state() != State.HELD && it.changedAtMs() < timeMs);
+    update(
+        firstStoredOffset(),
+        it -> it.state() != State.HELD && it.changedAtMs() < timeMs,
+        (row, batch) -> batch.delete(row));
+    deleteSummaryIfEmpty();
   }
 
-  /** Deletes the matching records below an offset, and the summary with the last one. */
-  void delete(long endOffset, Predicate<HoldRow> obsolete) {
-    pages(0)
-        .takeWhile(page -> page.getFirst().offset() < endOffset)
-        .forEach(page -> {
-          HoldBatch batch = new HoldBatch(recovery.replays());
-          page.stream()
-              .filter(it -> it.offset() < endOffset)
-              .filter(obsolete)
-              .forEach(batch::delete);
-          batch.write(storage);
+  /** Deletes the records of a deleted group, and reports the messages that it has not received. */
+  void deleteAll() {
+    update(
+        Long.MAX_VALUE,
+        _ -> true,
+        (row, batch) -> {
+          if (row.state() == State.HELD) {
+            batch.addAll(recovery.unrepaired(row, GROUP_DELETED));
+          }
+          batch.delete(row);
         });
+    deleteSummaryIfEmpty();
+  }
+
+  private void deleteSummaryIfEmpty() {
     if (pages(0).findAny().isEmpty()) {
       StoreWrites.atomic(storage, summary.delete());
       summary = QueueHoldRow.empty(group, queue);
       stored = false;
     }
+  }
+
+  /** Changes the selected records below an offset, with one write for each page. */
+  private void update(
+      long endOffset, Predicate<HoldRow> selected, BiConsumer<HoldRow, HoldBatch> change) {
+    pages(0)
+        .takeWhile(page -> page.getFirst().offset() < endOffset)
+        .forEach(page -> {
+          HoldBatch batch = new HoldBatch(recovery.replays());
+          page.stream()
+              .filter(it -> it.offset() < endOffset && selected.test(it))
+              .forEach(it -> change.accept(it, batch));
+          batch.write(storage);
+        });
   }
 
   /** Takes a summary, and returns the mutation that the caller must write. */
@@ -459,6 +417,10 @@ final class QueueHolds {
     summary = next;
     stored = true;
     return List.of(next.put());
+  }
+
+  private Stream<HoldRow> rowsFrom(long offset) {
+    return pages(offset).flatMap(List::stream);
   }
 
   private Stream<List<HoldRow>> pages(long fromOffset) {

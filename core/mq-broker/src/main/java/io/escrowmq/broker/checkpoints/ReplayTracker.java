@@ -4,8 +4,11 @@ import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ReplayFilter;
 import io.escrowmq.broker.letters.DeadLetterMatcher;
 import io.escrowmq.broker.offsets.OffsetTable;
+import io.escrowmq.broker.recovery.HoldRow;
+import io.escrowmq.broker.recovery.QueueHoldRow;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.recovery.UnresolvedMessage;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
@@ -24,6 +27,7 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -44,10 +48,15 @@ import java.util.stream.Collectors;
 public final class ReplayTracker implements ReplayFilter.Source {
 
   private static final int VERSION = 1;
+  private static final String RELEASE_SKIPPED =
+      "A reset has moved the group past a released message of this period. Compare the message with the group's database.";
+  private static final String REPLAY_ABANDONED =
+      "The group was deleted before it had read this period again. Compare the messages with its database.";
 
   private record Replay(long endOffset, RecoveryId report) {}
 
   private final Storage storage;
+  private final TimeSource time;
   private final TopicManager topics;
   private final OffsetTable offsets;
   private final RecoveryLog recovery;
@@ -55,8 +64,13 @@ public final class ReplayTracker implements ReplayFilter.Source {
   private final Map<Bytes, Replay> replays = new ConcurrentHashMap<>();
 
   public ReplayTracker(
-      Storage storage, TopicManager topics, OffsetTable offsets, RecoveryLog recovery) {
+      Storage storage,
+      TimeSource time,
+      TopicManager topics,
+      OffsetTable offsets,
+      RecoveryLog recovery) {
     this.storage = storage;
+    this.time = time;
     this.topics = topics;
     this.offsets = offsets;
     this.recovery = recovery;
@@ -77,9 +91,17 @@ public final class ReplayTracker implements ReplayFilter.Source {
       return List.of();
     }
     Function<QueueId, QueueResets> resets = resetsOf(group);
-    Map<QueueId, Long> current = offsets.all(group);
+    Map<QueueId, Long> current = new HashMap<>(offsets.all(group));
     Map<Bytes, QueueResets> changed = new HashMap<>();
     List<Mutation> rows = new ArrayList<>();
+    for (QueueHoldRow holds : QueueHoldRow.ofGroup(storage.tables(), group)) {
+      Long to = targets.get(holds.queue());
+      if (to != null && holds.pass().isPresent()) {
+        long committed = current.getOrDefault(holds.queue(), 0L);
+        rows.addAll(rowsOfSkippedReleases(holds, committed, to));
+        current.put(holds.queue(), Math.max(committed, finishedBelow(holds)));
+      }
+    }
     targets.forEach((queue, to) -> {
       Bytes key = CheckpointKeys.RESETS.of(group, queue);
       QueueResets next =
@@ -89,6 +111,33 @@ public final class ReplayTracker implements ReplayFilter.Source {
     });
     resetCache.beforeWrite(group, changed);
     return rows;
+  }
+
+  private List<Mutation> rowsOfSkippedReleases(QueueHoldRow holds, long from, long to) {
+    List<Mutation> rows = new ArrayList<>();
+    HoldRow.pages(storage.tables(), holds.group(), holds.queue(), from, HoldBatch.MAX_MESSAGES)
+        .flatMap(List::stream)
+        .takeWhile(it -> it.offset() < to)
+        .filter(it -> it.state() == HoldRow.State.RELEASED)
+        .forEach(it -> {
+          rows.addAll(recovery.unrepaired(it, RELEASE_SKIPPED));
+          rows.add(it.discardedWithDebit(time.nowMs()).put());
+        });
+    return rows;
+  }
+
+  /**
+   * Returns the offset below which a release pass skips the finished messages, or 0. An operator's
+   * later reset repeats those too.
+   */
+  long finishedBelow(QueueHoldRow holds) {
+    return holds
+        .pass()
+        .map(it ->
+            resetsOf(holds.group())
+                .apply(holds.queue())
+                .lowestSince(new GroupPositions.Position(it.finishedBelow(), it.resetCount())))
+        .orElse(0L);
   }
 
   private Map<Bytes, QueueResets> readResets(String group) {
@@ -132,9 +181,7 @@ public final class ReplayTracker implements ReplayFilter.Source {
     List<Mutation> rows = new ArrayList<>();
     running.forEach((key, replay) -> {
       QueueId queue = CheckpointKeys.queueOf(key);
-      // A queue without an offset was deleted with its topic.
-      if (committed.getOrDefault(queue, Long.MAX_VALUE) >= replay.endOffset()
-          && mayEnd.test(queue)) {
+      if (committed.getOrDefault(queue, -1L) >= replay.endOffset() && mayEnd.test(queue)) {
         ended.add(key);
         rows.addAll(recovery.replays().replaying(replay.report(), group, queue, false));
         rows.add(new Mutation.Delete(CheckpointKeys.TABLE, key));
@@ -165,6 +212,20 @@ public final class ReplayTracker implements ReplayFilter.Source {
 
   void forget(String group) {
     resetCache.forget(group);
+    List<Mutation> rows = new ArrayList<>();
+    replaysOf(group)
+        .forEach((key, replay) -> {
+          rows.addAll(
+              recovery
+                  .replays()
+                  .replaying(replay.report(), group, CheckpointKeys.queueOf(key), false));
+          recovery
+              .report(replay.report())
+              .map(it ->
+                  new UnrepairedPeriod("group " + group, it.fromMs(), it.toMs(), REPLAY_ABANDONED))
+              .ifPresent(period -> rows.addAll(recovery.unrepaired(replay.report(), period)));
+        });
+    recovery.write(rows);
     replays.keySet().removeIf(key -> key.startsWith(CheckpointKeys.REPLAY.prefix(group)));
   }
 
@@ -185,13 +246,14 @@ public final class ReplayTracker implements ReplayFilter.Source {
             .get(CheckpointKeys.TABLE, CheckpointKeys.RESETS.of(group, queue))
             .map(QueueResets::decode)
             .orElse(QueueResets.NONE);
+    Predicate<Message> skipped = skippedBy(resets, group);
     DeadLetterMatcher deadLetters = new DeadLetterMatcher(storage, topics, group);
     Predicate<Message> skippedRetries = CancelledRetries.skippedBy(storage.tables(), group);
     return new ReplayFilter(
         subscribed,
         message ->
             message.queueOffset() < replay.endOffset()
-                && (resets.skips(message.queueOffset())
+                && (skipped.test(message)
                     || skippedRetries.test(message)
                     || (resets.repeats(message.queueOffset())
                         ? deadLetters.isSkipped(message)
@@ -204,6 +266,19 @@ public final class ReplayTracker implements ReplayFilter.Source {
     return isReplaying(group, queue)
         ? Optional.of(resetsOf(group).apply(queue)::skips)
         : Optional.empty();
+  }
+
+  /** The release of a held message overrides an earlier reset. */
+  private Predicate<Message> skippedBy(QueueResets resets, String group) {
+    boolean hasHolds =
+        !resets.recent().isEmpty() && !QueueHoldRow.ofGroup(storage.tables(), group).isEmpty();
+    return it -> resets.skips(it.queueOffset()) && !(hasHolds && isReleased(group, it));
+  }
+
+  private boolean isReleased(String group, Message message) {
+    return HoldRow.find(storage.tables(), group, message.queueId(), message.queueOffset())
+        .filter(it -> it.state() == HoldRow.State.RELEASED || it.state() == HoldRow.State.DELIVERED)
+        .isPresent();
   }
 
   private boolean isGivenUp(DeadLetterMatcher deadLetters, Message message, Replay replay) {

@@ -83,26 +83,34 @@ final class PullLimits {
         && !consumers.broadcasts(request.connection(), request.consumerGroup());
   }
 
-  /** The records that a pull may pass, and the filter for those that it receives. */
-  record ReadableRecords(List<Message> records, MessageFilter filter) {}
+  /**
+   * The records that a pull may pass, and the filter for those that it receives.
+   *
+   * @param skipTo if there are no records, the pull passes the messages below this offset
+   */
+  record ReadableRecords(List<Message> records, MessageFilter filter, long skipTo) {}
 
   /** Returns the records that the pull may pass. If all are finished, the pull passes them. */
   ReadableRecords readable(PendingPull pull, List<Message> records, MessageFilter filter) {
     long from = pull.nextOffset;
     List<Message> allowed = unfinished(pull, records);
     if (!isScreened(pull)) {
-      return new ReadableRecords(allowed, filter);
+      return new ReadableRecords(allowed, filter, 0);
     }
     PullRequest request = pull.request;
     if (filter.matchesAll()) {
       // The screening has begun since the read, whose record batches it cannot inspect.
-      return new ReadableRecords(List.of(), filter);
+      return new ReadableRecords(List.of(), filter, 0);
     }
     ReplayGate.Screening screening =
         checks.replayGate().screen(request.consumerGroup(), request.queue(), from, allowed, filter);
     return new ReadableRecords(
-        allowed.stream().takeWhile(it -> it.queueOffset() < screening.limit()).toList(),
-        screening.filter());
+        allowed.stream()
+            .takeWhile(it ->
+                it.queueOffset() >= screening.skipTo() && it.queueOffset() < screening.limit())
+            .toList(),
+        screening.filter(),
+        screening.skipTo());
   }
 
   /**

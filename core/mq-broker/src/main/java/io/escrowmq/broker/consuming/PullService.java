@@ -407,7 +407,9 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       pull.recordInFlight(pull.request.offset());
       PullLimits.ReadableRecords readable = pullLimits.readable(pull, batch.messages(), filter);
       if (readable.records().isEmpty()) {
-        recordServed(pull, pull.nextOffset); // may have passed a gap
+        long next = Math.max(pull.nextOffset, readable.skipTo());
+        recordServed(pull, next); // may have passed a gap
+        pull.nextOffset = next;
         return bounds;
       }
       FilterResult filterResult =

@@ -16,9 +16,18 @@ public interface ReplayGate {
    * The decision on the messages of one read.
    *
    * @param limit the first offset that the reader must not pass yet
+   * @param skipTo unless 0, the reader continues at this offset without a delivery
    * @param filter the reader's filter, without the messages that the group must not receive
    */
-  record Screening(long limit, MessageFilter filter) {}
+  record Screening(long limit, long skipTo, MessageFilter filter) {}
+
+  /** The decision on a message whose lease has ended. */
+  enum Redelivery {
+    DELIVER,
+    /** The lease stays due. The queue's waiting requests are woken for another attempt. */
+    WAIT,
+    WITHHOLD
+  }
 
   /** Whether the group's reads of the queue need {@link #screen}. Does not block. */
   boolean screens(String group, QueueId queue);
@@ -32,8 +41,8 @@ public interface ReplayGate {
   Screening screen(
       String group, QueueId queue, long fromOffset, List<Message> messages, MessageFilter filter);
 
-  /** Whether a message whose lease has ended must not be delivered again. May block. */
-  boolean holdsRedelivery(String group, Message message);
+  /** May block. */
+  Redelivery screenRedelivery(String group, Message message);
 
   /**
    * Returns the limit of a recent read. The queue's waiting requests are woken when that limit

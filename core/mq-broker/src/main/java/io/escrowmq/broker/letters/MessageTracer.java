@@ -286,17 +286,20 @@ final class MessageTracer {
   /** Returns the state of a message in its own queue, regardless of its copies. */
   private Course progress(String group, Message message) {
     return HoldRow.find(storage.tables(), group, message.queueId(), message.queueOffset())
-        .filter(it -> it.state() != HoldRow.State.RELEASED)
-        .map(it -> withheld(group, it))
+        .flatMap(it -> withheld(group, it))
         .orElseGet(() -> progressInQueue(group, message));
   }
 
-  private static Course withheld(String group, HoldRow row) {
-    if (row.state() != HoldRow.State.DISCARDED) {
-      return course(group, row.state() == HoldRow.State.HELD ? State.WAITING : State.PASSED);
-    }
-    Step skip = step(new RangeEvidence.Skipped("", row.changedAtMs(), "discarded after a restore"));
-    return new Course(group, State.SKIPPED, 0, List.of(skip));
+  private static Optional<Course> withheld(String group, HoldRow row) {
+    return switch (row.state()) {
+      case HELD -> Optional.of(course(group, State.WAITING));
+      case SENT_AGAIN -> Optional.of(course(group, State.PASSED));
+      case DISCARDED -> {
+        var skip = new RangeEvidence.Skipped("", row.changedAtMs(), "discarded after a restore");
+        yield Optional.of(new Course(group, State.SKIPPED, 0, List.of(step(skip))));
+      }
+      case RELEASED, DELIVERED -> Optional.empty();
+    };
   }
 
   private Course progressInQueue(String group, Message message) {

@@ -168,7 +168,9 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
             .toList(),
         () -> {
           writes.forEach(write -> write.onStored(counters));
-          onContact(batch.lease());
+          states
+              .confirmations()
+              .onAppended(PositionRow.keyOf(batch.lease().source(), batch.lease()));
           return new OutboxAppendResult.Stored(next.sequence(), false);
         });
   }

@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Records when each source's database was last known to have all its batches. A relay appends,
  * checks its position and reports success only after it has compared its database with the broker,
- * and claims again if a renewal of its lease shows that the database has changed. Two such contacts
- * with a renewal and no claim between them therefore confirm the database. Thread-safe; does not
- * block.
+ * and claims again if a renewal of its lease shows that the database has changed. An append
+ * therefore confirms the database as of the claim. Two contacts with a renewal and no claim between
+ * them confirm it as of the first. Thread-safe; does not block.
  */
 public final class SenderConfirmations {
 
@@ -22,30 +22,40 @@ public final class SenderConfirmations {
   private final Map<String, Contacts> byPosition = new ConcurrentHashMap<>();
 
   /** The times are those of {@link TimeSource#steadyMs}. */
-  private record Contacts(long unconfirmedMs, long confirmedMs) {}
+  private record Contacts(long claimedMs, long unconfirmedMs, long confirmedMs) {}
 
   public SenderConfirmations(TimeSource time) {
     this.time = time;
   }
 
   void onClaimed(String positionKey) {
-    byPosition.compute(
+    byPosition.merge(
         positionKey,
-        (_, known) -> new Contacts(NEVER, known == null ? NEVER : known.confirmedMs()));
+        new Contacts(time.steadyMs(), NEVER, NEVER),
+        (known, claim) -> new Contacts(claim.claimedMs(), NEVER, known.confirmedMs()));
+  }
+
+  void onAppended(String positionKey) {
+    onContact(positionKey);
+    byPosition.computeIfPresent(
+        positionKey,
+        (_, it) ->
+            new Contacts(
+                it.claimedMs(), it.unconfirmedMs(), Math.max(it.claimedMs(), it.confirmedMs())));
   }
 
   void onContact(String positionKey) {
     long nowMs = time.steadyMs();
     byPosition.merge(
         positionKey,
-        new Contacts(nowMs, NEVER),
+        new Contacts(NEVER, nowMs, NEVER),
         (known, _) -> {
           if (known.unconfirmedMs() == NEVER) {
-            return new Contacts(nowMs, known.confirmedMs());
+            return new Contacts(known.claimedMs(), nowMs, known.confirmedMs());
           }
           return nowMs - known.unconfirmedMs() < MIN_CONTACT_DISTANCE_MS
               ? known
-              : new Contacts(nowMs, known.unconfirmedMs());
+              : new Contacts(known.claimedMs(), nowMs, known.unconfirmedMs());
         });
   }
 

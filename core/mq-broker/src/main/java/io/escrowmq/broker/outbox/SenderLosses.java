@@ -19,6 +19,15 @@ public record SenderLosses(Map<String, LostRange> listed, Map<String, Long> susp
     return range != null && range.after() < stamp.sequence() && stamp.sequence() <= range.last();
   }
 
+  /** Whether a sender's event can list the batch's messages. */
+  public boolean mayBeListed(BatchStamp stamp) {
+    LostRange range = listed.get(stamp.source());
+    return isLost(stamp)
+        || (range != null
+            && range.last() == SenderRewindRow.UNKNOWN_END
+            && range.after() < stamp.sequence());
+  }
+
   public boolean isSuspected(BatchStamp stamp) {
     return suspected.getOrDefault(stamp.source(), Long.MAX_VALUE) < stamp.sequence();
   }

@@ -147,7 +147,7 @@ public final class SenderRewindReporter {
     rewinds.forEach((it, seenMs) -> lastNoticeMs.merge(it.origin(), seenMs, Math::max));
     for (SenderRewindRow rewind : known) {
       long seenMs = lastNoticeMs.getOrDefault(rewind.origin(), time.steadyMs());
-      if (rewind.listed() && time.nowMs() - rewind.noticedAtMs() > RETENTION_MS) {
+      if (rewind.listed() && isExpired(rewind)) {
         replace(rewind, List.of());
       } else if (!rewind.listed() && time.steadyMs() - seenMs >= ORIGINAL_TIMEOUT_MS) {
         decide(rewind, seenMs);
@@ -155,6 +155,13 @@ public final class SenderRewindReporter {
     }
     noticeReversals();
     matcher.update(listed());
+  }
+
+  /** The messages of a loss are held for as long as its report exists. */
+  private boolean isExpired(SenderRewindRow listing) {
+    RecoveryId report =
+        RecoveryId.of(RecoveryKind.SENDER_REWOUND, listing.origin(), listing.successorKey());
+    return time.nowMs() - listing.noticedAtMs() > RETENTION_MS && recovery.report(report).isEmpty();
   }
 
   /** A former source reports again if the restore was undone. The notice needs no stored row. */

@@ -32,6 +32,10 @@ record SenderRewindRow(
     long lastLost) {
 
   static final String TABLE = "outbox-rewinds";
+
+  /** The last lost sequence in a row of 1.1.0. */
+  static final long UNKNOWN_END = -1;
+
   private static final int FORMAT = 1;
 
   static List<SenderRewindRow> readAll(Tables tables) {
@@ -53,8 +57,7 @@ record SenderRewindRow(
         in.int64(),
         in.int64(),
         in.bool(),
-        // The rows of 1.1.0 end here. That release stored the lost messages without a stamp.
-        in.hasMore() ? in.int64() : 0);
+        in.hasMore() ? in.int64() : UNKNOWN_END);
   }
 
   /** Returns the record that this rewind has listed a source's batches after a sequence. */

@@ -267,21 +267,28 @@ final class QueueReader {
     int retries = Math.max(0, maxRetries - earlierFailuresOf(message));
     boolean deliverable = attempt <= retries;
     boolean obsolete =
-        deliverable ? isWithheld(message) : redelivery.cancelled().contains(group, message);
+        deliverable
+            ? checks.replays().isObsoleteRetry(group, message)
+            : redelivery.cancelled().contains(group, message);
     if (obsolete) {
       plan.lost.add(message.queueOffset());
-    } else if (deliverable && candidate.needsIsolation(retries)) {
-      plan.addOnlyDelivery(message, attempt);
     } else if (deliverable) {
-      boolean _ = plan.addDelivery(message, attempt, maxBytes);
+      switch (checks.replayGate().screenRedelivery(group, message)) {
+        case DELIVER -> redeliver(plan, message, attempt, candidate.needsIsolation(retries));
+        case WAIT -> plan.stopped |= ordered;
+        case WITHHOLD -> plan.lost.add(message.queueOffset());
+      }
     } else if (!addDeadLetter(plan, message, attempt)) {
       plan.stopped |= ordered;
     }
   }
 
-  private boolean isWithheld(Message message) {
-    return checks.replays().isObsoleteRetry(group, message)
-        || checks.replayGate().holdsRedelivery(group, message);
+  private void redeliver(PopPlan plan, Message message, int attempt, boolean isolated) {
+    if (isolated) {
+      plan.addOnlyDelivery(message, attempt);
+    } else {
+      boolean _ = plan.addDelivery(message, attempt, maxBytes);
+    }
   }
 
   private boolean addDeadLetter(PopPlan plan, Message message, int attempt) {
@@ -346,6 +353,11 @@ final class QueueReader {
       }
       ReplayGate.Screening screening =
           checks.replayGate().screen(group, queue, plan.cursor, batch.messages(), filter);
+      if (screening.skipTo() > plan.cursor) {
+        plan.cursor = screening.skipTo();
+        plan.end = Math.max(plan.end, plan.cursor);
+        continue;
+      }
       limit = Math.min(limit, screening.limit());
       plan.end = Math.max(Math.min(plan.end, limit), plan.cursor);
       int before = plan.messages.size();

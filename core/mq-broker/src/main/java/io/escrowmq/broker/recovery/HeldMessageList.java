@@ -56,7 +56,8 @@ final class HeldMessageList {
 
   /** A released message can still wait behind another one. */
   private static boolean isOpen(
-      HeldDelivery message, Function<HeldDelivery, Optional<HoldDecision.Action>> decided) {
+      HeldDelivery message,
+      Function<HeldDelivery, Optional<HoldDecisionTable.StoredDecision>> decided) {
     return message.reason() == HeldDelivery.Reason.KEY_ORDER || decided.apply(message).isEmpty();
   }
 

@@ -35,6 +35,9 @@ public final class HoldDecisionTable {
   private final Storage storage;
   private final PeerShards peers;
 
+  /** The decision on one message. */
+  public record StoredDecision(HoldDecision.Action action, long atMs) {}
+
   HoldDecisionTable(Storage storage, PeerShards peers) {
     this.storage = storage;
     this.peers = peers;
@@ -50,7 +53,7 @@ public final class HoldDecisionTable {
   }
 
   /** Returns a lookup of the decisions on these messages. */
-  public Function<HeldDelivery, Optional<HoldDecision.Action>> find(List<HeldDelivery> messages) {
+  public Function<HeldDelivery, Optional<StoredDecision>> find(List<HeldDelivery> messages) {
     Map<Bytes, TableRow> rows =
         messages.isEmpty()
             ? Map.of()
@@ -58,7 +61,7 @@ public final class HoldDecisionTable {
                 .getAll(TABLE, messages.stream().map(HoldDecisionTable::keyOf).distinct().toList());
     return held ->
         Optional.ofNullable(rows.isEmpty() ? null : rows.get(keyOf(held)))
-            .map(row -> RecoveryRows.constant(reader(row), HoldDecision.Action.class));
+            .map(HoldDecisionTable::decode);
   }
 
   static Bytes keyOf(HeldDelivery held) {
@@ -87,21 +90,15 @@ public final class HoldDecisionTable {
         storage,
         TABLE,
         TableScan.rows(storage.tables(), TABLE, prefix, Optional.empty(), ReportIndex.PAGE_SIZE)
-            .filter(row -> timeOf(row) < timeMs));
+            .filter(row -> decode(row).atMs() < timeMs));
     if (storage.tables().scan(TABLE, prefix, Optional.empty(), 1).isEmpty()) {
       StoreWrites.atomic(storage, new Mutation.Delete(TABLE, REVISION));
     }
   }
 
-  private static long timeOf(TableRow row) {
-    ByteReader in = reader(row);
-    String _ = in.text();
-    return in.number();
-  }
-
-  private static ByteReader reader(TableRow row) {
+  private static StoredDecision decode(TableRow row) {
     ByteReader in = ByteReader.ofRow("a decision on a held message", row.value().toArray());
     int _ = in.rowVersion(FORMAT);
-    return in;
+    return new StoredDecision(RecoveryRows.constant(in, HoldDecision.Action.class), in.number());
   }
 }

@@ -34,8 +34,10 @@ public record HoldRow(
   /** The outcome for the message so far. */
   public enum State {
     HELD,
-    /** The group has been returned to the message, and may have received it. */
+    /** The group has been returned to the message. */
     RELEASED,
+    /** The group has finished the released message. */
+    DELIVERED,
     DISCARDED,
     /** The sender has sent the message again, and the group receives that copy. */
     SENT_AGAIN
@@ -43,6 +45,20 @@ public record HoldRow(
 
   public long offset() {
     return message.offset();
+  }
+
+  public HoldRow withState(State changed, long nowMs) {
+    return new HoldRow(changed, message, orderingHash, reports, nowMs);
+  }
+
+  /** Returns the record of an undelivered message whose debit may exist, which is reported. */
+  public HoldRow discardedWithDebit(long nowMs) {
+    return new HoldRow(
+        State.DISCARDED,
+        message.withReason(HeldDelivery.Reason.SENDER_UNKNOWN),
+        orderingHash,
+        reports,
+        nowMs);
   }
 
   /** Whether later messages with the same ordering key must wait. */

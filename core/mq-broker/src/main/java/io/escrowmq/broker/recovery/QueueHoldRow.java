@@ -8,10 +8,12 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The summary of one group's {@link HoldRow}s in one queue. The row exists while they do.
@@ -34,7 +36,11 @@ public record QueueHoldRow(
    * @param resetCount the number of an operator's resets before the return
    * @param begun whether a consumer is known to have read from the first offset
    */
-  public record ReleasePass(long fromOffset, long finishedBelow, long resetCount, boolean begun) {}
+  public record ReleasePass(long fromOffset, long finishedBelow, long resetCount, boolean begun) {
+    public ReleasePass asBegun() {
+      return new ReleasePass(fromOffset, finishedBelow, resetCount, true);
+    }
+  }
 
   public static QueueHoldRow empty(String group, QueueId queue) {
     return new QueueHoldRow(group, queue, NONE, NONE, Optional.empty());
@@ -74,9 +80,13 @@ public record QueueHoldRow(
    * lets no later message of those keys pass in another queue. Blocks.
    */
   public static Map<QueueId, Long> belowBlocking(
-      Tables tables, String group, String topic, Map<QueueId, Long> committed) {
-    Map<QueueId, Long> lowered = new HashMap<>(committed);
-    for (QueueHoldRow row : scan(tables, PREFIX + group + "@" + topic + "@")) {
+      Tables tables, String group, String topic, Supplier<Map<QueueId, Long>> committed) {
+    // A release lowers the offset before its row changes, and a hold writes its row first.
+    String prefix = PREFIX + group + "@" + topic + "@";
+    List<QueueHoldRow> rows = new ArrayList<>(scan(tables, prefix));
+    Map<QueueId, Long> lowered = new HashMap<>(committed.get());
+    rows.addAll(scan(tables, prefix));
+    for (QueueHoldRow row : rows) {
       lowered.computeIfPresent(row.queue, (_, offset) -> Math.min(offset, row.firstBlocking));
     }
     return lowered;

@@ -207,6 +207,27 @@ public final class RecoveryLog {
     return Optional.ofNullable(reports.get(id));
   }
 
+  /** Returns a report's id, or that of a new report about a group if the report was deleted. */
+  public RecoveryId existing(RecoveryId id, String group) {
+    return reports.containsKey(id)
+        ? id
+        : open(RecoveryKind.RECEIVER_REWOUND, group, id.text(), 0, time.nowMs());
+  }
+
+  /** Returns the report of a hold's cause. A message that was never listed has none so far. */
+  public RecoveryId reportOf(HoldRow row) {
+    return existing(
+        row.reports().stream().findFirst().orElse(new RecoveryId("")), row.message().group());
+  }
+
+  /** Adds the second in which a message was stored to the report of its hold. */
+  public List<Mutation> unrepaired(HoldRow row, String reason) {
+    String group = row.message().group();
+    long fromMs = row.message().storedAtMs() / 1_000 * 1_000;
+    return unrepaired(
+        reportOf(row), new UnrepairedPeriod("group " + group, fromMs, fromMs + 1_000, reason));
+  }
+
   public ReplayLog replays() {
     return replays;
   }

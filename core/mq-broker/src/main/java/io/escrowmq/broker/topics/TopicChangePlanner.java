@@ -1,5 +1,6 @@
 package io.escrowmq.broker.topics;
 
+import io.escrowmq.broker.recovery.QueueHoldRow;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.RetentionReport;
@@ -154,8 +155,14 @@ final class TopicChangePlanner {
             .mapToObj(it -> new QueueId(topic.name(), it))
             .toList();
     Map<QueueId, Long> devices = readByDevices.apply(Set.copyOf(queues));
+    Map<QueueId, Long> held = QueueHoldRow.neededOffsets(storage.tables());
     return queues.stream()
-        .map(it -> visible(it, UnreadOffsets.first(it, groups, devices)))
+        .map(it ->
+            visible(
+                it,
+                Math.min(
+                    UnreadOffsets.first(it, groups, devices),
+                    held.getOrDefault(it, Long.MAX_VALUE))))
         .toList();
   }
 

@@ -148,6 +148,7 @@ final class DeniedTopicTest {
           "OrderingWaits.blockers",
           "OutboxAdmin.rejected",
           "PullChecks.open",
+          "RecoveryEvents.held",
           "RecoveryEvents.messages",
           "JobAdmin.list",
           "SagaDesk.list",

@@ -75,6 +75,7 @@ final class LostSiteDrill implements Drill {
                 RecoveryEvents.needsNoPerson(event)
                     && event.required("repaired").path("MESSAGES_RESENT").asLong(0) >= lost);
     require("all shards and clients report one event", rewinds.size() == 1);
+    site.servers().requireNoUrgentFinding();
     events.close(rewinds);
     database.standby().follow("discard-primary");
     database.createStandby();

@@ -53,6 +53,7 @@ public final class RecoveryEvents {
   /** Whether an event leaves no message and no period to a person. */
   public static boolean needsNoPerson(JsonNode event) {
     return event.required("unresolvedMessages").asLong() == 0
+        && event.required("heldMessages").asLong() == 0
         && event.required("unrepaired").isEmpty();
   }
 

@@ -26,6 +26,8 @@ import org.openqa.selenium.By;
 final class RecoveryIT {
 
   private static final int PULL = 11;
+  private static final int NOTHING_NEW = 19;
+  private static final int NONE_MATCHED = 20;
   private static final int EXCHANGE_CHECKPOINT = 30_130;
   private static final int CLAIM = 30_040;
   private static final int APPEND = 30_041;
@@ -113,7 +115,8 @@ final class RecoveryIT {
                 "subVersion",
                 "0"))
         .forEach(pull::addExtField);
-    assertThat(relay.invokeSync(broker, pull, TIMEOUT.toMillis()).getBody()).isNullOrEmpty();
+    RemotingCommand response = relay.invokeSync(broker, pull, TIMEOUT.toMillis());
+    assertThat(response.getCode()).as(response.getRemark()).isIn(NOTHING_NEW, NONE_MATCHED);
 
     browser.sees("Held messages (60)", "The held messages have no debit");
     browser.screenshot("recovery-held");
