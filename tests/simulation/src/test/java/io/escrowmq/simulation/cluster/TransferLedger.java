@@ -238,7 +238,16 @@ final class TransferLedger {
             unlessEmpty(
                 Invariant.RECOVERY_EVENT,
                 "messages stay held although their debits exist: %s",
-                held.stream().filter(it -> debits.contains(it.transfer()))));
+                held.stream()
+                    .filter(it ->
+                        debits.contains(it.transfer()) && !isUnmatchedCopy(it, credits, reports))));
+  }
+
+  /** Once its record of a batch has expired, a broker does not notice a repetition of the ids. */
+  private boolean isUnmatchedCopy(Credit held, List<Transfer> credits, Reports reports) {
+    return configuration.batchesExpire()
+        && credits.contains(held.transfer())
+        && isInReportedPeriod(held, reports);
   }
 
   private static Stream<Credit> difference(Role role, List<Transfer> all, List<Transfer> except) {
