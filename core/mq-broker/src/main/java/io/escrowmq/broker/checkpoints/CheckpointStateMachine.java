@@ -12,7 +12,7 @@ import java.util.Set;
 
 /**
  * Decides on the checkpoints of one database. Only members advance the checkpoint. A candidate
- * becomes a member by presenting a checkpoint that was stored after the candidate's arrival, which
+ * becomes a member by presenting a checkpoint that was written after the candidate's arrival, which
  * a copy cannot have, or when no member is alive. Not thread-safe.
  */
 final class CheckpointStateMachine {
@@ -74,7 +74,7 @@ final class CheckpointStateMachine {
     boolean admitted =
         row.members().contains(member)
             || others.isEmpty()
-            || (isDecided(member, false, steadyMs) && request.checkpoint().id() == row.id());
+            || (isDecided(request, false, steadyMs) && request.checkpoint().id() == row.id());
     if (!admitted) {
       return new Decision(Status.WAIT, row);
     }
@@ -99,14 +99,14 @@ final class CheckpointStateMachine {
           row.returnedTo(request.checkpoint(), nowMs).withMembers(Set.of(request.member())));
     }
     return new Decision(
-        isDecided(request.member(), true, steadyMs) ? Status.COPY : Status.WAIT,
-        row.withMembers(others));
+        isDecided(request, true, steadyMs) ? Status.COPY : Status.WAIT, row.withMembers(others));
   }
 
   /**
    * Registers a candidate, and returns whether the members have since written enough checkpoints.
    */
-  private boolean isDecided(String member, boolean behind, long steadyMs) {
+  private boolean isDecided(CheckpointRequest request, boolean behind, long steadyMs) {
+    String member = request.member();
     Candidate known = candidates.get(member);
     if (known == null && candidates.size() + row.members().size() >= MAX_INSTANCES) {
       throw new BrokerException(
@@ -114,10 +114,12 @@ final class CheckpointStateMachine {
           "a group with checkpoints has at most " + MAX_INSTANCES + " instances",
           "Stop some instances.");
     }
-    long sequence =
-        known != null && known.behind() == behind
-            ? known.decidedAtSequence()
-            : row.sequence() + (behind ? CHECKPOINTS_THAT_PROVE_A_COPY : 1);
+    // A copy can have a checkpoint that a member has written but not presented yet.
+    long needed =
+        behind
+            ? row.sequence() + CHECKPOINTS_THAT_PROVE_A_COPY
+            : Math.max(row.sequence(), request.checkpoint().sequence()) + 1;
+    long sequence = known != null && known.behind() == behind ? known.decidedAtSequence() : needed;
     candidates.put(member, new Candidate(behind, sequence, steadyMs));
     return row.sequence() >= sequence;
   }
