@@ -79,6 +79,24 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
   }
 
   @Test
+  void aReleaseInTheSendersEventLeavesTheReplayUnproved() {
+    Backup backup = receiver.backUp();
+    long known = bank.send("a1");
+    bank.send("a2");
+    pass(2);
+    bank.startRestored(known);
+    receiver.restore(backup);
+    pass(20);
+
+    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.RELEASE));
+    pass(4);
+
+    assertThat(receiver.credits).containsExactly("a1", "a2");
+    assertThat(event(RecoveryKind.RECEIVER_REWOUND).uncheckedMessages()).isEqualTo(1);
+    assertThat(event(RecoveryKind.RECEIVER_REWOUND).loss()).isEqualTo(Loss.UNKNOWN);
+  }
+
+  @Test
   void aDiscardDoesNotApplyToAMessageThatIsSentAgainWithItsDebit() {
     holdLostDebits("a1");
     events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.DISCARD));

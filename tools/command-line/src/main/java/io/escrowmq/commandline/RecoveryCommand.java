@@ -101,7 +101,7 @@ final class RecoveryCommand extends ParentCommand {
       out.println(
           "unchecked debits: "
               + unchecked
-              + " (messages that came through no outbox, or were decided on while their sender was silent)");
+              + " (messages that came through no outbox, or that an operator has decided on)");
     }
     if (event.path("replaying").asBoolean(false)) {
       out.println("The replay has not finished.");

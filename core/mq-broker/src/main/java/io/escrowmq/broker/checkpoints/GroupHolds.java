@@ -156,8 +156,13 @@ final class GroupHolds {
     long committed = committed(queue);
     long from = Math.max(Math.min(first.offset(), committed), storage.log().bounds(queue).min());
     LOG.info("group {} returns to offset {} of {} for released messages", group, from, queue);
-    // The replay's filter keeps dead letters from being delivered again.
-    RecoveryId report = replays.reportOf(group, queue).orElseGet(() -> recovery.reportOf(first));
+    // The replay's filter keeps dead letters from being delivered again. The pass continues the
+    // replay that has met the message, if there is one.
+    RecoveryId report =
+        replays
+            .reportOf(group, queue)
+            .or(() -> first.reports().stream().skip(1).findFirst())
+            .orElseGet(() -> recovery.reportOf(first));
     replays.begin(group, Set.of(queue), report);
     reset(Map.of(queue, from), holds.beginPass(from, committed));
   }

@@ -26,7 +26,7 @@ final class HoldRules {
   /** The verdicts without further data. */
   enum Outcome implements Verdict {
     DELIVER,
-    /** Deliver, although the message came through no outbox. */
+    /** Deliver, although the message came through no outbox, or because an operator says so. */
     DELIVER_UNCHECKED,
     /** The verdict is about to be known. A message that has a record keeps its state. */
     UNDECIDED,
@@ -36,9 +36,6 @@ final class HoldRules {
 
   /** The message waits for its sender or for an operator. */
   record Hold(Reason reason, RecoveryId report) implements Verdict {}
-
-  /** An operator has released the message. */
-  record Released(long atMs) implements Verdict {}
 
   private final SenderStates senders;
   private final SenderChecks checks;
@@ -82,7 +79,7 @@ final class HoldRules {
 
   private static Verdict of(HoldDecisionTable.StoredDecision decision) {
     return switch (decision.action()) {
-      case RELEASE -> new Released(decision.atMs());
+      case RELEASE -> Outcome.DELIVER_UNCHECKED;
       case DISCARD -> Outcome.DISCARD;
     };
   }

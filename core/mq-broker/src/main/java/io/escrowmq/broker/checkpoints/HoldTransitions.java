@@ -2,7 +2,6 @@ package io.escrowmq.broker.checkpoints;
 
 import io.escrowmq.broker.checkpoints.HoldRules.Hold;
 import io.escrowmq.broker.checkpoints.HoldRules.Outcome;
-import io.escrowmq.broker.checkpoints.HoldRules.Released;
 import io.escrowmq.broker.checkpoints.HoldRules.Verdict;
 import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.outbox.BatchStamp;
@@ -69,7 +68,6 @@ final class HoldTransitions {
   HoldRow apply(Verdict verdict, HoldRow row) {
     return switch (verdict) {
       case Hold(Reason reason, RecoveryId report) -> held(row, reason, report);
-      case Released _ -> inKeyOrder(row);
       case Outcome.DELIVER, Outcome.DELIVER_UNCHECKED -> inKeyOrder(row);
       case Outcome.UNDECIDED -> row;
       case Outcome.DISCARD -> changed(row, State.DISCARDED, row.message().reason(), row.reports());

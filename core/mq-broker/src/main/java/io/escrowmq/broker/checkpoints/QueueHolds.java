@@ -1,7 +1,6 @@
 package io.escrowmq.broker.checkpoints;
 
 import io.escrowmq.broker.checkpoints.HoldRules.Outcome;
-import io.escrowmq.broker.checkpoints.HoldRules.Released;
 import io.escrowmq.broker.checkpoints.HoldRules.Verdict;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ReplayGate;
@@ -209,16 +208,14 @@ final class QueueHolds {
     return limit;
   }
 
-  /** A debit that was booked for an earlier release may be lost again, so it is unchecked too. */
   private List<Mutation> countUnchecked(
       RecoveryReport report, List<Message> messages, List<Verdict> verdicts, MessageFilter filter) {
     List<Long> offsets = new ArrayList<>();
     for (int i = 0; i < messages.size(); i++) {
-      boolean unchecked =
-          verdicts.get(i) == Outcome.DELIVER_UNCHECKED
-              || (verdicts.get(i) instanceof Released(long atMs) && atMs < report.noticedAtMs());
       Message message = messages.get(i);
-      if (unchecked && message.storeTimeMs() <= report.noticedAtMs() && filter.matches(message)) {
+      if (verdicts.get(i) == Outcome.DELIVER_UNCHECKED
+          && message.storeTimeMs() <= report.noticedAtMs()
+          && filter.matches(message)) {
         offsets.add(message.queueOffset());
       }
     }

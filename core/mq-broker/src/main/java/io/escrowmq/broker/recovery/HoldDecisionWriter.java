@@ -25,7 +25,7 @@ final class HoldDecisionWriter {
   private final Set<String> notFound;
 
   /** One message of one group, with the keys of the decisions on its copies. */
-  private record Selection(List<Bytes> keys, boolean senderUnknown) {}
+  private record Selection(List<Bytes> keys, boolean unchecked) {}
 
   HoldDecisionWriter(RecoveryLog log, StoredAuditLog audit, HoldDecision decision) {
     this.log = log;
@@ -49,7 +49,7 @@ final class HoldDecisionWriter {
       batch.add(
           RecoveryRows.put(
               RecoveryRows.stepKey(event, RecoveryRows.UNCHECKED, step),
-              new RecoveryRows.Tally(part.stream().filter(Selection::senderUnknown).count(), 0)));
+              new RecoveryRows.Tally(part.stream().filter(Selection::unchecked).count(), 0)));
       batch.add(RecoveryRows.revision(event));
       log.write(batch);
     }
@@ -68,7 +68,9 @@ final class HoldDecisionWriter {
                   .map(HoldDecisionTable::keyOf)
                   .distinct()
                   .toList(),
-              shown.reason() == HeldDelivery.Reason.SENDER_UNKNOWN));
+              // A released message is counted when it is delivered.
+              decision.action() == HoldDecision.Action.DISCARD
+                  && shown.reason() == HeldDelivery.Reason.SENDER_UNKNOWN));
     }
   }
 
