@@ -70,7 +70,7 @@ function DecisionDialog({event, action, reload, close}) {
     return t(`recovery.decided.${action.toUpperCase()}`, {count});
   };
   return html`<${Change} title=${t(`recovery.${action}`)} action=${t(`recovery.${action}`)} danger ready=${count > 0} run=${run} close=${close} refused=${reload}
-    command=${command(['recovery', action], [event.id], {only: only.toLowerCase().replace('_', '-'), reason})}>
+    command=${command(['recovery', action], [event.id], {only: only.toLowerCase().replace('_', '-'), reason: reason || undefined})}>
     <p>${t('recovery.decide.count', {count})} ${t(`recovery.${action}.effect`)}</p>
     <${Field} label=${t('recovery.decide.only')} name="only" value=${only} onChange=${setOnly}
       options=${[...new Set([only, ...reasons])].map((it) => [it, t(`recovery.reason.${it}`)])} />

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.remoting.netty.NettyClientConfig;
 import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
@@ -96,27 +97,9 @@ final class RecoveryIT {
         SOURCE,
         with(group, Map.of("action", "POLL", "member", "one")),
         new ByteWriter());
-    RemotingCommand pull = RemotingCommand.createRequestCommand(PULL, null);
-    with(
-            group,
-            Map.of(
-                "queueOffset",
-                "0",
-                "maxMsgNums",
-                "32",
-                "sysFlag",
-                "4",
-                "commitOffset",
-                "0",
-                "suspendTimeoutMillis",
-                "0",
-                "subscription",
-                "*",
-                "subVersion",
-                "0"))
-        .forEach(pull::addExtField);
-    RemotingCommand response = relay.invokeSync(broker, pull, TIMEOUT.toMillis());
-    assertThat(response.getCode()).as(response.getRemark()).isIn(NOTHING_NEW, NONE_MATCHED);
+    for (long offset = 0; offset <= MESSAGES; ) {
+      offset = pull(group, offset);
+    }
 
     browser.sees("Held messages (60)", "The held messages have no debit");
     browser.screenshot("recovery-held");
@@ -125,6 +108,21 @@ final class RecoveryIT {
     browser.screenshot("recovery-discard");
     browser.enter("reason", "no debits");
     browser.sees("60 messages discarded", "Close the event");
+  }
+
+  /** Returns the next offset of a pull that receives nothing. */
+  private long pull(Map<String, String> group, long offset) throws Exception {
+    RemotingCommand pull = RemotingCommand.createRequestCommand(PULL, null);
+    group.forEach(pull::addExtField);
+    pull.addExtField("queueOffset", Long.toString(offset));
+    pull.addExtField("maxMsgNums", "32");
+    pull.addExtField("sysFlag", "4");
+    pull.addExtField("subscription", "*");
+    List.of("commitOffset", "suspendTimeoutMillis", "subVersion")
+        .forEach(it -> pull.addExtField(it, "0"));
+    RemotingCommand response = relay.invokeSync(broker, pull, TIMEOUT.toMillis());
+    assertThat(response.getCode()).as(response.getRemark()).isIn(NOTHING_NEW, NONE_MATCHED);
+    return Long.parseLong(response.getExtFields().get("nextBeginOffset"));
   }
 
   private static Map<String, String> with(Map<String, String> fields, Map<String, String> more) {
