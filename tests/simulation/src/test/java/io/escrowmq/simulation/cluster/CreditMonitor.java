@@ -26,6 +26,7 @@ final class CreditMonitor implements ServiceObserver {
   private final Map<Credit, Long> debitLostAtMs = new HashMap<>();
 
   private final Map<Credit, Long> listedAtMs = new HashMap<>();
+  private final Map<Credit, Long> debitedAtMs = new HashMap<>();
   private final List<Return> returns = new ArrayList<>();
 
   /** The decisions that an operator has requested, and those that the broker has confirmed. */
@@ -65,8 +66,9 @@ final class CreditMonitor implements ServiceObserver {
     return !listedAtMs.keySet().containsAll(debitLostAtMs.keySet());
   }
 
-  void onListed(Credit credit) {
-    if (debitLostAtMs.containsKey(credit)) {
+  /** Ignores the entry of a message whose debit was booked again, and then lost again. */
+  void onListed(Credit credit, long storedAtMs) {
+    if (debitLostAtMs.containsKey(credit) && storedAtMs >= debitedAtMs.getOrDefault(credit, 0L)) {
       listedAtMs.putIfAbsent(credit, time.nowMs());
     }
   }
@@ -127,6 +129,7 @@ final class CreditMonitor implements ServiceObserver {
     }
     if (credit.role() == Role.MIDDLE) {
       Credit next = new Credit(Role.RECEIVER, credit.transfer());
+      debitedAtMs.put(next, time.nowMs());
       debitLostAtMs.remove(next);
       listedAtMs.remove(next);
     }

@@ -199,7 +199,9 @@ public final class RestoreRun implements AutoCloseable {
 
   private void readLists() {
     for (int shard = 0; credits.hasUnlistedLosses() && shard < cluster.shards(); shard++) {
-      ledger.listed(reportsOf(storedEvents(shard))).forEach(credits::onListed);
+      reportsOf(storedEvents(shard))
+          .messages()
+          .forEach(it -> credits.onListed(ledger.creditOf(it.messageId()), it.storedAtMs()));
     }
   }
 

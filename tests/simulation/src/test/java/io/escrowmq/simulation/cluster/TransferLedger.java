@@ -281,7 +281,7 @@ final class TransferLedger {
             .map(it -> it.kind() + " " + it.subject()));
   }
 
-  Stream<Credit> listed(Reports reports) {
+  private Stream<Credit> listed(Reports reports) {
     return reports.messages().stream().map(it -> byMessageId.get(it.messageId()));
   }
 

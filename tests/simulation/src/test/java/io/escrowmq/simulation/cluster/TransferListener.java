@@ -309,7 +309,8 @@ final class TransferListener {
       try {
         boolean first = service.database().transact(it -> credit(session, it, message));
         cluster.record(
-            first ? "delivered" : "deduplicated", Transfer.of(message) + " to " + process);
+            first ? "delivered" : "deduplicated",
+            Transfer.of(message) + " from offset " + message.queueOffset() + " to " + process);
         if (first) {
           service
               .observer()
