@@ -96,6 +96,22 @@ final class ResizeTest {
   }
 
   @Test
+  void aStartingReaderWaitsForTheBacklogToWhichOnlyTheFormerShardHasReturned() {
+    send("a1");
+    resize(1, 1);
+    send("a2");
+    drain();
+    reset(0);
+    send("a3");
+
+    assertThat(cluster.broker(1).offsets().committed(GROUP, new QueueId(TOPIC, 0), false))
+        .hasValue(1);
+    drain();
+
+    assertThat(received).containsExactly("a1", "a2", "a1", "a3");
+  }
+
+  @Test
   void theFormerShardRefusesItsLayoutButFindsEarlierSends() {
     TopicLayout former = layout();
     SendServices sending = cluster.broker(0).sending();

@@ -163,6 +163,14 @@ public final class ResizeGate implements BrokerFeature {
     }
   }
 
+  /**
+   * Checks again that a group has finished the earlier epochs. A consumer that begins to read may
+   * have returned the group on another shard, after a restore of its database. Does not block.
+   */
+  public void onReaderStarting(String group, String topic) {
+    known.computeIfPresent(new GroupTopic(group, topic), (_, it) -> it.isComplete() ? null : it);
+  }
+
   /** Discards a group's known progress, after its offsets were deleted. Does not block. */
   public void forget(String group) {
     known.keySet().removeIf(key -> key.group().equals(group));

@@ -65,6 +65,7 @@ public final class BrokerOffsetService implements OffsetServices {
   @Override
   public OptionalLong committed(String consumerGroup, QueueId queue, boolean zeroIfYoung) {
     return BrokerExceptions.translate(() -> {
+      checks.resizeGate().onReaderStarting(consumerGroup, queue.topic());
       OptionalLong stored = findStored(consumerGroup, queue);
       if (stored.isPresent() || !zeroIfYoung) {
         return stored;

@@ -54,6 +54,8 @@ final class TransferListener {
   private final SimulatedConnection connection;
   private final Checkpointer checkpointer;
   private Session current;
+  private List<TransferListener> ofInstance = List.of();
+  private boolean subscribed;
 
   /** The state that a listener drops when its database goes back in time. */
   private record Session(
@@ -107,14 +109,24 @@ final class TransferListener {
     return new Session(checkpointer.newSession(), new TreeMap<>(), new ArrayDeque<>());
   }
 
-  void start(int instance) {
+  /** Starts an instance's listeners, whose sessions begin and end together, as in the container. */
+  static void startAll(List<TransferListener> listeners, int instance) {
+    listeners.forEach(it -> it.ofInstance = listeners);
+    listeners.forEach(it -> it.start(instance));
+  }
+
+  private boolean isOpen() {
+    return current.checkpoints().state() == CheckpointSession.State.OPEN;
+  }
+
+  private void start(int instance) {
     process.repeat("checkpoints", MAX_PAUSE_MS, this::checkpoint);
     process.repeat(
         "listener",
         MAX_PAUSE_MS,
         () -> {
-          if (configuration.has(Safeguard.CHECKPOINTS)
-              && current.checkpoints().state() != CheckpointSession.State.OPEN) {
+          subscribed |= ofInstance.stream().allMatch(TransferListener::isOpen);
+          if (configuration.has(Safeguard.CHECKPOINTS) && !(subscribed && isOpen())) {
             return;
           }
           if (configuration.listening() != Listening.POP) {
@@ -126,11 +138,12 @@ final class TransferListener {
   }
 
   private void checkpoint() {
-    int covered = current.afterCheckpoint().size();
+    Session session = current;
+    int covered = session.afterCheckpoint().size();
     try {
-      if (!configuration.has(Safeguard.CHECKPOINTS) || current.checkpoints().checkpoint()) {
+      if (!configuration.has(Safeguard.CHECKPOINTS) || session.checkpoints().checkpoint()) {
         for (int action = 0; action < covered; action++) {
-          process.start("progress", current.afterCheckpoint().remove());
+          process.start("progress", session.afterCheckpoint().remove());
         }
       }
     } catch (UncheckedIOException _) {
@@ -138,12 +151,18 @@ final class TransferListener {
     } catch (SQLException e) {
       throw new IllegalStateException("a checkpoint's statement has failed", e);
     }
-    if (!current.checkpoints().isValid()) {
+    if (session.checkpoints().equals(current.checkpoints()) && !session.checkpoints().isValid()) {
       cluster.record(
           "session-ended",
-          "%s at shard %d: %s".formatted(process, shard, current.checkpoints().state()));
-      current = newSession();
+          "%s at shard %d: %s".formatted(process, shard, session.checkpoints().state()));
+      ofInstance.forEach(TransferListener::endSession);
     }
+  }
+
+  private void endSession() {
+    current.readers().clear();
+    current = newSession();
+    subscribed = false;
   }
 
   private void pop(Session session) {
@@ -304,7 +323,7 @@ final class TransferListener {
 
   /** Repeats the message's transaction until it commits, or until the session ends. */
   private void process(CheckpointSession session, Message message, long fetchedAtMs) {
-    while (session.isValid()) {
+    while (session.isValid() && session.equals(current.checkpoints())) {
       process.delay();
       try {
         boolean first = service.database().transact(it -> credit(session, it, message));

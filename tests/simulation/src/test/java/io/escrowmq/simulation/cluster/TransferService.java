@@ -156,8 +156,12 @@ final class TransferService implements AutoCloseable {
     } else if (role != Role.RECEIVER) {
       startRelay(cluster, process);
     }
-    for (int shard = 0; role != Role.SENDER && shard < cluster.shards(); shard++) {
-      new TransferListener(cluster, configuration, this, process, shard).start(instance);
+    if (role != Role.SENDER) {
+      TransferListener.startAll(
+          IntStream.range(0, cluster.shards())
+              .mapToObj(shard -> new TransferListener(cluster, configuration, this, process, shard))
+              .toList(),
+          instance);
     }
   }
 
