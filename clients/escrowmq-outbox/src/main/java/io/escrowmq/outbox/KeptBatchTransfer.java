@@ -51,6 +51,7 @@ final class KeptBatchTransfer {
   private final NavigableMap<String, Long> firstLostNumbers = new TreeMap<>();
 
   private final Map<LossKind, Loss> losses = new TreeMap<>();
+  private Set<String> formerBrokers = Set.of();
   private String formerOrigin = "";
   private CompletableFuture<?> awaited;
   private Step next;
@@ -108,8 +109,9 @@ final class KeptBatchTransfer {
     if (listed.isEmpty()) {
       throw new SQLException("the name servers list no broker");
     }
+    formerBrokers = bindings.formerBrokers();
     // The same brokers with empty stores are reconciled as after a restore.
-    if (sameAddress && bindings.formerBrokers().equals(Set.copyOf(listed))) {
+    if (sameAddress && formerBrokers.equals(Set.copyOf(listed))) {
       finish();
       return;
     }
@@ -153,7 +155,9 @@ final class KeptBatchTransfer {
     List<SentBatch> batches = search.batchesOf(page);
     List<CompletableFuture<Comparison>> answers = new ArrayList<>();
     for (String broker : sequences.keySet()) {
-      answers.add(request(broker, batches, List.of()));
+      if (mayHaveBatchesOf(former, broker)) {
+        answers.add(request(broker, batches, List.of()));
+      }
     }
     after(
         answers,
@@ -167,6 +171,16 @@ final class KeptBatchTransfer {
                 kept.read(former, search.firstLostNumber(), ClaimReconciler.MAX_COMPARED_BATCHES));
           }
         });
+  }
+
+  /**
+   * Brokers count the sequences of a source separately, and take a sequence whose record has
+   * expired for stored. So one former broker must not answer for another.
+   */
+  private boolean mayHaveBatchesOf(String former, String broker) {
+    return broker.equals(former)
+        || !formerBrokers.contains(broker)
+        || BrokerBindings.isSetAside(former);
   }
 
   private CompletableFuture<Comparison> request(

@@ -56,6 +56,7 @@ final class FakeBrokers implements OutboxBrokers {
   private final Set<String> woken = new HashSet<>();
   private final List<Map.Entry<String, Message>> stored = new ArrayList<>();
   private final Set<Map.Entry<String, SentBatch>> batches = new HashSet<>();
+  private final Map<String, Long> expiredBelow = new HashMap<>();
 
   /** Returns the action that takes all brokers back to their current state. */
   synchronized Runnable backup() {
@@ -70,6 +71,11 @@ final class FakeBrokers implements OutboxBrokers {
       batches.clear();
       batches.addAll(savedBatches);
     };
+  }
+
+  /** Expires the records before each last batch. A broker takes any such sequence for stored. */
+  synchronized void expireBatchRecords() {
+    positions.forEach((key, position) -> expiredBelow.put(key, position.lastBatchSequence()));
   }
 
   synchronized List<Message> messages() {
@@ -267,7 +273,9 @@ final class FakeBrokers implements OutboxBrokers {
           losses.addAll(request.losses());
           return new Compared(
               request.batches().stream()
-                  .map(it -> !batches.contains(Map.entry(broker, it)))
+                  .map(it ->
+                      it.sequence() >= expiredBelow.getOrDefault(broker + it.source(), 0L)
+                          && !batches.contains(Map.entry(broker, it)))
                   .toList());
         });
   }

@@ -107,6 +107,24 @@ class KeptBatchTransferTest {
   }
 
   @Test
+  void aSurvivingBrokerWithHigherSequencesDoesNotAnswerForALostOne() throws Exception {
+    sendAndStop(production, "1-a", "1-b", "1-c", "1-d");
+    production.expireBatchRecords();
+    sendAndStop(production, "0-lost");
+    // The cluster's id comes from its first shard.
+    production.names = List.of("c", "b");
+    production.cluster = "second";
+    SteppedRelay relay = run(KEEPING, production);
+
+    assertThat(relay.machine.problem()).isNull();
+    assertThat(production.bodiesAt("c")).containsExactly("0-lost");
+    assertThat(production.bodiesAt("b")).containsExactly("1-a", "1-b", "1-c", "1-d");
+    assertThat(production.losses)
+        .extracting(Loss::kind, Loss::messages)
+        .containsExactly(tuple(LossKind.BROKER_REPLAYED, 1L));
+  }
+
+  @Test
   void expiredBatchesAreReportedAsAPeriod() throws Exception {
     sendAndStop(production, "0-expired", "0-kept");
     database.execute("delete from escrow_outbox_sent where batch_number = 1");

@@ -84,6 +84,17 @@ final class OutboxRecoveryTest {
   }
 
   @Test
+  void takesAnyBatchWithTheSequenceOfAnExpiredRecordForStored() {
+    claim("bank", KEEP_MS);
+    send("expired");
+    fixture.pass(Duration.ofMinutes(7));
+    runRelays("bank");
+    claim("bank", KEEP_MS);
+    send("last");
+    assertThat(reconcile(KEEP_MS, List.of(batch(1, "of another broker")))).contains(List.of(false));
+  }
+
+  @Test
   void listsExactlyTheMessagesThatARestoredSenderDoesNotSendAgain() {
     claim("bank", KEEP_MS);
     send("survives");
