@@ -92,6 +92,14 @@ final class BrokerBindings {
     return source.startsWith(MOVING) ? "of an unfinished move" : "";
   }
 
+  /** Stores the cluster as a move does, where a relay of 1.1.0 does not look for it. */
+  void hideCluster() throws SQLException {
+    String cluster = lease.attribute(OwnerRows.POSITIONS);
+    if (!cluster.isEmpty()) {
+      lease.clearAttribute(OwnerRows.POSITIONS, OwnerRows.MOVED + cluster);
+    }
+  }
+
   /** Returns the brokers' names of the batches that a new cluster may need. */
   List<String> brokersWithBatches() throws SQLException {
     if (!keepSent.mayHaveBatches()) {

@@ -261,6 +261,7 @@ final class OutboxOwnership {
     boolean test = own.isTest() || comparison.recorded.isTest();
     if (!test && !bindings.brokersWithBatches().isEmpty()) {
       // As after an operator's move, so that any relay of this cluster continues the transfer.
+      bindings.hideCluster();
       lease.setAttribute(OwnerRows.OWNER, new TableOwner(own.cluster(), "").text());
       readOwner();
       return sameAddress ? Change.REPLACED_WITH_BATCHES : Change.MOVED_WITH_BATCHES;

@@ -15,6 +15,7 @@ import java.net.Socket;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -187,6 +188,27 @@ class KeptBatchTransferTest {
       assertThat(replacement.losses).extracting(Loss::kind).containsOnly(LossKind.BROKER_REPLAYED);
       assertThat(replacement.positionCount()).isOne();
     }
+  }
+
+  @Test
+  void aTransferThatCannotBeginHidesTheFormerClusterFromEarlierReleases() throws Exception {
+    sendAndStop(production, "0-a");
+    FakeBrokers replacement = cluster("second", "production:9876", "a", "b");
+    // Another database server makes the relay wait for the brokers' answers.
+    database.execute(
+        "update escrow_outbox_relay set sole_broker = 'other' where name = 'database'");
+    replacement.sourceInUse = Optional.empty();
+    SteppedRelay relay = run(KEEPING, replacement);
+
+    // 1.1.0 deletes the kept batches if it finds a former cluster, and not its own address.
+    assertThat(
+            database.column(
+                "select sole_broker from escrow_outbox_relay where name in ('owner', 'positions') and sole_broker is not null"))
+        .containsExactly("second@");
+
+    replacement.sourceInUse = Optional.of(false);
+    relay.run(5_000);
+    assertThat(replacement.bodies()).containsExactly("0-a");
   }
 
   @Test
