@@ -74,7 +74,7 @@ public final class RecoveryInspection {
     boolean consumersSawLoss = event.repaired().containsKey(RepairKind.CONSUMERS_RETURNED);
     return event.state() == RecoveryEvent.State.NEEDS_ATTENTION
         || (event.kind() == RecoveryKind.BROKER_REWOUND
-            && (lostHere > resent || (resent == 0 && consumersSawLoss)));
+            && (lostHere > event.resentHere() || (resent == 0 && consumersSawLoss)));
   }
 
   /** Returns the work that no automatic repair does. */

@@ -9,12 +9,14 @@ import java.util.Optional;
  * epoch.
  *
  * @param reports the reports, in the order in which they were noticed; at least one
+ * @param resentHere the part of {@link RepairKind#MESSAGES_RESENT} that the reading shard has lost
  * @param unrepaired the first {@link #MAX_PERIODS} of {@code unrepairedPeriods}
  * @param lastClosure the latest closure, which later losses may have overridden
  */
 public record RecoveryEvent(
     List<RecoveryReport> reports,
     Map<RepairKind, Long> repaired,
+    long resentHere,
     List<UnrepairedPeriod> unrepaired,
     long unrepairedPeriods,
     long unresolvedMessages,

@@ -195,6 +195,7 @@ public final class RecoveryEventService implements RecoveryEvents {
     return new RecoveryEvent(
         group.reports(),
         Collections.unmodifiableMap(repaired),
+        resentHere(index, group),
         rows(index, group, RecoveryRows.PERIOD)
             .limit(RecoveryEvent.MAX_PERIODS)
             .map(RecoveryRows::period)
@@ -206,6 +207,16 @@ public final class RecoveryEventService implements RecoveryEvents {
         MessageListMerge.read(index, group.details(), "").count(),
         replaysOf(index, group),
         group.closure());
+  }
+
+  private static long resentHere(ReportIndex index, ReportGroup group) {
+    return group.details().stream()
+        .filter(index::isOwn)
+        .flatMap(it -> index.rows(it, RecoveryRows.REPAIR, Optional.empty()))
+        .map(RecoveryRows::repair)
+        .filter(it -> it.getKey() == RepairKind.MESSAGES_RESENT)
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 
   private RecoveryEvent.Replays replaysOf(ReportIndex index, ReportGroup group) {

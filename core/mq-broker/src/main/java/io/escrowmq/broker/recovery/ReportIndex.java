@@ -30,6 +30,7 @@ final class ReportIndex {
   private final Map<RecoveryId, Closure> closures = new HashMap<>();
   private final Map<RecoveryId, List<Details>> details = new HashMap<>();
   private final List<Tables> shards = new ArrayList<>();
+  private final int self;
 
   /** Identifies a state of the details that one shard has for a report. */
   record Details(RecoveryId id, int shard, long version) {}
@@ -40,6 +41,7 @@ final class ReportIndex {
 
   /** Reads all shards. Blocks. */
   ReportIndex(Tables own, PeerShards peers) {
+    self = peers.self();
     for (int shard = 0; shard < Math.max(peers.count(), peers.self() + 1); shard++) {
       shards.add(shard == peers.self() ? own : peers.tables(shard));
       for (TableRow row : TableScan.all(tables(shard), RecoveryRows.REPORTS_TABLE)) {
@@ -64,6 +66,10 @@ final class ReportIndex {
 
   Tables tables(int shard) {
     return shards.get(shard);
+  }
+
+  boolean isOwn(Details of) {
+    return of.shard() == self;
   }
 
   List<RecoveryReport> reports() {

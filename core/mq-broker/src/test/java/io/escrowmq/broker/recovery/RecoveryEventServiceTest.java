@@ -54,6 +54,20 @@ final class RecoveryEventServiceTest {
   }
 
   @Test
+  void eachShardKnowsItsPartOfTheResentMessages() {
+    for (int shard = 0; shard < 3; shard++) {
+      RecoveryLog log = log(shard);
+      RecoveryId id = log.open(BROKER_REWOUND, "", "relay", backupMs, now());
+      log.write(log.repaired(id, RepairKind.MESSAGES_RESENT, "batch", 3 + shard));
+    }
+
+    assertThat(event().repaired()).isEqualTo(Map.of(RepairKind.MESSAGES_RESENT, 12L));
+    assertThat(List.of(0, 1, 2))
+        .map(shard -> log(shard).events().reportedHere().getFirst().resentHere())
+        .containsExactly(3L, 4L, 5L);
+  }
+
+  @Test
   void anotherStoreALaterBackupAndARewindAfterTheClosureAreNewEvents() {
     RecoveryId first = list(0, "first");
     cluster.pass(Duration.ofMillis(2));
