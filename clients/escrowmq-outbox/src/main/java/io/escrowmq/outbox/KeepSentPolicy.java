@@ -28,6 +28,10 @@ final class KeepSentPolicy {
   private final RelayContext context;
   private long keepMs;
   private boolean deletesAll;
+
+  /** Not recorded in the table, because a table that is being renamed returns with its batches. */
+  private boolean tableMissing;
+
   private long nextRaiseMs;
   private long nextDisplacementMs;
 
@@ -56,7 +60,7 @@ final class KeepSentPolicy {
 
   /** Returns the time of an epoch that would begin now. */
   long nextKeepMs() {
-    return Math.max(table.keepSentMs(), recordedMs());
+    return tableMissing ? 0 : Math.max(table.keepSentMs(), recordedMs());
   }
 
   private long recordedMs() {
@@ -112,13 +116,14 @@ final class KeepSentPolicy {
 
   /** Fails, and leaves the lease to other instances, if this relay cannot keep the batches. */
   void requireAccess() throws SQLException {
+    tableMissing = false;
     Optional<SQLException> failure = nextKeepMs() == 0 ? Optional.empty() : probe();
     if (failure.isEmpty()) {
       raise();
     } else if (table.keepSentMs() == 0 && isDropped(failure.get())) {
-      lease.setAttribute(KeepSentRow.NAME, KeepSentRow.OFF);
+      tableMissing = true;
       log.warn(
-          "outbox {}: the table {} was dropped, so sent batches are no longer kept",
+          "outbox {}: the table {} is missing, so sent batches are not kept. Create it and restart, or run './mq table keep-sent off'",
           context.name(),
           table.sentTableName());
     } else {

@@ -78,7 +78,7 @@ class KeepSentPolicyTest {
   }
 
   @Test
-  void droppingTheTableTurnsKeepingOffUnlessTheInstanceHasTheSetting() throws Exception {
+  void aMissingTableSuspendsKeepingUnlessTheInstanceHasTheSetting() throws Exception {
     SteppedRelay sender = start(DAY);
     database.execute("drop table escrow_outbox_sent");
     database.send(OutboxContract.keyed("0", "payment"));
@@ -90,7 +90,9 @@ class KeepSentPolicyTest {
     send(withoutSetting, "next");
     assertThat(withoutSetting.machine.problem()).isNull();
     assertThat(brokers.bodies()).containsExactly("payment", "next");
-    assertThat(recorded()).containsExactly("0");
+    assertThat(recorded())
+        .as("only an operator lowers the time, which deletes batches")
+        .containsExactly(Long.toString(DAY.keepSentMs()));
   }
 
   @Test
