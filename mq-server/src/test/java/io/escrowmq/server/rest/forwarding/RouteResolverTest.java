@@ -43,6 +43,7 @@ final class RouteResolverTest {
           "PUT /api/v1/transactions/rules/{scope}/{name} CATALOG",
           "DELETE /api/v1/transactions/rules/{scope}/{name} CATALOG",
           "PUT /api/v1/configuration CATALOG",
+          "GET /api/v1/cluster/id FIRST_BROKER",
           "GET /api/v1/cluster/status THIS_SERVER",
           "POST /api/v1/transactions/peer-calls THIS_SERVER",
           "POST /api/v1/transactions CHOSEN_BY_CONTROLLER",
