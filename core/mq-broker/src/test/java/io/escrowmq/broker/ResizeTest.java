@@ -112,6 +112,30 @@ final class ResizeTest {
   }
 
   @Test
+  void aStartingReaderAlsoWaitsIfItsGroupIsBetweenTwoResizes() {
+    send("a1");
+    resize(1, 1);
+    send("a2");
+    resize(1, 2);
+    receive(0, 0);
+    cluster.settle();
+    QueueId queue = new QueueId(TOPIC, 0);
+    ConsumeServices consuming = cluster.broker(1).consuming();
+    PullRequest pull = BrokerFixture.pull(connection, queue, 0, 20_000);
+    consuming.lock(GROUP, "member", List.of(queue));
+    assertThat(BrokerFixture.bodies(get(consuming.pull(pull)))).containsExactly("a2");
+    reset(0);
+
+    var _ = cluster.broker(1).offsets().committed(GROUP, queue, false);
+    CompletionStage<PullAnswer> waiting = consuming.pull(pull);
+
+    assertThat(waiting).isNotDone();
+    cluster.broker(0).offsets().commit(GROUP, queue, 1);
+    cluster.settle();
+    assertThat(BrokerFixture.bodies(get(waiting))).containsExactly("a2");
+  }
+
+  @Test
   void theFormerShardRefusesItsLayoutButFindsEarlierSends() {
     TopicLayout former = layout();
     SendServices sending = cluster.broker(0).sending();

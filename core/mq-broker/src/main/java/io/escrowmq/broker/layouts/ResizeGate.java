@@ -168,7 +168,7 @@ public final class ResizeGate implements BrokerFeature {
    * have returned the group on another shard, after a restore of its database. Does not block.
    */
   public void onReaderStarting(String group, String topic) {
-    known.computeIfPresent(new GroupTopic(group, topic), (_, it) -> it.isComplete() ? null : it);
+    known.remove(new GroupTopic(group, topic));
   }
 
   /** Discards a group's known progress, after its offsets were deleted. Does not block. */
