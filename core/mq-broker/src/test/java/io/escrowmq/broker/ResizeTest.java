@@ -112,6 +112,21 @@ final class ResizeTest {
   }
 
   @Test
+  void aStartingReaderOfAFinishedResizeDoesNotNeedTheFormerShard() {
+    send("a1");
+    resize(1, 1);
+    send("a2");
+    drain();
+    send("a3");
+    cluster.unreadable.add(0);
+
+    var _ = cluster.broker(1).offsets().committed(GROUP, new QueueId(TOPIC, 0), false);
+    drain();
+
+    assertThat(received).containsExactly("a1", "a2", "a3");
+  }
+
+  @Test
   void aStartingReaderAlsoWaitsIfItsGroupIsBetweenTwoResizes() {
     send("a1");
     resize(1, 1);

@@ -57,8 +57,12 @@ public final class ResizeGate implements BrokerFeature {
   /** A shard's oldest epoch that a group has not finished. */
   private record Unfinished(int epoch, int shard, Reason reason, long messages) {}
 
-  /** A group's unfinished epochs before that of the row's layout, oldest first. */
-  private record Progress(LayoutRow row, List<Unfinished> unfinished) {
+  /**
+   * A group's unfinished epochs before that of the row's layout, oldest first.
+   *
+   * @param stale whether it must be read again; it still applies to shards that cannot be read
+   */
+  private record Progress(LayoutRow row, List<Unfinished> unfinished, boolean stale) {
     boolean isComplete() {
       return unfinished.isEmpty();
     }
@@ -134,7 +138,7 @@ public final class ResizeGate implements BrokerFeature {
   }
 
   private boolean isOutdated(GroupTopic key, Progress progress, QueueId queue, long position) {
-    if (!progress.row().equals(layouts.state(queue.topic()).row())) {
+    if (progress.stale() || !progress.row().equals(layouts.state(queue.topic()).row())) {
       return true;
     }
     if (progress.isComplete()) {
@@ -168,7 +172,8 @@ public final class ResizeGate implements BrokerFeature {
    * have returned the group on another shard, after a restore of its database. Does not block.
    */
   public void onReaderStarting(String group, String topic) {
-    known.remove(new GroupTopic(group, topic));
+    known.computeIfPresent(
+        new GroupTopic(group, topic), (_, it) -> new Progress(it.row(), it.unfinished(), true));
   }
 
   /** Discards a group's known progress, after its offsets were deleted. Does not block. */
@@ -208,7 +213,7 @@ public final class ResizeGate implements BrokerFeature {
             .filter(it -> it.epoch() < row.currentEpoch())
             .sorted(Comparator.comparingInt(Unfinished::epoch))
             .toList();
-    Progress progress = new Progress(row, unfinished);
+    Progress progress = new Progress(row, unfinished, false);
     Progress before = known.put(key, progress);
     if (before == null || before.epoch() < progress.epoch()) {
       listener.accept(key.topic());
