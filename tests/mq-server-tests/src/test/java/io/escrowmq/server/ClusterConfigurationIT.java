@@ -185,7 +185,7 @@ final class ClusterConfigurationIT {
 
     rest(404, "GET", "users/ann?broker=escrowmq-0", "");
     assertThat(get("users")).contains("'ann'");
-    assertThat(get("overview")).containsOnlyOnce("BROKERS_DIFFER");
+    assertThat(get("overview")).containsOnlyOnce("'code':'BROKERS_DIFFER'");
     String command = "cluster resolve user ann --from escrowmq-2";
     assertThat(run("cluster differences")).contains(command).doesNotContain("anns-secret");
 
