@@ -125,6 +125,33 @@ final class HeldMessagesTest extends HeldMessagesFixture {
     assertThat(held(RecoveryKind.SENDER_REWOUND)).isEqualTo(Map.of("a2", Reason.NO_TRANSACTION));
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aReplayEndsInAnIdleQueueThatHoldsEarlierMessages(Mode mode) {
+    receiver.mode = mode;
+    long known = bank.send("a1");
+    pass(2);
+    Backup first = receiver.backUp();
+    bank.send("a2");
+    pass(2);
+    bank.startRestored(known);
+    pass(16);
+    receiver.restore(first);
+    bank.send("a3");
+    pass(60);
+
+    Backup second = receiver.backUp();
+    pass(8);
+    receiver.restore(second);
+    pass(30);
+
+    assertThat(receiver.credits).containsExactly("a1", "a3");
+    assertThat(events().list())
+        .filteredOn(it -> it.kind() == RecoveryKind.RECEIVER_REWOUND)
+        .hasSize(2)
+        .noneMatch(it -> it.replaying());
+  }
+
   @Test
   void aRunningSenderDelaysTheReplayForSecondsAndLeavesNoRecord() {
     Backup backup = receiver.backUp();

@@ -319,14 +319,18 @@ final class QueueHolds {
     return replays.finishedBelow(summary);
   }
 
-  /** Whether the group was returned to released messages, and no consumer has followed yet. */
+  /**
+   * Whether the group was returned to released messages, and no consumer has followed yet. A return
+   * to the end of the queue has no message that could show this, and none to overtake.
+   */
   boolean awaitsReturn() {
     return !passBegun
         && summary
             .pass()
             .filter(it ->
                 !it.begun() && it.resetCount() == replays.resetsOf(group).apply(queue).count())
-            .isPresent();
+            .isPresent()
+        && passStart() < storage.log().bounds(queue).max();
   }
 
   private long passStart() {
