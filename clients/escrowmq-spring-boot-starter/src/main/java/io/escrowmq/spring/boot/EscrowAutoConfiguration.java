@@ -83,6 +83,7 @@ import tools.jackson.databind.json.JsonMapper;
   EscrowListenerProperties.class
 })
 @Import({
+  DefaultsConfiguration.class,
   IntegrationsConfiguration.class,
   InboxCleanerConfiguration.class,
   CheckpointConfiguration.class,

@@ -1,12 +1,14 @@
 package io.escrowmq.spring.boot;
 
-import java.lang.reflect.RecordComponent;
-import java.util.Arrays;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +16,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
 /**
  * Warns about misspelt settings. Spring ignores them, so with {@code server} instead of {@code
@@ -30,36 +33,10 @@ final class UnknownSettings {
           ConfigurationPropertyName.of("escrowmq.modulith"),
           ConfigurationPropertyName.of("escrowmq.streams"));
 
-  private static final Set<String> KNOWN =
-      Stream.of(
-              names("escrowmqclient", EscrowClientProperties.class),
-              names("escrowmqclient", EscrowTableProperties.class),
-              names("escrowmqclientcommit", EscrowCommitProperties.class),
-              Stream.of(
-                  "escrowmqclientcommittimeout",
-                  "escrowmqclientrelayenabled",
-                  "escrowmqclientrequireprimitives",
-                  "escrowmqmodulithenabled"),
-              names("escrowmqclientinbox", EscrowInboxProperties.class),
-              names("escrowmqclientrecovery", EscrowRecoveryProperties.class),
-              names("escrowmqclientsend", EscrowSendProperties.class),
-              names("escrowmqclientlistener", EscrowListenerProperties.class),
-              ofStreams())
-          .flatMap(it -> it)
-          .collect(Collectors.toUnmodifiableSet());
+  private static final String METADATA = "classpath*:META-INF/spring-configuration-metadata.json";
+  private static final Pattern NAME = Pattern.compile("\"name\"\\s*:\\s*\"(escrowmq\\.[^\"]+)\"");
 
   private UnknownSettings() {}
-
-  /**
-   * Returns the names of the settings {@code escrowmq.streams.*}, or none if the application
-   * excludes the streams library.
-   */
-  private static Stream<String> ofStreams() {
-    return ClassUtils.isPresent(
-            "io.escrowmq.streams.Topology", UnknownSettings.class.getClassLoader())
-        ? names("escrowmqstreams", EscrowStreamsProperties.class)
-        : Stream.empty();
-  }
 
   static void warn(Environment environment) {
     in(environment)
@@ -71,12 +48,17 @@ final class UnknownSettings {
    * because a value may contain an unresolvable placeholder.
    */
   static List<String> in(Environment environment) {
+    Set<String> known =
+        known().stream().map(UnknownSettings::normalize).collect(Collectors.toSet());
+    if (!known.contains("escrowmqclientservers")) {
+      return List.of(); // a shaded jar or a native image can lack the starter's metadata
+    }
     return StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false)
         .filter(IterableConfigurationPropertySource.class::isInstance)
         .flatMap(source -> ((IterableConfigurationPropertySource) source).stream())
         .filter(name -> PREFIXES.stream().anyMatch(it -> it.isAncestorOf(name)))
         .map(ConfigurationPropertyName::toString)
-        .filter(name -> !KNOWN.contains(normalize(name)))
+        .filter(name -> !known.contains(normalize(name)))
         .distinct()
         .toList();
   }
@@ -89,12 +71,22 @@ final class UnknownSettings {
     return name.replaceAll("\\[.*|[.-]", "").toLowerCase(Locale.ROOT);
   }
 
-  private static Stream<String> names(String prefix, Class<?> settings) {
-    return Arrays.stream(settings.getRecordComponents()).flatMap(one -> names(prefix, one));
-  }
-
-  private static Stream<String> names(String prefix, RecordComponent one) {
-    String name = prefix + one.getName().toLowerCase(Locale.ROOT);
-    return one.getType().isRecord() ? names(name, one.getType()) : Stream.of(name);
+  /** Returns the names of the settings in the configuration metadata, without those of groups. */
+  static Set<String> known() {
+    Set<String> names = new HashSet<>();
+    try {
+      for (Resource file :
+          new PathMatchingResourcePatternResolver(UnknownSettings.class.getClassLoader())
+              .getResources(METADATA)) {
+        NAME.matcher(file.getContentAsString(StandardCharsets.UTF_8))
+            .results()
+            .forEach(it -> names.add(it.group(1)));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("the configuration metadata cannot be read", e);
+    }
+    return names.stream()
+        .filter(name -> names.stream().noneMatch(it -> it.startsWith(name + ".")))
+        .collect(Collectors.toUnmodifiableSet());
   }
 }

@@ -2,15 +2,17 @@ package io.escrowmq.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
+import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
-import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.type.filter.AnnotationTypeFilter;
 import org.springframework.mock.env.MockEnvironment;
+import org.springframework.util.ClassUtils;
 
 /** Tests the warnings about unknown settings. */
 class UnknownSettingsTest {
@@ -49,16 +51,24 @@ class UnknownSettingsTest {
   }
 
   @Test
-  void editorsKnowTheSettingsOfListeners() throws IOException {
-    String metadata =
-        new ClassPathResource("META-INF/spring-configuration-metadata.json")
-            .getContentAsString(StandardCharsets.UTF_8);
-    assertThat(EscrowListenerProperties.class.getRecordComponents())
-        .allSatisfy(one ->
-            assertThat(metadata)
-                .contains(
-                    "\"escrowmq.client.listener."
-                        + one.getName().replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT)
-                        + "\""));
+  void theMetadataHasEveryBoundSetting() {
+    ClassPathScanningCandidateComponentProvider scanner =
+        new ClassPathScanningCandidateComponentProvider(false);
+    scanner.addIncludeFilter(new AnnotationTypeFilter(ConfigurationProperties.class));
+    assertThat(
+            scanner.findCandidateComponents(getClass().getPackageName()).stream()
+                .map(it -> ClassUtils.resolveClassName(it.getBeanClassName(), null))
+                .flatMap(it -> names(it.getAnnotation(ConfigurationProperties.class).value(), it)))
+        .contains("escrowmq.client.ssl.bundle", "escrowmq.client.listener.back-off")
+        .isSubsetOf(UnknownSettings.known());
+  }
+
+  private static Stream<String> names(String name, Class<?> type) {
+    if (!type.isRecord()) {
+      return Stream.of(name);
+    }
+    return Stream.of(type.getRecordComponents())
+        .flatMap(it ->
+            names(name + "." + DataObjectPropertyName.toDashedForm(it.getName()), it.getType()));
   }
 }
