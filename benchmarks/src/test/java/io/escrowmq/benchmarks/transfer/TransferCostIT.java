@@ -52,17 +52,26 @@ class TransferCostIT {
         TransferSides sides = new TransferSides(setup, database)) {
       for (String name : List.of("local", "half", "outbox")) {
         RunningSide side = sides.start(name);
+        awaitFullPool(side);
         List<Counts> all = new ArrayList<>();
         for (int i = 0; i < TRANSFERS; i++) {
           all.add(transfer(side, meter));
         }
         assertThat(side.ledger().recount()).isEqualTo(TRANSFERS);
         // Periodic work adds to some transfers, and a relay's poll can take over another's query.
-        all.sort(Comparator.comparingLong(it -> it.statements() + it.commits()));
+        all.sort(Comparator.comparingLong(it -> it.statements() + it.roundTrips() + it.commits()));
         bySide.put(name, all.get(TRANSFERS / 10));
       }
     }
     return bySide;
+  }
+
+  /** A pool opens its connections in the background, and their handshakes count as traffic. */
+  private static void awaitFullPool(RunningSide side) {
+    HikariDataSource pool = poolOf(side);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> pool.getHikariPoolMXBean().getTotalConnections() == pool.getMaximumPoolSize());
   }
 
   private static Counts transfer(RunningSide side, TransferCostMeter meter) throws Exception {
@@ -82,9 +91,12 @@ class TransferCostIT {
   }
 
   private static boolean isFinished(RunningSide side, TransferCostMeter meter) {
-    HikariDataSource pool = (HikariDataSource) side.ledger().sql().getDataSource();
     return (!side.name().equals("outbox")
             || meter.number("select count(*) from bank_outbox.escrow_outbox") == 0)
-        && pool.getHikariPoolMXBean().getActiveConnections() == 0;
+        && poolOf(side).getHikariPoolMXBean().getActiveConnections() == 0;
+  }
+
+  private static HikariDataSource poolOf(RunningSide side) {
+    return (HikariDataSource) side.ledger().sql().getDataSource();
   }
 }
