@@ -265,6 +265,24 @@ final class OutboxRecoveryTest {
   }
 
   @Test
+  void aRestoreThatIsUndoneWithinSecondsLosesTheMessagesInBetween() {
+    claim("bank", KEEP_MS);
+    send("original");
+    restoreSender("second", 0);
+    send("in between");
+    runRelays("bank");
+    assertThat(listed()).containsOnlyKeys("in between");
+  }
+
+  @Test
+  void aSecondRestoreToASourceWhoseBatchesTheStoreHasLostListsTheFirstSuccessor() {
+    restoreSender("second", 0);
+    send("lost");
+    runRelays("bank");
+    assertThat(listed()).containsOnlyKeys("lost");
+  }
+
+  @Test
   void aLiveOriginalShowsThatTheDatabaseIsACopy() {
     claim("bank", KEEP_MS);
     send("a");

@@ -208,7 +208,7 @@ public final class SenderRewindReporter {
             .toList();
     if (rewind.isReversal() && !running.equals(List.of(rewind.positionKey()))) {
       rewinds.remove(rewind);
-    } else if (!rewind.isReversal() && !running.isEmpty()) {
+    } else if (!rewind.isReversal() && !running.isEmpty() && !hasSentAsRestore(rewind)) {
       LOG.warn(
           "outbox {} is a copy of outbox {}, which is still in use",
           PositionRow.sourceOf(rewind.successorKey()),
@@ -228,6 +228,18 @@ public final class SenderRewindReporter {
           .forEach(key -> relays.dismiss(PositionRow.sourceOf(key)));
       replace(rewind, listings);
     }
+  }
+
+  /**
+   * A relay that keeps batches sends only after the former source has fallen silent. If that source
+   * runs again, the restore may have been undone, so the new source's messages must be followed.
+   */
+  private boolean hasSentAsRestore(SenderRewindRow rewind) {
+    return BatchRow.after(storage.tables(), rewind.successorKey(), 0)
+        .map(BatchRow::decode)
+        .findFirst()
+        .filter(BatchRow::kept)
+        .isPresent();
   }
 
   /**
