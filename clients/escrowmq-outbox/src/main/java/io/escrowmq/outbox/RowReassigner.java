@@ -37,7 +37,7 @@ final class RowReassigner {
   /** Rows that must leave their state for that of their target. */
   record Move(List<RoutedRow> rows, String state) {}
 
-  /** What is known about the rows that are assigned to a broker. */
+  /** The known state of the rows that are assigned to a broker. */
   enum BrokerState {
     /** The broker has stored none of them. */
     READY,

@@ -136,7 +136,8 @@ public final class StoreRewinds {
     List<StoreRewind> rewinds =
         RewindRows.decode(TableScan.all(storage.tables(), RewindRows.TABLE));
     for (StoreRewind rewind : rewinds) {
-      RecoveryId _ = openEvent(rewind.keptUntilMs(), rewind.atMs());
+      RecoveryId report = openEvent(rewind.keptUntilMs(), rewind.atMs());
+      recovery.events().setLostMessages(report, rewind.lostMessages());
       if (storage.tables().get(HANDLED, keyOf(rewind)).isEmpty()) {
         List<Mutation> changes = auditRecords(broker, rewind);
         changes.add(new Mutation.Put(HANDLED, keyOf(rewind), Bytes.EMPTY));

@@ -4,6 +4,8 @@ import static io.escrowmq.broker.BrokerFixture.codeOf;
 import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.audit.AuditLog;
@@ -111,6 +113,17 @@ final class StoreRewindsTest {
 
     assertThat(fixture.broker.statistics()).containsEntry("store-rewinds", 0L);
     assertThat(fixture.storage.tables().names()).noneMatch(it -> it.startsWith(RewindRows.TABLE));
+  }
+
+  @Test
+  void twoRewindsOfOneDayCountOnlyTheirOwnLosses() {
+    rewind(true);
+    fixture.pass(Duration.ofHours(1));
+    rewind(true);
+
+    assertThat(BrokerAdmin.of(fixture.broker).recovery().reportedHere())
+        .map(RecoveryEvent::lostHere)
+        .containsExactly(10L, 10L);
   }
 
   private void rewind(boolean exact) {

@@ -97,7 +97,7 @@ public final class BrokerInspection {
     certificates.forEach(inspection::certificate);
     Map<String, Long> statistics = broker.operations().statistics();
     DataLossInspection losses = new DataLossInspection(broker, inspection);
-    RecoveryInspection.run(broker, statistics, nowMs, inspection);
+    RecoveryInspection.run(broker, nowMs, inspection);
     long transactions = inspection.transactions(statistics);
     inspection.sagas(statistics);
     ForwardInspection.run(statistics, nowMs, inspection);

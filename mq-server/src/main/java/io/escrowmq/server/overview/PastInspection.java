@@ -41,7 +41,7 @@ public final class PastInspection {
     losses.clockJump(statistics);
     new SubscriptionInspection(broker, inspection, lags).filters(groups);
     new DeviceInspection(broker, inspection).run();
-    RecoveryInspection.run(broker, statistics, nowMs, inspection);
+    RecoveryInspection.run(broker, nowMs, inspection);
     // The status of a link reads messages.
     if (statistics.getOrDefault(BrokerStatistics.LINK_SITES_WITH_GAP, 0L) > 0
         || statistics.getOrDefault(BrokerStatistics.LINK_SITES_RESET, 0L) > 0) {

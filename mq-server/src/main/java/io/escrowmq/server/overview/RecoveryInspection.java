@@ -9,10 +9,8 @@ import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.BrokerStatistics;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.StringJoiner;
 
 /**
@@ -36,13 +34,8 @@ public final class RecoveryInspection {
         .toList();
   }
 
-  static void run(
-      BrokerServices broker,
-      Map<String, Long> statistics,
-      long nowMs,
-      BrokerInspection inspection) {
+  static void run(BrokerServices broker, long nowMs, BrokerInspection inspection) {
     List<RecoveryEvent> events = openEvents(broker, nowMs);
-    long lostHere = statistics.getOrDefault(BrokerStatistics.STORE_REWIND_LOST_MESSAGES, 0L);
     for (RecoveryKind kind : RecoveryKind.values()) {
       BrokerInspection.worst(
               events.stream().filter(it -> it.kind() == kind),
@@ -55,10 +48,10 @@ public final class RecoveryInspection {
                       .subject(it.subjectName().isEmpty() ? null : it.subjectName())
                       .count(
                           kind == RecoveryKind.BROKER_REWOUND
-                              ? lostHere
+                              ? it.lostHere()
                               : Math.max(it.unresolvedMessages(), it.heldMessages()))
                       .since(it.noticedAtMs())
-                      .urgentOnlyIf(isUrgent(it, lostHere))
+                      .urgentOnlyIf(isUrgent(it))
                       .text(causeOf(it) + ". " + nextStepOf(it))));
     }
   }
@@ -66,15 +59,13 @@ public final class RecoveryInspection {
   /**
    * Whether a person must act: on listed work, or on a proved loss of the broker's store that
    * relays have not made up for.
-   *
-   * @param lostHere the messages that the shard's engine knows to be lost
    */
-  public static boolean isUrgent(RecoveryEvent event, long lostHere) {
+  public static boolean isUrgent(RecoveryEvent event) {
     long resent = event.repaired().getOrDefault(RepairKind.MESSAGES_RESENT, 0L);
     boolean consumersSawLoss = event.repaired().containsKey(RepairKind.CONSUMERS_RETURNED);
     return event.state() == RecoveryEvent.State.NEEDS_ATTENTION
         || (event.kind() == RecoveryKind.BROKER_REWOUND
-            && (lostHere > event.resentHere() || (resent == 0 && consumersSawLoss)));
+            && (event.lostHere() > event.resentHere() || (resent == 0 && consumersSawLoss)));
   }
 
   /** Returns the work that no automatic repair does. */

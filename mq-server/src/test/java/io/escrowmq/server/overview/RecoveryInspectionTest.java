@@ -16,18 +16,20 @@ final class RecoveryInspectionTest {
 
   @Test
   void messagesResentForOtherShardsDoNotMakeUpForThisShardsLoss() {
-    RecoveryEvent event =
-        new RecoveryEvent(
-            List.of(new RecoveryReport(new RecoveryId("event"), BROKER_REWOUND, "", "", 1, 2, 3)),
-            Map.of(RepairKind.MESSAGES_RESENT, 12L),
-            4,
-            List.of(),
-            0,
-            0,
-            new RecoveryEvent.Replays(Map.of(), Map.of(), 0, false),
-            Optional.empty());
+    assertThat(RecoveryInspection.isUrgent(withFourResentOf(10))).isTrue();
+    assertThat(RecoveryInspection.isUrgent(withFourResentOf(4))).isFalse();
+  }
 
-    assertThat(RecoveryInspection.isUrgent(event, 10)).isTrue();
-    assertThat(RecoveryInspection.isUrgent(event, 4)).isFalse();
+  private static RecoveryEvent withFourResentOf(long lostHere) {
+    return new RecoveryEvent(
+        List.of(new RecoveryReport(new RecoveryId("event"), BROKER_REWOUND, "", "", 1, 2, 3)),
+        Map.of(RepairKind.MESSAGES_RESENT, 12L),
+        lostHere,
+        4,
+        List.of(),
+        0,
+        0,
+        new RecoveryEvent.Replays(Map.of(), Map.of(), 0, false),
+        Optional.empty());
   }
 }

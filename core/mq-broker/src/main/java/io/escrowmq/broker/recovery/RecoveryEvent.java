@@ -9,6 +9,7 @@ import java.util.Optional;
  * epoch.
  *
  * @param reports the reports, in the order in which they were noticed; at least one
+ * @param lostHere the messages that the reading shard's engine knows to be lost in this event
  * @param resentHere the part of {@link RepairKind#MESSAGES_RESENT} that the reading shard has lost
  * @param unrepaired the first {@link #MAX_PERIODS} of {@code unrepairedPeriods}
  * @param lastClosure the latest closure, which later losses may have overridden
@@ -16,6 +17,7 @@ import java.util.Optional;
 public record RecoveryEvent(
     List<RecoveryReport> reports,
     Map<RepairKind, Long> repaired,
+    long lostHere,
     long resentHere,
     List<UnrepairedPeriod> unrepaired,
     long unrepairedPeriods,

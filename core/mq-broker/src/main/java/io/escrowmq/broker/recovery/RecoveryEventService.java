@@ -45,12 +45,20 @@ public final class RecoveryEventService implements RecoveryEvents {
   /** Counting reads all rows of an event, so an event is counted again only after a change. */
   private final Map<ReportGroup, RecoveryEvent> counted = new HashMap<>();
 
+  private final Map<RecoveryId, Long> lostByReport = new HashMap<>();
+
   private volatile List<RecoveryEvent> lastReportedHere = List.of();
 
   RecoveryEventService(RecoveryLog log, StoredAuditLog audit, TimeSource time) {
     this.log = log;
     this.audit = audit;
     this.time = time;
+  }
+
+  /** Sets the number of messages that this shard's engine knows to be lost in a reported rewind. */
+  public synchronized void setLostMessages(RecoveryId report, long messages) {
+    lostByReport.put(report, messages);
+    counted.clear();
   }
 
   @Override
@@ -195,6 +203,11 @@ public final class RecoveryEventService implements RecoveryEvents {
     return new RecoveryEvent(
         group.reports(),
         Collections.unmodifiableMap(repaired),
+        group.reports().stream()
+            .map(RecoveryReport::id)
+            .distinct()
+            .mapToLong(it -> lostByReport.getOrDefault(it, 0L))
+            .sum(),
         resentHere(index, group),
         rows(index, group, RecoveryRows.PERIOD)
             .limit(RecoveryEvent.MAX_PERIODS)

@@ -18,7 +18,7 @@ import java.util.List;
  */
 public record OwnerScripts(TableSchema schema) {
 
-  /** What a move does with the kept batches of an outbox. */
+  /** The effect of a move on the kept batches of an outbox. */
   public enum KeptBatches {
     /** The outbox is known to have none. */
     NONE,
