@@ -23,7 +23,10 @@ import org.springframework.aot.hint.annotation.Reflective;
 @Target(ElementType.METHOD)
 public @interface EscrowDeadLetters {
 
-  /** The group of the listener. May contain placeholders. */
+  /**
+   * The group of the listener. May contain placeholders. For a listener of another application that
+   * has {@link EscrowListener#formerGroups}, use the first of those names.
+   */
   String of();
 
   /** See {@link EscrowListener#once}. */

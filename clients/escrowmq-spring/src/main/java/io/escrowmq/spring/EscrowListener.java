@@ -46,6 +46,14 @@ public @interface EscrowListener {
    */
   String group();
 
+  /**
+   * The earlier names of the {@link #group}, oldest first. The listener continues the group of the
+   * first name, with its offsets, retries, dead letters, inbox rows and checkpoints, so instances
+   * with either name can run together. Brokers, permissions and metrics keep the first name, which
+   * must therefore stay in this list. An entry may have several names, separated by commas.
+   */
+  String[] formerGroups() default {};
+
   /** The tags to receive, separated by {@code ||}. Default: all. */
   String tags() default "*";
 

@@ -61,6 +61,14 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     this.defaults = defaults;
   }
 
+  /**
+   * Sets whether the start fails, instead of logging a warning, if a listener's group was renamed
+   * without {@link EscrowListener#formerGroups}. Call before the listeners start.
+   */
+  public void setRefuseRenames(boolean refuse) {
+    listeners.setRefuseRenames(refuse);
+  }
+
   private static EscrowTemplate noTemplate() {
     throw new SendFailedException(
         "these listeners were created without an EscrowTemplate", new IllegalStateException());

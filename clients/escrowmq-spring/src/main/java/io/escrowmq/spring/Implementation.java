@@ -86,6 +86,8 @@ public interface Implementation {
   interface Listeners {
     void add(Object bean, String name);
 
+    void setRefuseRenames(boolean refuse);
+
     void start(
         @Nullable ConfigurableBeanFactory beans,
         Function<BeanFactory, SharedClient> client,

@@ -17,6 +17,7 @@ enum DefaultsVersion {
       Default.withDatabase("transactions", "outbox"),
       Default.withDatabase("send.without-transaction", "refuse"),
       Default.withDatabase("inbox.clean", "true"),
+      Default.withDatabase("listener.refuse-renames", "true"),
       Default.withDatabase("recovery.checkpoints", "true"),
       Default.withDatabase("recovery.keep-sent", "24h"),
       Default.always("require-primitives", "true"));

@@ -86,6 +86,7 @@ import tools.jackson.databind.json.JsonMapper;
   DefaultsConfiguration.class,
   IntegrationsConfiguration.class,
   InboxCleanerConfiguration.class,
+  GroupRenameConfiguration.class,
   CheckpointConfiguration.class,
   RequiredPrimitivesConfiguration.class,
   SendMonitoringConfiguration.class

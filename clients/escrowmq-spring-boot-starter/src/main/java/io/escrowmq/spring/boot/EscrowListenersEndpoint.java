@@ -38,6 +38,9 @@ public final class EscrowListenersEndpoint {
       String reason = "" + e.getMessage();
       throw new InvalidEndpointRequestException(reason, reason);
     }
-    return listeners.states().stream().filter(one -> one.group().equals(group)).toList();
+    List<ListenerState> all = listeners.states();
+    List<ListenerState> named = all.stream().filter(one -> one.group().equals(group)).toList();
+    // The state of a renamed listener has the group's first name.
+    return named.isEmpty() ? all : named;
   }
 }

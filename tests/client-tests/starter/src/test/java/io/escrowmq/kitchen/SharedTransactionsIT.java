@@ -202,7 +202,12 @@ final class SharedTransactionsIT {
 
     assertThat(threads).hasSize(4).allMatch(it -> it.startsWith("VirtualThread"));
     assertThat(meters.get("escrowmq.receive").timer().count()).isEqualTo(4);
-    assertThat(sql.queryForList("select * from " + name + "_tables.escrow_inbox")).hasSize(4);
+    assertThat(
+            sql.queryForList(
+                "select * from "
+                    + name
+                    + "_tables.escrow_inbox where consumer_group not like '_LISTENER%'"))
+        .hasSize(4);
   }
 
   @ParameterizedTest

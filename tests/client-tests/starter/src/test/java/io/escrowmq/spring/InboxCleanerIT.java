@@ -51,7 +51,10 @@ final class InboxCleanerIT {
 
   private static List<Integer> rows(DataSource source) {
     return new JdbcTemplate(source)
-        .queryForList("select message_key from escrow_inbox order by 1", Integer.class);
+        .queryForList(
+            "select message_key from escrow_inbox where consumer_group = ? order by 1",
+            Integer.class,
+            GROUP);
   }
 
   private static InboxCleaner cleaner(

@@ -14,12 +14,13 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
  * The resolved attributes of an {@code EscrowListener}.
  *
  * @param subscriptionFilters the filter for each topic
+ * @param names all names that the group has had, oldest first
  * @param listenerRetryPolicy the retry policy
  * @param autoStartup whether the listener starts automatically
  */
 public record ListenerConfig(
     List<SubscriptionFilter> subscriptionFilters,
-    String group,
+    List<String> names,
     DeliveryMode deliveryMode,
     ListenerRetryPolicy listenerRetryPolicy,
     boolean autoStartup) {
@@ -38,6 +39,20 @@ public record ListenerConfig(
       int batch,
       boolean shareTransaction,
       boolean virtualThreads) {}
+
+  /** Returns the group on the brokers and in the application's tables. */
+  public String group() {
+    return names.get(0);
+  }
+
+  /** Returns the name by which the application's code knows the group. */
+  String declaredGroup() {
+    return names.get(names.size() - 1);
+  }
+
+  boolean isRenamed() {
+    return names.size() > 1;
+  }
 
   ListenerOptions options() {
     return new ListenerOptions(
@@ -69,7 +84,7 @@ public record ListenerConfig(
                 ? ConsumerGroupSpec.ConsumeMode.POP
                 : ConsumerGroupSpec.ConsumeMode.PULL;
     ConsumerGroupSpec spec =
-        new ConsumerGroupSpec(group, consumeMode, subscriptionFilters, keepsUnfinished);
+        new ConsumerGroupSpec(group(), consumeMode, subscriptionFilters, keepsUnfinished);
     // Retries may be pending from the time when the group read by queue.
     Listening any =
         Wire.listening(deliveryMode.byPriority() ? spec.withRetries() : spec)

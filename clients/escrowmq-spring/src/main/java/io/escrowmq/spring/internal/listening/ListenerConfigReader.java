@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
@@ -34,7 +35,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
   private static final int MAX_CONCURRENCY = 1_024;
 
   private static final String DEAD_LETTERS = "%DLQ%";
-  private static final String DEAD_LETTERS_GROUP = "-dead-letters";
+  static final String DEAD_LETTERS_GROUP = "-dead-letters";
 
   /** Returns the configuration of a listener. */
   ListenerConfig of(EscrowListener listener, Method method) {
@@ -44,8 +45,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
     rejectIf(
         group.isEmpty(),
         "group of " + method + " is empty",
-        "Specify a group that no other listener uses, and do not change it later: the"
-            + " server tracks consumption progress by group.");
+        "Specify a group that no other listener uses: the server tracks progress by group.");
     topics.forEach(topic -> checkName("The topic of " + method, topic));
     checkName("The group of " + method, group);
     ListenerConfig.DeliveryMode deliveryMode =
@@ -71,7 +71,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         "Remove batch or ordered: one failed message would make the whole ordered batch fail.");
     return new ListenerConfig(
         topics.stream().distinct().map(topic -> selection(topic, listener, method)).toList(),
-        group,
+        names(listener, method),
         deliveryMode,
         attempts(listener, method),
         listener.autoStartup().isEmpty()
@@ -79,17 +79,31 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
             : flag(resolved(listener.autoStartup()), method));
   }
 
-  /** Returns the configuration of a dead-letter listener. */
-  ListenerConfig of(EscrowDeadLetters deadLetters) {
+  /** Returns all names of a listener's group, oldest first. */
+  List<String> names(EscrowListener listener, Method method) {
+    List<String> former =
+        Stream.of(listener.formerGroups()).flatMap(it -> splitList(it).stream()).toList();
+    former.forEach(name -> checkName("A former group of " + method, name));
+    return Stream.concat(former.stream(), Stream.of(resolved(listener.group()))).toList();
+  }
+
+  /**
+   * Returns the configuration of a dead-letter listener.
+   *
+   * @param listeners the {@link #names} of each listener of the application
+   */
+  ListenerConfig of(EscrowDeadLetters deadLetters, List<List<String>> listeners) {
     String group = resolved(deadLetters.of());
     rejectIf(
         group.isEmpty(),
         "A method with @EscrowDeadLetters does not specify the listener's group",
         "Specify the group, for example: of = \"billing\".");
     checkName("The group of a method with @EscrowDeadLetters", group);
+    List<String> names =
+        listeners.stream().filter(it -> it.contains(group)).findFirst().orElse(List.of(group));
     return new ListenerConfig(
-        List.of(SubscriptionFilter.all(DEAD_LETTERS + group)),
-        group + DEAD_LETTERS_GROUP,
+        List.of(SubscriptionFilter.all(DEAD_LETTERS + names.get(0))),
+        names.stream().map(it -> it + DEAD_LETTERS_GROUP).toList(),
         new ListenerConfig.DeliveryMode(false, false, false, 1, 1, false, virtualThreads()),
         ListenerRetryPolicy.forDeadLetters(DEFAULT_MAX_ATTEMPTS),
         defaults.autoStartup());

@@ -1,7 +1,9 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.light.ClientException;
+import io.escrowmq.light.FailureHandler;
 import io.escrowmq.light.Listening;
+import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.DaemonThreads;
@@ -15,6 +17,7 @@ import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.client.SharedClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLException;
@@ -35,6 +38,7 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
   private final boolean usesInbox;
   private volatile io.escrowmq.light.@Nullable Subscription receiving;
   private final @Nullable CheckpointSupervisor checkpoints;
+  private final @Nullable GroupRenameGuard renameGuard;
   private @Nullable GroupSession session;
   private volatile boolean enabled;
   private boolean stopped;
@@ -46,7 +50,9 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
       SharedClient client,
       ListenerInvoker listenerInvoker,
       boolean usesInbox,
-      @Nullable CheckpointSupervisor checkpoints) {
+      @Nullable CheckpointSupervisor checkpoints,
+      @Nullable GroupRenameGuard renameGuard) {
+    this.renameGuard = renameGuard;
     this.client = client;
     this.usesInbox = usesInbox;
     this.checkpoints = checkpoints;
@@ -76,13 +82,11 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
     if (checkpoints != null && current == null) {
       checkpoints.start(this);
     } else if (!stopped && enabled && receiving == null) {
+      FailureHandler onFailure = GroupRenameGuard.postponing(listenerInvoker::onFailure);
       Listening listening =
           listenerConfig()
               .listening(usesInbox)
-              .onFailure(
-                  current == null
-                      ? listenerInvoker::onFailure
-                      : current.postponing(listenerInvoker::onFailure));
+              .onFailure(current == null ? onFailure : current.postponing(onFailure));
       receiving =
           client
               .wire()
@@ -91,7 +95,21 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
                   listenerConfig()
                       .options()
                       .withGate(current == null ? ProgressGate.NONE : current),
-                  messages -> listenerInvoker.call(messages, current));
+                  messages -> call(messages, current));
+    }
+  }
+
+  private void call(List<Received> messages, @Nullable GroupSession current) throws Exception {
+    if (renameGuard != null) {
+      renameGuard.beforeCall();
+    }
+    listenerInvoker.call(messages, current);
+  }
+
+  /** Throws a {@link SetupException} if the group was renamed in a way that is refused. */
+  void checkGroup() {
+    if (renameGuard != null) {
+      renameGuard.checkAtStart();
     }
   }
 
@@ -199,6 +217,7 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
     io.escrowmq.light.Subscription current = receiving;
     return Optional.ofNullable(checkpoints)
         .flatMap(CheckpointSupervisor::problem)
+        .or(() -> Optional.ofNullable(renameGuard).flatMap(GroupRenameGuard::problem))
         .or(() -> current == null ? Optional.empty() : current.lastError().map(this::describe));
   }
 

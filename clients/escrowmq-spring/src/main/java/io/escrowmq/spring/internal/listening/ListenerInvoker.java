@@ -170,7 +170,9 @@ final class ListenerInvoker {
     ReceiveInterceptor interceptor = collaborators.interceptors().get(next);
     return attempt.run(() ->
         interceptor.intercept(
-            listenerConfig.group(), messages, () -> invokeChain(messages, attempt, next + 1)));
+            listenerConfig.declaredGroup(),
+            messages,
+            () -> invokeChain(messages, attempt, next + 1)));
   }
 
   /** Returns the verdict for a message on which {@link #call} has failed. */
@@ -244,7 +246,7 @@ final class ListenerInvoker {
               .errors()
               .handle(
                   new ReceiveError(
-                      listenerConfig.group(),
+                      listenerConfig.declaredGroup(),
                       new IncomingMessage(new MessageContent(message)),
                       attempt,
                       failure,

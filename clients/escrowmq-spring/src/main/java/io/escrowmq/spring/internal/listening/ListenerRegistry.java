@@ -19,6 +19,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +31,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Creates and runs a container for each of an application's listeners. Thread-safe. */
@@ -54,6 +57,8 @@ public final class ListenerRegistry implements Implementation.Listeners {
   /** The containers by group. */
   private final Map<String, ListenerContainer> running = new LinkedHashMap<>();
 
+  private volatile boolean refusesRenames;
+
   public ListenerRegistry(
       Supplier<MessageHandlerMethodFactory> methods,
       ObjectProvider<OnceInDatabase> database,
@@ -72,6 +77,11 @@ public final class ListenerRegistry implements Implementation.Listeners {
   }
 
   @Override
+  public void setRefuseRenames(boolean refuse) {
+    refusesRenames = refuse;
+  }
+
+  @Override
   public synchronized void start(
       @Nullable ConfigurableBeanFactory beans,
       Function<BeanFactory, SharedClient> client,
@@ -81,7 +91,8 @@ public final class ListenerRegistry implements Implementation.Listeners {
     }
     // Validates all listeners before any of them waits for a server.
     running.putAll(containers(beans, client, defaults));
-    databaseProblem().ifPresent(log::error);
+    databaseProblem()
+        .ifPresentOrElse(log::error, () -> running.values().forEach(ListenerContainer::checkGroup));
 
     running.values().forEach(ListenerContainer::start);
     // Stop waiting at the first listener that reaches no server, because the others would time
@@ -105,26 +116,77 @@ public final class ListenerRegistry implements Implementation.Listeners {
         Objects.requireNonNull(beans, "the bean factory is not set");
     SharedClient shared = client.apply(application);
     ListenerMethodBinder binder = new ListenerMethodBinder(application, methods.get(), template);
-    for (AnnotatedMethod one : scanner.listeners()) {
-      ListenerInvoker invoker = invokerOf(application, binder, one, defaults);
-      boolean usesInbox = one.once() && database.getIfAvailable() != null;
+    List<AnnotatedMethod> listeners = scanner.listeners();
+    List<ListenerConfig> configs = configsOf(application, listeners, defaults);
+    GroupRenameDetector.Application identity =
+        new GroupRenameDetector.Application(
+            shared.group(),
+            resolved(application, "${spring.application.name:}"),
+            configs,
+            refusesRenames);
+    for (int i = 0; i < listeners.size(); i++) {
+      AnnotatedMethod one = listeners.get(i);
+      ListenerConfig config = configs.get(i);
       ListenerContainer container =
           new ListenerContainer(
-              shared, invoker, usesInbox, checkpointsOf(shared, one, invoker.listenerConfig()));
-      String group = container.listenerConfig().group();
-      ListenerContainer other = all.putIfAbsent(group, container);
-      if (other != null) {
-        throw new SetupException(
-            "Two listeners have the group "
-                + group
-                + ", so each would receive part of the other's messages: "
-                + other
-                + " and "
-                + one.method(),
-            "Give each listener its own group. To receive several payload types in one group, use @EscrowHandler methods.");
-      }
+              shared,
+              invokerOf(application, binder, one, config),
+              one.once() && database.getIfAvailable() != null,
+              checkpointsOf(shared, one, config),
+              renameGuardOf(identity, one, config));
+      requireOwnNames(container, one.method(), all.values());
+      all.put(config.group(), container);
     }
     return all;
+  }
+
+  private static List<ListenerConfig> configsOf(
+      ConfigurableBeanFactory beans, List<AnnotatedMethod> listeners, ListenerDefaults defaults) {
+    ListenerConfigReader reader = new ListenerConfigReader(it -> resolved(beans, it), defaults);
+    List<List<String>> names =
+        listeners.stream()
+            .flatMap(one -> one.listener().map(it -> reader.names(it, one.method())).stream())
+            .toList();
+    return listeners.stream()
+        .map(one ->
+            one.listener()
+                .map(listener -> reader.of(listener, one.method()))
+                .orElseGet(() -> reader.of(one.deadLetters().orElseThrow(), names)))
+        .toList();
+  }
+
+  private static void requireOwnNames(
+      ListenerContainer added, Method method, Collection<ListenerContainer> others) {
+    for (ListenerContainer other : others) {
+      for (String group : added.listenerConfig().names()) {
+        if (other.listenerConfig().names().contains(group)) {
+          throw new SetupException(
+              "Two listeners have the group "
+                  + group
+                  + ", so each would receive part of the other's messages: "
+                  + other
+                  + " and "
+                  + method,
+              "Give each listener its own group, also in formerGroups. To receive several payload types in one group, use @EscrowHandler methods.");
+        }
+      }
+    }
+  }
+
+  /**
+   * The topic of a dead-letter listener changes with its group, so it cannot read a letter again.
+   */
+  private @Nullable GroupRenameGuard renameGuardOf(
+      GroupRenameDetector.Application application, AnnotatedMethod one, ListenerConfig config) {
+    OnceInDatabase once =
+        one.once() && one.listener().isPresent() ? database.getIfAvailable() : null;
+    if (once == null) {
+      return null;
+    }
+    Class<?> beanClass = ClassUtils.getUserClass(AopUtils.getTargetClass(one.bean()));
+    return new GroupRenameGuard(
+        once.transaction().database(),
+        new GroupRenameDetector(application, config, beanClass, one.method()));
   }
 
   private @Nullable CheckpointSupervisor checkpointsOf(
@@ -144,12 +206,7 @@ public final class ListenerRegistry implements Implementation.Listeners {
       ConfigurableBeanFactory beans,
       ListenerMethodBinder binder,
       AnnotatedMethod one,
-      ListenerDefaults defaults) {
-    ListenerConfigReader reader = new ListenerConfigReader(it -> resolved(beans, it), defaults);
-    ListenerConfig config =
-        one.listener()
-            .map(listener -> reader.of(listener, one.method()))
-            .orElseGet(() -> reader.of(one.deadLetters().orElseThrow()));
+      ListenerConfig config) {
     boolean batch = config.deliveryMode().batch() > 1;
     ListenerMethod method =
         one.handlers().isEmpty()
@@ -238,12 +295,15 @@ public final class ListenerRegistry implements Implementation.Listeners {
   }
 
   private synchronized ListenerContainer listener(String group) {
-    ListenerContainer container = running.get(group);
-    if (container == null) {
-      throw new IllegalArgumentException(
-          "no listener has the group " + group + "; the existing groups are " + running.keySet());
-    }
-    return container;
+    return running.values().stream()
+        .filter(it -> it.listenerConfig().names().contains(group))
+        .findFirst()
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "no listener has the group "
+                    + group
+                    + "; the existing groups are "
+                    + running.keySet()));
   }
 
   @Override

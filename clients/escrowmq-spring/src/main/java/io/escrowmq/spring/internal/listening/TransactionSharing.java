@@ -155,7 +155,7 @@ final class TransactionSharing {
     }
     List<Object> keys = new ArrayList<>();
     for (TransactionSharingInterceptor interceptor : interceptors) {
-      Object key = interceptor.sharingKey(config.group(), message);
+      Object key = interceptor.sharingKey(config.declaredGroup(), message);
       keys.add(key == null ? message : key);
     }
     return keys;

@@ -107,7 +107,7 @@ class ListenerRulesTest {
             .getDeclaredMethod("returned", String.class)
             .getAnnotation(EscrowDeadLetters.class);
     ListenerConfigReader reader = new ListenerConfigReader(text -> text, ListenerDefaults.NONE);
-    assertThatThrownBy(() -> reader.of(letters))
+    assertThatThrownBy(() -> reader.of(letters, List.of()))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("Specify the group");
   }

@@ -1,0 +1,199 @@
+package io.escrowmq.spring.internal.listening;
+
+import io.escrowmq.light.internal.TopicNames;
+import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
+import io.escrowmq.spring.internal.listening.ListenerRecords.Row;
+import java.lang.reflect.Method;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares a listener with the {@link ListenerRecords}, and records it. A group counts as renamed
+ * if it is new to a topic on which the same application no longer has an earlier group. Immutable.
+ */
+final class GroupRenameDetector {
+
+  static final String SETTING = "listener.refuse-renames";
+
+  private static final Logger log = LoggerFactory.getLogger(GroupRenameDetector.class);
+
+  private final Application application;
+  private final ListenerConfig config;
+  private final Method method;
+  private final String applicationHash;
+  private final String listenerHash;
+
+  /**
+   * The application of a listener.
+   *
+   * @param id the producer group
+   * @param name the value of {@code spring.application.name}, or empty
+   * @param listeners all listeners, also those without an inbox
+   */
+  record Application(
+      String id, String name, List<ListenerConfig> listeners, boolean refusesRenames) {}
+
+  GroupRenameDetector(
+      Application application, ListenerConfig config, Class<?> beanClass, Method method) {
+    this.application = application;
+    this.config = config;
+    this.method = method;
+    boolean unnamed = application.id().equals(SharedClient.UNNAMED);
+    this.applicationHash =
+        ListenerRecords.hash(unnamed ? "/" + beanClass.getPackageName() : application.id());
+    String pattern =
+        application.name().isEmpty()
+            ? config.group()
+            : config.group().replace(application.name(), "*");
+    this.listenerHash =
+        ListenerRecords.hash(beanClass.getName() + "#" + method.getName() + " " + pattern);
+  }
+
+  /** Whether the listener must not process a message before {@link #check} has passed. */
+  boolean isStrict() {
+    return application.refusesRenames() || config.isRenamed();
+  }
+
+  /**
+   * Checks and records the listener in one tenant's table.
+   *
+   * @throws SetupException if the listener would process messages again that another group has
+   *     processed, and may not do so
+   */
+  void check(ListenerRecords records) throws SQLException {
+    List<Row> rows = new ArrayList<>();
+    for (String topic : config.topics()) {
+      rows.addAll(records.onTopic(topic));
+    }
+    requireFirstNameListed(rows);
+    requireLaterNamesUnused(records);
+    List<Row> replaced = replacedRows(rows, records);
+    if (!replaced.isEmpty()) {
+      onUndeclaredRename(replaced);
+    }
+    for (Row wanted : wantedRows()) {
+      if (!rows.contains(wanted)) {
+        records.delete(wanted);
+        records.insert(wanted);
+      }
+    }
+    // Otherwise every listener that is later added to the topic would count as a rename.
+    for (Row row : replaced) {
+      records.delete(row);
+    }
+  }
+
+  private List<Row> wantedRows() {
+    String stored = ListenerRecords.hash(config.group());
+    return config.topics().stream()
+        .flatMap(topic ->
+            config.names().stream()
+                .distinct()
+                .map(name -> new Row(topic, name, applicationHash, listenerHash, stored)))
+        .toList();
+  }
+
+  private void requireFirstNameListed(List<Row> rows) {
+    for (Row alias : rows) {
+      if (alias.name().equals(config.group()) && alias.isAlias()) {
+        String first =
+            rows.stream()
+                .map(Row::name)
+                .filter(it -> ListenerRecords.hash(it).equals(alias.storedGroup()))
+                .findFirst()
+                .orElse("FIRST_NAME");
+        throw new SetupException(
+            "%s would consume as the new group %s, and process all stored messages of %s again: %s is a later name of the group %s"
+                .formatted(method, config.group(), alias.topic(), config.group(), first),
+            "Keep \"%s\" as the first entry of formerGroups.".formatted(first));
+      }
+    }
+  }
+
+  /** The first group lacks the offsets, dead letters and inbox rows of any other. */
+  private void requireLaterNamesUnused(ListenerRecords records) throws SQLException {
+    for (String name : config.names()) {
+      if (!name.equals(config.group()) && records.hasProcessed(name)) {
+        throw new SetupException(
+            "%s would continue the group %s, but %s has processed messages as a separate group, which would be processed again"
+                .formatted(method, config.group(), name),
+            "A listener continues only one group. To continue %s, remove the names before it from formerGroups."
+                .formatted(name));
+      }
+    }
+  }
+
+  /** Returns the records of the groups whose place the listener takes on a topic. */
+  private List<Row> replacedRows(List<Row> rows, ListenerRecords records) throws SQLException {
+    Set<String> knownTopics =
+        rows.stream()
+            .filter(it -> it.name().equals(config.group()))
+            .map(Row::topic)
+            .collect(Collectors.toSet());
+    if (knownTopics.isEmpty() && records.hasProcessed(config.group())) {
+      return List.of(); // the group has run with an earlier library
+    }
+    List<Row> replaced =
+        rows.stream()
+            .filter(it -> !knownTopics.contains(it.topic()) && !it.isAlias() && !isDeclared(it))
+            .filter(it ->
+                it.application().equals(applicationHash) || it.listener().equals(listenerHash))
+            .toList();
+    if (knownTopics.isEmpty() && replaced.isEmpty()) {
+      warnOfUnrecordedGroups(records);
+    }
+    return replaced;
+  }
+
+  private boolean isDeclared(Row row) {
+    return application.listeners().stream()
+        .anyMatch(it -> it.group().equals(row.name()) && it.topics().contains(row.topic()));
+  }
+
+  private void onUndeclaredRename(List<Row> replaced) {
+    String former = replaced.get(0).name();
+    String problem =
+        "%s has the group %s, which is new to the topic %s, and this application no longer reads that topic as %s. A new group processes all stored messages again"
+            .formatted(
+                method,
+                config.group(),
+                replaced.get(0).topic(),
+                replaced.stream().map(Row::name).distinct().collect(Collectors.joining(" or ")));
+    if (config.isRenamed()) {
+      throw new SetupException(
+          problem, "Make \"%s\" the first entry of formerGroups.".formatted(former));
+    }
+    if (application.refusesRenames()) {
+      throw new SetupException(
+          problem,
+          "If the group was renamed, add formerGroups = \"%s\" to @EscrowListener. If the listener is meant to process all messages, start once with escrowmq.client.%s=false."
+              .formatted(former, SETTING));
+    }
+    DefaultsWarnings.warn(
+        SETTING,
+        "%s. Unless that is intended, stop the application and check for repeated effects. A rename needs formerGroups = \"%s\" in @EscrowListener before the first start under the new name"
+            .formatted(problem, former));
+  }
+
+  /** Such a group may as well belong to another service or topic, so it never stops the start. */
+  private void warnOfUnrecordedGroups(ListenerRecords records) throws SQLException {
+    Set<String> unknown = records.unrecordedGroups();
+    application.listeners().forEach(it -> unknown.remove(it.group()));
+    unknown.removeIf(it ->
+        !TopicNames.hasValidCharacters(it) || it.endsWith(ListenerConfigReader.DEAD_LETTERS_GROUP));
+    if (!unknown.isEmpty()) {
+      log.warn(
+          "{} starts the new group {}, which processes all stored messages. The inbox also has rows of {}, whose listeners are unknown. If the group was renamed from one of these, stop the application and check for repeated effects: a rename needs formerGroups in @EscrowListener",
+          method,
+          config.group(),
+          String.join(", ", unknown));
+    }
+  }
+}
