@@ -2,10 +2,15 @@ package io.escrowmq.spring;
 
 import io.escrowmq.spring.internal.transactions.CommitVerifyingInvoker;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.spring.internal.transactions.PoolConsumer;
 import io.escrowmq.spring.internal.transactions.SilentRollbackDetector;
+import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -17,6 +22,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Registers listeners with the application's transaction managers, which report when a transaction
@@ -41,7 +47,10 @@ public final class WatchedTransactions implements BeanPostProcessor {
           new ArrayList<>(manager.getTransactionExecutionListeners());
       listeners.add(
           new ManagerListener(
-              isGlobal(bean.getClass()) ? platform : null, hasPlainCommit(manager)));
+              isGlobal(bean.getClass()) ? platform : null,
+              hasPlainCommit(manager),
+              // A JPA manager finds its data source during its initialization.
+              SingletonSupplier.of(() -> TransactionManagerSelector.dataSourceOf(platform))));
       manager.setTransactionExecutionListeners(listeners);
     }
     return bean;
@@ -73,7 +82,10 @@ public final class WatchedTransactions implements BeanPostProcessor {
   }
 
   /** The listener of one manager, shared by all threads. */
-  private record ManagerListener(@Nullable PlatformTransactionManager jta, boolean plainCommit)
+  private record ManagerListener(
+      @Nullable PlatformTransactionManager jta,
+      boolean plainCommit,
+      Supplier<Optional<DataSource>> source)
       implements TransactionExecutionListener {
 
     /**
@@ -83,6 +95,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
     @Override
     public void beforeBegin(TransactionExecution transaction) {
       if (transaction.isNewTransaction()) {
+        PoolConsumer.beforeBegin(transaction, source);
         IdentityHashMap<Object, Boolean> outer = new IdentityHashMap<>();
         TransactionSynchronizationManager.getResourceMap()
             .forEach((key, resource) -> outer.put(resource, isTaken(resource)));
@@ -101,7 +114,9 @@ public final class WatchedTransactions implements BeanPostProcessor {
       IdentityHashMap<Object, Boolean> outer =
           (IdentityHashMap<Object, Boolean>)
               TransactionSynchronizationManager.unbindResourceIfPossible(this);
-      if (failure == null && TransactionSynchronizationManager.isSynchronizationActive()) {
+      if (failure != null) {
+        PoolConsumer.afterCompletion(transaction);
+      } else if (TransactionSynchronizationManager.isSynchronizationActive()) {
         TransactionSynchronizationManager.registerSynchronization(
             new CurrentTransaction(
                 transaction, jta, plainCommit, outer == null ? new IdentityHashMap<>(0) : outer));
@@ -127,11 +142,13 @@ public final class WatchedTransactions implements BeanPostProcessor {
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
       CurrentTransaction.release(transaction);
+      PoolConsumer.afterCompletion(transaction);
     }
 
     @Override
     public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
       CurrentTransaction.release(transaction);
+      PoolConsumer.afterCompletion(transaction);
     }
 
     private static boolean isTaken(Object resource) {

@@ -14,6 +14,7 @@ import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageObservations;
+import io.escrowmq.spring.internal.transactions.PoolConsumer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -38,6 +39,7 @@ final class ListenerInvoker {
   private final TransactionalCall transactionalCall;
   private final Collaborators collaborators;
   private final @Nullable TransactionSharing sharing;
+  private final PoolConsumer poolConsumer;
 
   /** Calls the method, and returns its result once its transaction, if any, has committed. */
   @FunctionalInterface
@@ -68,6 +70,11 @@ final class ListenerInvoker {
     this.method = method;
     this.transactionalCall = transactionalCall;
     this.collaborators = collaborators;
+    this.poolConsumer =
+        new PoolConsumer(
+            "the group " + listenerConfig.group(),
+            listenerConfig.deliveryMode().concurrency(),
+            false);
     this.sharing =
         listenerConfig.deliveryMode().shareTransaction()
             ? new TransactionSharing(listenerConfig, collaborators.interceptors(), System::nanoTime)
@@ -89,13 +96,16 @@ final class ListenerInvoker {
 
   /** Like {@link #call(List)}, within a session if the listener has checkpoints. */
   void call(List<Received> received, @Nullable GroupSession session) throws Exception {
-    if (session != null && session.sendsFromBatch()) {
-      for (Received message : received) {
-        callTogether(List.of(message), session);
+    poolConsumer.call(() -> {
+      if (session != null && session.sendsFromBatch()) {
+        for (Received message : received) {
+          callTogether(List.of(message), session);
+        }
+      } else {
+        callTogether(received, session);
       }
-    } else {
-      callTogether(received, session);
-    }
+      return received;
+    });
   }
 
   private void callTogether(List<Received> received, @Nullable GroupSession session)
@@ -242,20 +252,21 @@ final class ListenerInvoker {
         committed ? NextStep.DONE : stepAfterRollback(last || changedInReplay, outage, failure);
     try {
       NextStep wanted =
-          collaborators
-              .errors()
-              .handle(
-                  new ReceiveError(
-                      listenerConfig.declaredGroup(),
-                      new IncomingMessage(new MessageContent(message)),
-                      attempt,
-                      failure,
-                      defaultStep));
+          poolConsumer.call(() ->
+              collaborators
+                  .errors()
+                  .handle(
+                      new ReceiveError(
+                          listenerConfig.declaredGroup(),
+                          new IncomingMessage(new MessageContent(message)),
+                          attempt,
+                          failure,
+                          defaultStep)));
       return Objects.requireNonNull(wanted, "the error handler returned null") == NextStep.RETRY
               && last
           ? NextStep.DEAD_LETTER
           : wanted;
-    } catch (RuntimeException | LinkageError e) {
+    } catch (Exception | LinkageError e) {
       log.error("The error handler of {} failed; the default handling applies", method, e);
       return defaultStep;
     } finally {

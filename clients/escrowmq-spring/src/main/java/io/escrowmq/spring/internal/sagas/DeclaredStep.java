@@ -8,6 +8,7 @@ import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
+import io.escrowmq.spring.internal.transactions.PoolConsumer;
 import java.util.Map;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -29,8 +30,15 @@ public record DeclaredStep(
     return annotation.outside() && annotation.transactional();
   }
 
+  PoolConsumer poolConsumer() {
+    return new PoolConsumer(
+        "the step " + step.name(), annotation.concurrency(), callsOutsideInTransaction());
+  }
+
   /** Returns the step's transactions, each with the settings of the method that it calls. */
-  public LocalTransactions transactionsIn(OnceInDatabase database, StepConnectionLimit limit) {
+  public LocalTransactions transactionsIn(OnceInDatabase database) {
+    PoolConsumer calls = poolConsumer();
+    PoolConsumer fences = new PoolConsumer(calls.name(), calls.concurrency(), false);
     MethodTransaction usual = database.transaction();
     Fence fence = usual.database().schema().name().map(Fence::inSchema).orElseGet(Fence::create);
     return new LocalTransactions() {
@@ -60,9 +68,8 @@ public record DeclaredStep(
       @Override
       public <T> T run(Purpose purpose, Work<T> work) throws Exception {
         MethodTransaction transaction = transactions.getOrDefault(purpose, usual);
-        return limit.run(
-            purpose != Purpose.FENCE && callsOutsideInTransaction(),
-            () ->
+        return (purpose == Purpose.FENCE ? fences : calls)
+            .call(() ->
                 transaction.runAlone(connection -> {
                   // Registered only if needed, because any callback costs two statements on MySQL.
                   if (!annotation.attemptTimeout().isEmpty()

@@ -16,6 +16,7 @@ import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.listening.ListenerBeanResolver;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
+import io.escrowmq.spring.internal.transactions.PoolConsumer;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -139,6 +140,16 @@ public final class StepMethods implements Implementation.Steps {
       @Nullable OnceInDatabase database,
       BiConsumer<String, Subscription> onServed) {
     List<DeclaredStep> steps = steps(Optional.ofNullable(database));
+    Map<String, PoolConsumer> consumers = new TreeMap<>();
+    steps.forEach(it -> consumers.put(it.step().name(), it.poolConsumer()));
+    sagas.addInterceptor((command, next) -> {
+      PoolConsumer consumer = consumers.get(command.step());
+      if (consumer == null) { // the application serves this step itself
+        next.call();
+      } else {
+        consumer.call(next);
+      }
+    });
     sagas.addInterceptor(
         new ObservingStepInterceptor(
             beans
@@ -149,12 +160,10 @@ public final class StepMethods implements Implementation.Steps {
       steps.forEach(it -> onServed.accept(it.step().name(), sagas.serve(it.step())));
       return Map.of();
     }
-    StepConnectionLimit limit =
-        StepConnectionLimit.of(database.transaction().database().source(), steps);
     Map<String, CheckpointSupervisor> supervisors = new TreeMap<>();
     for (DeclaredStep it : steps) {
       String name = it.step().name();
-      LocalTransactions plain = it.transactionsIn(database, limit);
+      LocalTransactions plain = it.transactionsIn(database);
       Function<LocalTransactions, Subscription> serve =
           transactions -> {
             Subscription served = sagas.serve(it.step(), transactions);

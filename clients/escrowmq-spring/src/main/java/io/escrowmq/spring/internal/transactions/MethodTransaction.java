@@ -3,6 +3,7 @@ package io.escrowmq.spring.internal.transactions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
@@ -40,6 +41,17 @@ public record MethodTransaction(
    *     transaction back, because the commit would succeed silently
    */
   public <T> T run(Work<T> work) throws Exception {
+    // A manager does not report its transactions if it is no bean, nor its data source under JTA.
+    Object transaction = new Object();
+    PoolConsumer.beforeBegin(transaction, () -> Optional.of(database.source()));
+    try {
+      return runAdmitted(work);
+    } finally {
+      PoolConsumer.afterCompletion(transaction);
+    }
+  }
+
+  private <T> T runAdmitted(Work<T> work) throws Exception {
     TransactionStatus status = begin();
     T result;
     try {

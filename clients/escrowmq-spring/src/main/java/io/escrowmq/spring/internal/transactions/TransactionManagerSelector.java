@@ -2,6 +2,7 @@ package io.escrowmq.spring.internal.transactions;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -48,13 +49,21 @@ public record TransactionManagerSelector(
     return new TransactionManagerSelector(target, Map.of()).commits(manager) != DatabaseMatch.OTHER;
   }
 
-  private DatabaseMatch commits(PlatformTransactionManager manager) {
+  /** Returns the data source of a manager that has a single one. */
+  public static Optional<DataSource> dataSourceOf(PlatformTransactionManager manager) {
     // Read the property dataSource by reflection: the JDBC, JPA and Hibernate managers all have it,
     // but share no type that declares it.
     BeanWrapperImpl properties = new BeanWrapperImpl(manager);
-    if (properties.isReadableProperty("dataSource")
-        && properties.getPropertyValue("dataSource") instanceof DataSource managed) {
-      return DatabaseAccess.target(managed).equals(target)
+    return properties.isReadableProperty("dataSource")
+            && properties.getPropertyValue("dataSource") instanceof DataSource managed
+        ? Optional.of(managed)
+        : Optional.empty();
+  }
+
+  private DatabaseMatch commits(PlatformTransactionManager manager) {
+    Optional<DataSource> managed = dataSourceOf(manager);
+    if (managed.isPresent()) {
+      return DatabaseAccess.target(managed.get()).equals(target)
           ? DatabaseMatch.THIS
           : DatabaseMatch.OTHER;
     }
