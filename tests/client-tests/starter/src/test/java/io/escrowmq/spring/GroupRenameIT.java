@@ -130,8 +130,9 @@ final class GroupRenameIT {
     listeners.pause("name-3");
     assertThat(listeners.states())
         .filteredOn(ListenerState::paused)
-        .extracting(ListenerState::group)
-        .containsExactly("name-1");
+        .singleElement()
+        .asString()
+        .contains("group=name-1", "(group name-3, continuing name-1)");
     third.close();
     assertThat(ledger()).containsExactlyInAnyOrder("a", "refund bad", "late", "b", "c", "d", "e");
 

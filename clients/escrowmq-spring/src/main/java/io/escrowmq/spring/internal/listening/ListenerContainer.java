@@ -236,6 +236,10 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
 
   @Override
   public String toString() {
-    return listenerInvoker.method().toString();
+    ListenerConfig config = listenerConfig();
+    return listenerInvoker.method()
+        + (config.isRenamed()
+            ? " (group " + config.declaredGroup() + ", continuing " + config.group() + ")"
+            : "");
   }
 }

@@ -94,6 +94,9 @@ public final class ListenerRegistry implements Implementation.Listeners {
     databaseProblem()
         .ifPresentOrElse(log::error, () -> running.values().forEach(ListenerContainer::checkGroup));
 
+    running.values().stream()
+        .filter(it -> it.listenerConfig().isRenamed())
+        .forEach(it -> log.info("Brokers know the listener {} by its group's first name", it));
     running.values().forEach(ListenerContainer::start);
     // Stop waiting at the first listener that reaches no server, because the others would time
     // out too. The application starts anyway.
