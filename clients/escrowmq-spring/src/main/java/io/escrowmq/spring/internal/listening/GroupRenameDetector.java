@@ -80,7 +80,10 @@ final class GroupRenameDetector {
     }
     for (Row wanted : wantedRows()) {
       if (!rows.contains(wanted)) {
-        records.delete(wanted);
+        // An application that never cleans its inbox may lack the permission to delete.
+        if (rows.stream().anyMatch(wanted::hasSameKey)) {
+          records.delete(wanted);
+        }
         records.insert(wanted);
       }
     }
@@ -91,6 +94,9 @@ final class GroupRenameDetector {
   }
 
   private List<Row> wantedRows() {
+    if (config.temporary()) {
+      return List.of(); // the group of the next start is not a rename
+    }
     String stored = ListenerRecords.hash(config.group());
     return config.topics().stream()
         .flatMap(topic ->
@@ -146,7 +152,7 @@ final class GroupRenameDetector {
             .filter(it ->
                 it.application().equals(applicationHash) || it.listener().equals(listenerHash))
             .toList();
-    if (knownTopics.isEmpty() && replaced.isEmpty()) {
+    if (knownTopics.isEmpty() && replaced.isEmpty() && !config.temporary()) {
       warnOfUnrecordedGroups(records);
     }
     return replaced;
@@ -178,7 +184,7 @@ final class GroupRenameDetector {
     }
     DefaultsWarnings.warn(
         SETTING,
-        "%s. Unless that is intended, stop the application and check for repeated effects. A rename needs formerGroups = \"%s\" in @EscrowListener before the first start under the new name"
+        "%s. Unless that is intended, stop the application and check for repeated effects. A rename needs formerGroups = \"%s\" in @EscrowListener before the first start under the new name. A former group keeps its messages on the brokers until you delete it"
             .formatted(problem, former));
   }
 

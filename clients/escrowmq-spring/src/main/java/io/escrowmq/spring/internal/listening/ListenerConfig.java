@@ -15,12 +15,14 @@ import org.springframework.core.task.VirtualThreadTaskExecutor;
  *
  * @param subscriptionFilters the filter for each topic
  * @param names all names that the group has had, oldest first
+ * @param temporary whether the group is one of the {@link TemporaryGroups}
  * @param listenerRetryPolicy the retry policy
  * @param autoStartup whether the listener starts automatically
  */
 public record ListenerConfig(
     List<SubscriptionFilter> subscriptionFilters,
     List<String> names,
+    boolean temporary,
     DeliveryMode deliveryMode,
     ListenerRetryPolicy listenerRetryPolicy,
     boolean autoStartup) {
@@ -76,7 +78,7 @@ public record ListenerConfig(
    * official client can share the group during an upgrade; only failures count as attempts; and no
    * message waits for a lease to expire after a crash.
    */
-  Listening listening(boolean keepsUnfinished) {
+  Listening listening(boolean usesInbox) {
     ConsumerGroupSpec.ConsumeMode consumeMode =
         deliveryMode.broadcast()
             ? ConsumerGroupSpec.ConsumeMode.BROADCAST
@@ -84,7 +86,7 @@ public record ListenerConfig(
                 ? ConsumerGroupSpec.ConsumeMode.POP
                 : ConsumerGroupSpec.ConsumeMode.PULL;
     ConsumerGroupSpec spec =
-        new ConsumerGroupSpec(group(), consumeMode, subscriptionFilters, keepsUnfinished);
+        new ConsumerGroupSpec(group(), consumeMode, subscriptionFilters, usesInbox && !temporary);
     // Retries may be pending from the time when the group read by queue.
     Listening any =
         Wire.listening(deliveryMode.byPriority() ? spec.withRetries() : spec)

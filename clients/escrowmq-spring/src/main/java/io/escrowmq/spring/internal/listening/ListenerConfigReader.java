@@ -69,9 +69,11 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         deliveryMode.batch() > 1 && deliveryMode.ordered(),
         method + " is both ordered and a batch listener",
         "Remove batch or ordered: one failed message would make the whole ordered batch fail.");
+    List<String> names = names(listener, method);
     return new ListenerConfig(
         topics.stream().distinct().map(topic -> selection(topic, listener, method)).toList(),
-        names(listener, method),
+        names,
+        names.size() == 1 && TemporaryGroups.isTemporary(listener.group(), resolve),
         deliveryMode,
         attempts(listener, method),
         listener.autoStartup().isEmpty()
@@ -104,6 +106,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
     return new ListenerConfig(
         List.of(SubscriptionFilter.all(DEAD_LETTERS + names.get(0))),
         names.stream().map(it -> it + DEAD_LETTERS_GROUP).toList(),
+        names.size() == 1 && TemporaryGroups.isTemporary(deadLetters.of(), resolve),
         new ListenerConfig.DeliveryMode(false, false, false, 1, 1, false, virtualThreads()),
         ListenerRetryPolicy.forDeadLetters(DEFAULT_MAX_ATTEMPTS),
         defaults.autoStartup());

@@ -106,8 +106,17 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
     listenerInvoker.call(messages, current);
   }
 
-  /** Throws a {@link SetupException} if the group was renamed in a way that is refused. */
+  /**
+   * Logs the peculiarities of the group, and throws a {@link SetupException} if the group was
+   * renamed in a way that is refused.
+   */
   void checkGroup() {
+    if (usesInbox && listenerConfig().temporary()) {
+      log.info(
+          "{} has the generated group {}. The group processes all stored messages, keeps none beyond the retention, and has no checkpoints. To process each message once across restarts, use a fixed name",
+          this,
+          listenerConfig().group());
+    }
     if (renameGuard != null) {
       renameGuard.checkAtStart();
     }

@@ -15,8 +15,8 @@ import java.util.UUID;
 
 /**
  * Reads and writes the rows of {@code escrow_inbox} that record which listener has used a group
- * name on a topic. Every application with listeners has this table, and may insert and delete its
- * rows. The layout is in docs/formats/listener-records.md.
+ * name on a topic. Every application with listeners has this table, and may insert rows. The layout
+ * is in docs/formats/listener-records.md.
  */
 final class ListenerRecords {
 
@@ -35,6 +35,10 @@ final class ListenerRecords {
    * @param storedGroup the group that the listener consumes as
    */
   record Row(String topic, String name, String application, String listener, String storedGroup) {
+
+    boolean hasSameKey(Row other) {
+      return topic.equals(other.topic) && name.equals(other.name);
+    }
 
     /** Whether the name is a later name of another group. */
     boolean isAlias() {

@@ -195,7 +195,11 @@ public final class ListenerRegistry implements Implementation.Listeners {
   private @Nullable CheckpointSupervisor checkpointsOf(
       SharedClient client, AnnotatedMethod one, ListenerConfig config) {
     OnceInDatabase once = one.once() ? database.getIfAvailable() : null;
-    return once == null || !once.hasCheckpoints() || config.deliveryMode().broadcast()
+    // A checkpoint would create a group that keeps its messages.
+    return once == null
+            || !once.hasCheckpoints()
+            || config.deliveryMode().broadcast()
+            || config.temporary()
         ? null
         : new CheckpointSupervisor(
             client,

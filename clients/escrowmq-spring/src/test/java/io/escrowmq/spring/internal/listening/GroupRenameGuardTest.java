@@ -30,7 +30,7 @@ final class GroupRenameGuardTest {
 
   private final DataSource source =
       new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
-  private final BusinessDatabase database = new BusinessDatabase(source);
+  private BusinessDatabase database = new BusinessDatabase(source);
   private boolean refuses = true;
 
   @EscrowListener(topic = "transfers", group = "GROUP", formerGroups = "FORMER")
@@ -180,6 +180,20 @@ final class GroupRenameGuardTest {
     same.beforeCall();
     assertThat(same.problem()).isEmpty();
     assertWaits(renamed, "formerGroups = \"a\"");
+  }
+
+  @Test
+  void aListenerIsRecordedWithoutThePermissionToDelete() {
+    new JdbcTemplate(source)
+        .execute("create user bank password ''; grant select, insert on escrow_inbox to bank");
+    String url = ((DriverManagerDataSource) source).getUrl().replace(";DB_CLOSE_DELAY=-1", "");
+    BusinessDatabase owned = database;
+    database = new BusinessDatabase(new DriverManagerDataSource(url, "bank", ""));
+    start("bank", "credit a");
+    start("bank", "credit a,b");
+
+    database = owned;
+    assertRefused("bank", "credit c", "formerGroups = \"a\"");
   }
 
   private static void assertWaits(GroupRenameGuard guard, String problem) {
