@@ -97,6 +97,7 @@ interface LivePoint {
 }
 
 interface Cluster {
+  disposable?: boolean;
   cluster: string;
   broker: string;
   version: string;

@@ -11,6 +11,8 @@
 #escrowmq.advertised-address:
 # Directory of this server's files: the store, endpoints.json, logs.
 #escrowmq.data-dir: ./data
+# Runs a [store for development](development.md), as --dev does. A store keeps the kind with which it was created, and the server does not start on a store of the other kind.
+#escrowmq.disposable: false
 # Accepts connections from the network although security is off or TLS is not enforced; the log says what is missing. Without security, everybody who reaches the port can read and write every message.
 #escrowmq.allow-insecure-bind: false
 # How long the server may take to finish accepted requests when it stops.

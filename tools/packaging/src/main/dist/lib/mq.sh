@@ -176,6 +176,7 @@ server() {
       --data|--storage|--set|--config)
         [ "$count" -gt 0 ] || die "server: $option needs a value"
         value=$1; shift; count=$((count - 1)) ;;
+      --dev) set -- "$@" --escrowmq.disposable=true; continue ;;
       --small) small=yes; continue ;;
       *) die "server: unknown option $option; try ${MQ_COMMAND:-mq} server --help" ;;
     esac

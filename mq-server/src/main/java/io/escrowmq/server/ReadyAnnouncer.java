@@ -92,12 +92,13 @@ record ReadyAnnouncer(
             .collect(Collectors.joining(" "));
     System.out.printf(
         Locale.ROOT,
-        "EscrowMQ ready %s storage=%s data=%s version=%s started-in=%.1fs%n",
+        "EscrowMQ ready %s storage=%s data=%s version=%s started-in=%.1fs%s%n",
         where,
         settings.storage().type(),
         settings.dataDir().toAbsolutePath().normalize(),
         version.text(),
-        sinceStartMs() / 1000.0);
+        sinceStartMs() / 1000.0,
+        settings.disposable() ? " store=disposable" : "");
   }
 
   /**

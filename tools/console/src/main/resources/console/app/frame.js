@@ -86,6 +86,7 @@ function Header({overview, cluster}) {
   return html`<header>
     <a class="brand" href="#/overview">EscrowMQ</a>
     <span class="cluster">${cluster?.cluster}</span>
+    ${cluster?.disposable && html`<a class="disposable" href="#/cluster" title=${t('cluster.disposable')}>${t('cluster.disposable-mark')}</a>`}
     ${overview && html`<a class="health" href="#/overview"><${Verdict} overview=${overview} /></a>`}
     <${BrokerChoice} brokers=${cluster?.brokers ?? []} />
     <${SearchBox} />

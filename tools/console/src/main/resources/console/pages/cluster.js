@@ -36,6 +36,7 @@ export function ClusterPage({cluster}) {
     ${data.brokers.length > 1 && html`<${BrokerDifferences} />`}
     <dl class="properties">
       ${id && html`<dt>${t('cluster.id')}</dt><dd><${Id} value=${id} /></dd>`}
+      <dt>${t('cluster.kind')}</dt><dd>${t(data.disposable ? 'cluster.disposable' : 'cluster.durable')}</dd>
       <dt>${t('cluster.storage')}</dt><dd>${data.storage}, ${t(`durability.${data.durability}`)}</dd>
       <dt>${t('cluster.survives')}</dt><dd>${data.survives.map((it) => t(`survives.${it}`)).join(', ') || t('survives.NOTHING')}</dd>
       <dt>${t('cluster.version')}</dt><dd>${data.version}</dd>

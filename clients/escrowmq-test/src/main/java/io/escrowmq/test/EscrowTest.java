@@ -17,6 +17,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>A {@code @Nested} class uses the server of its enclosing class, unless it has this annotation
  * or another Spring configuration. A test slice such as {@code @DataJpaTest} gets the starter's
  * beans.
+ *
+ * <p>The store is disposable, unless the settings have {@code escrowmq.disposable=false}.
  */
 @Documented
 @Inherited

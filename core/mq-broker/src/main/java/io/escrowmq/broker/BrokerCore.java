@@ -9,6 +9,7 @@ import io.escrowmq.broker.delays.DelayedDelivery;
 import io.escrowmq.broker.devices.DeviceAdmin;
 import io.escrowmq.broker.history.StoredHistory;
 import io.escrowmq.broker.incarnations.ShardHistory;
+import io.escrowmq.broker.incarnations.StoreIds;
 import io.escrowmq.broker.letters.ResendRetention;
 import io.escrowmq.broker.members.ClientRegistry;
 import io.escrowmq.broker.members.ConsumerGroups;
@@ -95,6 +96,7 @@ public record BrokerCore(
       BrokerRuntime runtime,
       RandomBytesSource random) {
     BlockStorage storage = new BlockStorage(writes);
+    StoreIds.requireKind(storage, settings.disposable());
     TimeSource time = runtime.time();
     IdGenerator idGenerator = new IdGenerator(random);
     StoredAuditLog audit = new StoredAuditLog(storage, time, idGenerator.firstNumber());

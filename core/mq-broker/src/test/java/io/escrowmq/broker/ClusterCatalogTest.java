@@ -578,8 +578,7 @@ final class ClusterCatalogTest {
                 base.security(),
                 base.retention(),
                 base.streams(),
-                base.retained(),
-                base.moreNames()),
+                base.retained()),
             true);
     change(it -> it.put(TOPIC, "payments", PAYMENTS));
     GroupConfig keeping =

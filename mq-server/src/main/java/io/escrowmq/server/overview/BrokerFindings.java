@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** The findings of one inspection of a broker, with their states. Blocks; not thread-safe. */
 public final class BrokerFindings {
@@ -37,6 +38,10 @@ public final class BrokerFindings {
 
   void add(FindingDraft draft) {
     drafts.add(draft);
+  }
+
+  void omit(Predicate<Code> codes) {
+    drafts.removeIf(it -> codes.test(it.code()));
   }
 
   /** Returns urgent findings first and acknowledged ones last, so that these displace no other. */

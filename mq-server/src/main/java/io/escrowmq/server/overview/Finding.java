@@ -337,6 +337,11 @@ public record Finding(
       return kind;
     }
 
+    /** Whether stopping an application or wiping its broker is enough to cause the finding. */
+    boolean isOrdinaryInDevelopment() {
+      return kind.equals(MergedKind.CONSUMERS_ABSENT.name()) || this == GROUP_NOT_KEEPING;
+    }
+
     Scope scope() {
       return scope;
     }

@@ -36,6 +36,10 @@ final class FindingDraft {
     return new FindingDraft(code, link);
   }
 
+  Code code() {
+    return code;
+  }
+
   FindingDraft subject(@Nullable String subject) {
     this.subject = subject;
     return this;

@@ -65,6 +65,9 @@ public final class OverviewService {
             nameInCommands,
             archive == null ? List.of() : archive.problems());
     inspectServer(server, broker, inspection);
+    if (server.settings().broker().disposable()) {
+      inspection.findings().omit(Finding.Code::isOrdinaryInDevelopment);
+    }
     return inspection;
   }
 

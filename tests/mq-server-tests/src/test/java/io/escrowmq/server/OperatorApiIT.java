@@ -114,7 +114,7 @@ final class OperatorApiIT {
       CliRun status = CliRun.of("status", "--data=" + directory);
       String clusterId = server.node().broker().offsets().positions().identity().clusterId();
       assertThat(status.out())
-          .contains("cluster id: " + clusterId)
+          .contains("cluster id: " + clusterId, "store: durable")
           .contains("Warning on ", "see-deserted has 2 messages", "./mq group show see-deserted");
       assertThat(finding(overview, "GROUP_FAILING", "see-failing").path("count").asInt())
           .isEqualTo(1);

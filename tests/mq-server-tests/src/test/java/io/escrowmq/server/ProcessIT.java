@@ -49,6 +49,18 @@ final class ProcessIT {
       assertThat(server.errors()).isEmpty();
       assertThat(directory.resolve("endpoints.json")).doesNotExist();
     }
+    theStoreDoesNotBecomeDisposable();
+  }
+
+  private void theStoreDoesNotBecomeDisposable() throws Exception {
+    try (ServerProcess mistaken =
+        ServerProcess.start(
+            directory, "--escrowmq.storage.type=commitlog", "--escrowmq.disposable=true")) {
+      assertThat(mistaken.awaitExit()).isEqualTo(1);
+      assertThat(mistaken.errors())
+          .contains("the store is durable", "Choose another directory with --data")
+          .doesNotContain("\tat ");
+    }
   }
 
   private void withoutJobsNoSqlCodeRuns(long pid, Path classes) throws Exception {

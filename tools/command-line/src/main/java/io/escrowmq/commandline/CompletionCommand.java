@@ -78,6 +78,7 @@ final class CompletionCommand implements Callable<Integer> {
     return CommandSpec.create()
         .addOption(OptionSpec.builder("--config").paramLabel("FILE").type(Path.class).build())
         .addOption(OptionSpec.builder("--data").paramLabel("DIR").type(Path.class).build())
+        .addOption(OptionSpec.builder("--dev").type(boolean.class).build())
         .addOption(OptionSpec.builder("--small").type(boolean.class).build())
         .addOption(OptionSpec.builder("--storage").paramLabel("TYPE").type(String.class).build())
         .addOption(OptionSpec.builder("--set").paramLabel("SETTING").type(String.class).build());

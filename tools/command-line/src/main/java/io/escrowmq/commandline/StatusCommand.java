@@ -32,7 +32,7 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ObjectNode cluster = (ObjectNode) api.get("/api/v1/cluster");
-    ObjectNode status = cluster.deepCopy().retain("cluster", "version", "storage");
+    ObjectNode status = cluster.deepCopy().retain("cluster", "version", "storage", "disposable");
     clusterId().ifPresent(id -> status.put("clusterId", id));
     ArrayNode brokers = status.putArray("brokers").addAll(overviews(api, cluster));
     boolean isHealthy = brokers.valueStream().allMatch(it -> it.path("well").asBoolean());
@@ -87,11 +87,12 @@ final class StatusCommand implements Callable<Integer> {
 
   private static void print(JsonNode status, PrintWriter out) {
     out.printf(
-        "cluster %s, version %s, storage %s%ncluster id: %s%n%n",
+        "cluster %s, version %s, storage %s%ncluster id: %s%nstore: %s%n%n",
         status.path("cluster").asString(),
         status.path("version").asString(),
         status.path("storage").asString(),
-        status.path("clusterId").asString("unknown"));
+        status.path("clusterId").asString("unknown"),
+        status.path("disposable").asBoolean(false) ? "disposable (--dev)" : "durable");
     new ConsoleTable("BROKER", "TO DECIDE", "LAGGING GROUPS", "DEAD LETTERS", "HEALTH")
         .rows(
             status.path("brokers"),

@@ -116,6 +116,19 @@ final class InstalledCommandIT {
   }
 
   @Test
+  void devDeclaresTheStoreDisposable() throws Exception {
+    Path jdk = directory.resolve("jdk-25");
+    Files.createDirectories(jdk.resolve("bin"));
+    Path java = Files.writeString(jdk.resolve("bin/java"), "#!/bin/sh\necho \"$@\"\n");
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25\"\n");
+    Map<String, String> variables = Map.of("MQ_JAVA_HOME", jdk.toString(), "MQ_FAST_START", "no");
+
+    assertThat(Commands.run(variables, mq.toString(), "server", "--dev", "--data", "x").printed())
+        .endsWith(" --escrowmq.disposable=true --escrowmq.data-dir=x\n");
+  }
+
+  @Test
   void wrongOptionsAreNamedBeforeAnythingStarts() throws Exception {
     Run unknown = Commands.run(Commands.java(), mq.toString(), "server", "--dta", "x");
     assertThat(unknown.printed()).contains("unknown option --dta");

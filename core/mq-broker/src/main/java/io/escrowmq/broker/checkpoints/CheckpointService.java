@@ -1,5 +1,6 @@
 package io.escrowmq.broker.checkpoints;
 
+import io.escrowmq.broker.incarnations.StoreIds;
 import io.escrowmq.broker.offsets.ResetRecorder;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -49,6 +50,7 @@ public final class CheckpointService implements ResetRecorder {
   private final ReplayTracker replays;
   private final HoldService holds;
   private final GroupRewinder rewinder;
+  private final boolean disposable;
 
   /** The databases of each group. A group's map is also the lock of its requests. */
   private final Map<String, Map<Bytes, CheckpointStateMachine>> groups = new ConcurrentHashMap<>();
@@ -70,11 +72,15 @@ public final class CheckpointService implements ResetRecorder {
     this.replays = replays;
     this.holds = holds;
     this.rewinder = rewinder;
+    this.disposable = StoreIds.isDisposable(storage.tables());
   }
 
   /** See {@link io.escrowmq.spi.protocol.OffsetServices#checkpoint}. */
   public CheckpointResponse exchange(CheckpointRequest request) {
     validate(request);
+    if (disposable) {
+      return acceptUnchecked(request);
+    }
     Map<Bytes, CheckpointStateMachine> databases =
         groups.computeIfAbsent(request.group(), _ -> new HashMap<>());
     synchronized (databases) {
@@ -89,6 +95,28 @@ public final class CheckpointService implements ResetRecorder {
           "Divide the tenants among several groups.");
       return exchange(request, databases.computeIfAbsent(key, _ -> load(request)));
     }
+  }
+
+  /**
+   * A disposable store remembers no checkpoint. No database is then behind or a copy, so a group
+   * never returns, and no message is held.
+   */
+  private CheckpointResponse acceptUnchecked(CheckpointRequest request) {
+    InboxCheckpoint last = request.checkpoint();
+    boolean first = last.id() == 0 && request.action() != Action.LEAVE;
+    if (first) {
+      LOG.info(
+          "group {}: the new database {} starts at the group's offsets, because the store is disposable",
+          request.group(),
+          request.database());
+    }
+    return new CheckpointResponse(
+        Status.ACCEPTED,
+        last.epoch(),
+        0,
+        first || request.action() == Action.WRITE
+            ? Optional.of(issue(request, last.epoch(), last.sequence()))
+            : Optional.empty());
   }
 
   private CheckpointResponse exchange(CheckpointRequest request, CheckpointStateMachine state) {
@@ -116,14 +144,14 @@ public final class CheckpointService implements ResetRecorder {
         decision.status(),
         row.epoch(),
         row.returnedAtMs(),
-        writes ? Optional.of(issue(request, row)) : Optional.empty());
+        writes ? Optional.of(issue(request, row.epoch(), row.sequence())) : Optional.empty());
   }
 
   /** Each response has its own id, so that two histories of a database never share a checkpoint. */
-  private InboxCheckpoint issue(CheckpointRequest request, CheckpointRow row) {
+  private InboxCheckpoint issue(CheckpointRequest request, long epoch, long lastSequence) {
     GroupPositions positions = rewinder.positions(request);
     long id = ByteBuffer.wrap(HashFunctions.sha256(ids.uniqueKey())).getLong() | 1;
-    return new InboxCheckpoint(row.epoch(), row.sequence() + 1, id, positions.encode());
+    return new InboxCheckpoint(epoch, lastSequence + 1, id, positions.encode());
   }
 
   private CheckpointStateMachine load(CheckpointRequest request) {

@@ -1,7 +1,10 @@
 package io.escrowmq.broker.incarnations;
 
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.tx.RandomBytesSource;
 import io.escrowmq.tx.ServerSecret;
@@ -18,6 +21,13 @@ public final class StoreIds {
   private static final Bytes LINK_BAN = Bytes.utf8("link-ban");
   private static final String CLUSTER_ID = "cluster id";
   private static final int ID_BYTES = 8;
+  private static final Bytes DISPOSABLE = Bytes.utf8("disposable");
+
+  /**
+   * Begins the id of a disposable cluster. Every table that records its owner thereby records the
+   * owner's kind, even if an earlier library or an operator has written the row.
+   */
+  private static final String DISPOSABLE_PREFIX = "dedededede";
 
   private StoreIds() {}
 
@@ -28,7 +38,39 @@ public final class StoreIds {
 
   /** Returns empty if no broker has opened shard 0 yet. */
   public static Optional<String> clusterId(Tables firstShard) {
-    return derived(firstShard, CLUSTER_ID).map(StoreIds::text);
+    return derived(firstShard, CLUSTER_ID).map(id -> clusterText(firstShard, id));
+  }
+
+  private static String clusterText(Tables firstShard, byte[] id) {
+    String prefix = isDisposable(firstShard) ? DISPOSABLE_PREFIX : "";
+    return prefix + text(id).substring(prefix.length());
+  }
+
+  /** Whether the store was created for development or a test. */
+  public static boolean isDisposable(Tables shard) {
+    return shard.get(ShardHistory.TABLE, DISPOSABLE).isPresent();
+  }
+
+  /**
+   * Gives a new store its kind, which never changes. Must precede the creation of the secret.
+   *
+   * @throws StorageException if the store is of the other kind
+   */
+  public static void requireKind(Storage shard, boolean disposable) {
+    if (isDisposable(shard.tables()) == disposable) {
+      return;
+    }
+    if (!disposable) {
+      throw StorageException.fatal(
+          "the store is disposable, because it was created with --dev",
+          "Start the server with --dev (escrowmq.disposable=true). A durable cluster needs a new store: choose another directory with --data.");
+    }
+    if (shardId(shard.tables()).isPresent() || !shard.log().queues(Optional.empty(), 1).isEmpty()) {
+      throw StorageException.fatal(
+          "the store is durable, and --dev (escrowmq.disposable) applies only to a new store",
+          "Choose another directory with --data, or start the server without --dev.");
+    }
+    StoreWrites.atomic(shard, new Mutation.Put(ShardHistory.TABLE, DISPOSABLE, Bytes.EMPTY));
   }
 
   /** Returns the cluster's id after shard 0 has stored these rows. */
@@ -38,7 +80,7 @@ public final class StoreIds {
           && put.table().equals(ShardHistory.TABLE)
           && put.key().equals(SALT)) {
         return ServerSecret.derived(firstShard, CLUSTER_ID + put.value().asUtf8())
-            .map(StoreIds::text);
+            .map(id -> clusterText(firstShard, id));
       }
     }
     return clusterId(firstShard);

@@ -1,6 +1,7 @@
 package io.escrowmq.broker.outbox;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.incarnations.StoreIds;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
@@ -22,8 +23,11 @@ import io.escrowmq.tx.DecisionLoop.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The relays that a broker knows, with their last reports and wake-up signals. Exactly-once
@@ -31,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class RelayRegistry implements OutboxAdmin {
 
+  private static final Logger LOG = LoggerFactory.getLogger(RelayRegistry.class);
   private static final int MAX_SOURCES_PER_USER = 10_000;
 
   /** The minimum interval between two writes of one lease's reports. */
@@ -44,6 +49,10 @@ public final class RelayRegistry implements OutboxAdmin {
   private final Map<String, Keeping> keepingBySource = new ConcurrentHashMap<>();
   private final RejectedRowRegistry rejectedRows = new RejectedRowRegistry();
   private final PendingResends resends;
+  private final boolean disposable;
+
+  /** The silent sources that a disposable store has logged. */
+  private final Set<String> unlisted = ConcurrentHashMap.newKeySet();
 
   /** The times are those of {@link TimeSource#steadyMs}. */
   private record Relay(ReportRow row, WakeSignal signal, long heardMs, long nextPersistMs) {}
@@ -53,6 +62,7 @@ public final class RelayRegistry implements OutboxAdmin {
     this.storage = storage;
     this.audit = audit;
     this.time = time;
+    this.disposable = StoreIds.isDisposable(storage.tables());
     this.resends = new PendingResends(storage, time);
     long nowMs = time.steadyMs();
     for (TableRow row : TableScan.all(storage.tables(), ReportRow.TABLE)) {
@@ -180,7 +190,24 @@ public final class RelayRegistry implements OutboxAdmin {
                     it.row().reportedAtMs(),
                     it.heardMs() <= silentBeforeMs,
                     keepingBySource.getOrDefault(it.row().lease().source(), Keeping.NONE)))
+            .filter(this::isListed)
             .toList();
+  }
+
+  /** In development, a silent relay belongs to a stopped application or a dropped database. */
+  private boolean isListed(OutboxStatus outbox) {
+    String source = outbox.lease().source();
+    if (!disposable || !outbox.silent()) {
+      unlisted.remove(source);
+      return true;
+    }
+    if (unlisted.add(source)) {
+      LOG.info(
+          "outbox {} ({}) is silent, and the disposable store lists it again when its relay reports",
+          source,
+          outbox.report().description());
+    }
+    return false;
   }
 
   @Override

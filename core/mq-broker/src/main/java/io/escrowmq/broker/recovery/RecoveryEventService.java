@@ -42,6 +42,9 @@ public final class RecoveryEventService implements RecoveryEvents {
   private final StoredAuditLog audit;
   private final TimeSource time;
 
+  /** The events of a disposable store are listed, but raise no finding and no alert. */
+  private final boolean disposable;
+
   /** Counting reads all rows of an event, so an event is counted again only after a change. */
   private final Map<ReportGroup, RecoveryEvent> counted = new HashMap<>();
 
@@ -49,7 +52,8 @@ public final class RecoveryEventService implements RecoveryEvents {
 
   private volatile List<RecoveryEvent> lastReportedHere = List.of();
 
-  RecoveryEventService(RecoveryLog log, StoredAuditLog audit, TimeSource time) {
+  RecoveryEventService(RecoveryLog log, StoredAuditLog audit, TimeSource time, boolean disposable) {
+    this.disposable = disposable;
     this.log = log;
     this.audit = audit;
     this.time = time;
@@ -68,7 +72,7 @@ public final class RecoveryEventService implements RecoveryEvents {
 
   @Override
   public List<RecoveryEvent> reportedHere() {
-    Set<RecoveryId> own = ownIds();
+    Set<RecoveryId> own = disposable ? Set.of() : ownIds();
     try {
       lastReportedHere = own.isEmpty() ? List.of() : eventsWith(own::contains);
     } catch (BrokerException e) {

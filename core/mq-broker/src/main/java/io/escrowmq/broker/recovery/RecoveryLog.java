@@ -1,6 +1,7 @@
 package io.escrowmq.broker.recovery;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.incarnations.StoreIds;
 import io.escrowmq.broker.recovery.RecoveryEvents.ListedMessage;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.StoreWrites;
@@ -52,7 +53,8 @@ public final class RecoveryLog {
     this.storage = storage;
     this.peers = peers;
     this.time = time;
-    this.events = new RecoveryEventService(this, audit, time);
+    this.events =
+        new RecoveryEventService(this, audit, time, StoreIds.isDisposable(storage.tables()));
     this.replays = new ReplayLog(storage.tables(), peers.self(), this::reports);
     this.decisions = new HoldDecisionTable(storage, peers);
     new ReportIndex(storage.tables(), PeerShards.none()).reports().forEach(this::remember);

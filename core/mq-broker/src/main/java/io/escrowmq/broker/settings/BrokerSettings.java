@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param streams the resource limits of stream applications
  * @param retained the limits on the retained messages of devices
  * @param moreNames the other names under which clients see the broker
+ * @param disposable whether the store is for development or a test
  */
 public record BrokerSettings(
     String cluster,
@@ -36,7 +37,8 @@ public record BrokerSettings(
     RetentionRules retention,
     StreamLimits streams,
     RetainedLimits retained,
-    List<String> moreNames) {
+    List<String> moreNames,
+    boolean disposable) {
 
   public static final BrokerSettings DEFAULT =
       new BrokerSettings(
@@ -58,7 +60,7 @@ public record BrokerSettings(
     moreNames = List.copyOf(moreNames);
   }
 
-  /** Creates the settings of a broker with one name. */
+  /** Creates the settings of a durable broker with one name. */
   public BrokerSettings(
       String cluster,
       String name,
@@ -83,7 +85,8 @@ public record BrokerSettings(
         retention,
         streams,
         retained,
-        List.of());
+        List.of(),
+        false);
   }
 
   /** Returns all names of the broker, its own name first. */
@@ -93,6 +96,10 @@ public record BrokerSettings(
 
   public BrokerSettings withMoreNames(List<String> changed) {
     return with(copy -> copy.moreNames = changed);
+  }
+
+  public BrokerSettings withDisposable(boolean changed) {
+    return with(copy -> copy.disposable = changed);
   }
 
   public BrokerSettings withName(String changed) {
@@ -142,7 +149,8 @@ public record BrokerSettings(
         copy.retention,
         copy.streams,
         copy.retained,
-        copy.moreNames);
+        copy.moreNames,
+        copy.disposable);
   }
 
   /** The components that the {@code with} methods can replace. */
@@ -156,6 +164,7 @@ public record BrokerSettings(
     StreamLimits streams = streams();
     RetainedLimits retained = retained();
     List<String> moreNames = moreNames();
+    boolean disposable = disposable();
   }
 
   /**

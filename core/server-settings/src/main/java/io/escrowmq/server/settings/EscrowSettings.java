@@ -24,6 +24,7 @@ public record EscrowSettings(
     @DefaultValue("127.0.0.1") String bindAddress,
     @Nullable String advertisedAddress,
     @DefaultValue("./data") Path dataDir,
+    @DefaultValue("false") boolean disposable,
     @DefaultValue("false") boolean allowInsecureBind,
     @DefaultValue("20s") Duration shutdownGrace,
     @DefaultValue("false") boolean logToFile,
@@ -52,6 +53,10 @@ public record EscrowSettings(
     link = link == null ? Map.of() : Map.copyOf(link);
     RangeValidator rangeValidator =
         RangeValidator.of(PREFIX + ".").notNegative("shutdown-grace", shutdownGrace);
+    rangeValidator.require(
+        "disposable",
+        !disposable || cluster.shards() == 0,
+        " (--dev) is for a single server: remove it, or remove cluster.shards");
     // Validate the intakes now. Otherwise an error would appear only when this server takes over
     // the shard that uses the intake.
     intake.forEach((name, one) ->
@@ -91,6 +96,7 @@ public record EscrowSettings(
         bindAddress,
         advertisedAddress,
         dataDir,
+        disposable,
         allowInsecureBind,
         shutdownGrace,
         logToFile,

@@ -49,7 +49,7 @@ public final class NodeSettingsFactory {
         settings.effectiveAdvertisedAddress(),
         settings.storage().type(),
         storage(settings),
-        broker(settings),
+        broker(settings).withDisposable(settings.disposable()),
         settings.cluster().additionalBrokerNames(),
         protocols(settings),
         settings.shutdownGrace(),

@@ -26,13 +26,18 @@ import org.springframework.web.bind.annotation.RestController;
 record ClusterController(
     NodeLifecycle lifecycle, ServerAddresses addresses, ServerVersion version) {
 
-  /** A summary of the server. */
+  /**
+   * A summary of the server.
+   *
+   * @param disposable whether the store is for development or a test, as with {@code --dev}
+   */
   record ClusterView(
       String cluster,
       String broker,
       String advertised,
       String version,
       String storage,
+      boolean disposable,
       Durability durability,
       List<Mishap> survives,
       NodeHealth health,
@@ -58,6 +63,7 @@ record ClusterController(
         identity.address().getHostString() + ":" + identity.address().getPort(),
         version.text(),
         node.settings().storageType(),
+        node.settings().broker().disposable(),
         node.settings().storage().durability(),
         node.survives().stream().sorted().toList(),
         node.health(),
