@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * server than the recorded one was failed over, restored or copied. It is a copy if a relay keeps
  * reporting for its source while this relay holds the lease.
  *
- * <p>Applies only if sent batches are kept, because earlier releases let a copy send.
+ * <p>Applies only if sent batches are kept, because earlier releases let a copy send. A disposable
+ * cluster accepts copies.
  */
 final class CopyDetector {
   private static final String COPY = "copy";
@@ -71,6 +72,7 @@ final class CopyDetector {
     }
     String server = server();
     if (Boolean.TRUE.equals(original)
+        || TableOwner.parse(lease.attribute(OwnerRows.OWNER)).isDisposable()
         || List.of("", server).contains(lease.attribute(OwnerRows.DATABASE))
         || isSourceFree()) {
       lease.setAttribute(OwnerRows.DATABASE, server);

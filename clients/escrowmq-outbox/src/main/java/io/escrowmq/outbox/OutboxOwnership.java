@@ -2,6 +2,7 @@ package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
+import io.escrowmq.tables.internal.InboxOwnerRow;
 import io.escrowmq.tables.internal.OwnerRows;
 import io.escrowmq.tables.internal.TableOwner;
 import java.sql.SQLException;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Applies the rule of {@link TableOwner} to a relay: before it takes the lease, and at each claim.
@@ -41,6 +43,7 @@ final class OutboxOwnership {
   private final RelayLease lease;
   private final RelayContext context;
   private final BrokerBindings bindings;
+  private final KeepSentPolicy keepSent;
   private final TableOwner self;
   private final long startedAtMs;
   private Comparison comparison = new Comparison(TableOwner.NONE);
@@ -105,6 +108,7 @@ final class OutboxOwnership {
       OutboxTable table,
       RelayLease lease,
       BrokerBindings bindings,
+      KeepSentPolicy keepSent,
       RelayContext context) {
     this.brokers = brokers;
     this.connection = connection;
@@ -112,6 +116,7 @@ final class OutboxOwnership {
     this.lease = lease;
     this.context = context;
     this.bindings = bindings;
+    this.keepSent = keepSent;
     this.self = TableOwner.reachedAt(brokers.login().nameServers());
     this.startedAtMs = context.wallClockMs();
   }
@@ -188,11 +193,31 @@ final class OutboxOwnership {
         comparison.problem = own.refusal("outbox", recorded);
         yield false;
       }
-      case REPLACED -> own.isTest() ? takeFromTest(own) : comparison.wasOwn || hasOwnerStopped(own);
-      case ABANDONED ->
-          !comparison.sawOwner && !hasEarlierRows() ? hasOwnerStopped(own) : refuse(own);
-      case FOREIGN -> refuse(own);
+      case REPLACED ->
+          own.isTest() && recorded.isTest()
+              ? takeFromTest(own)
+              : comparison.wasOwn || hasOwnerStopped(own);
+      case ABANDONED -> takeIfIdle(own);
+      case FOREIGN -> followsApplication(own) ? takeIfIdle(own) : refuse(own);
     };
+  }
+
+  private boolean takeIfIdle(TableOwner own) throws SQLException {
+    // This process's own rows count too if it may have written them for a cluster of the other
+    // kind.
+    boolean sameKind = own.isTest() || own.isDisposable() == comparison.recorded.isDisposable();
+    return !comparison.sawOwner && !hasRowsBefore(sameKind ? startedAtMs : Long.MAX_VALUE)
+        ? hasOwnerStopped(own)
+        : refuse(own);
+  }
+
+  /** Recovery settings bind a database to its cluster, which has the other half of the records. */
+  private boolean followsApplication(TableOwner own) throws SQLException {
+    return !comparison.sawOwner
+        && brokers.isInApplication()
+        && own.mayBeFollowedFrom(comparison.recorded)
+        && keepSent.nextKeepMs() == 0
+        && !connection.inspect(it -> InboxOwnerRow.isClaimed(table.schema(), it));
   }
 
   /** A process that has seen the owner never takes the table, as during the owner's deployment. */
@@ -205,12 +230,12 @@ final class OutboxOwnership {
     return context.nowMs() - comparison.sinceMs > RelayLease.TIMEOUT_MS;
   }
 
-  private boolean hasEarlierRows() throws SQLException {
+  private boolean hasRowsBefore(long timeMs) throws SQLException {
     String sql =
         "select count(*) from "
             + connection.dialect().committed(table.name())
             + " where created_at_ms < ?";
-    return connection.query(sql, List.of(startedAtMs), row -> row.getLong(1)).get(0) > 0;
+    return connection.query(sql, List.of(timeMs), row -> row.getLong(1)).get(0) > 0;
   }
 
   private boolean refuse(TableOwner own) {
@@ -241,12 +266,16 @@ final class OutboxOwnership {
     String former = bindings.cluster();
     Change change = Change.NONE;
     if (!own.cluster().isEmpty() && !former.isEmpty() && !former.equals(own.cluster())) {
-      log.warn(
-          "outbox {}: the table passes from the cluster {} to the cluster {}",
-          context.name(),
-          former,
-          own.cluster());
-      change = changeCluster(own);
+      boolean disposable = new TableOwner(former, "").isDisposable();
+      log.atLevel(disposable ? Level.INFO : Level.WARN)
+          .log(
+              "outbox {}: the table passes from the {}cluster {} to the cluster {}",
+              context.name(),
+              disposable ? "disposable " : "",
+              former,
+              own.cluster());
+      // A test must neither receive the messages of other runs nor pass on its own.
+      change = changeCluster(own, disposable || own.isTest() || comparison.recorded.isTest());
     } else if (!own.cluster().isEmpty()) {
       record(own);
     }
@@ -255,11 +284,9 @@ final class OutboxOwnership {
     return change;
   }
 
-  private Change changeCluster(TableOwner own) throws SQLException {
-    boolean sameAddress = own.hasAddressOf(comparison.recorded);
-    // A test must neither receive the messages of other runs nor pass on its own.
-    boolean test = own.isTest() || comparison.recorded.isTest();
-    if (!test && !bindings.brokersWithBatches().isEmpty()) {
+  private Change changeCluster(TableOwner own, boolean startsEmpty) throws SQLException {
+    boolean sameAddress = !startsEmpty && own.hasAddressOf(comparison.recorded);
+    if (!startsEmpty && !bindings.brokersWithBatches().isEmpty()) {
       // As after an operator's move, so that any relay of this cluster continues the transfer.
       bindings.hideCluster();
       lease.setAttribute(OwnerRows.OWNER, new TableOwner(own.cluster(), "").text());

@@ -168,6 +168,10 @@ public final class OutboxTable {
     return locationOf(connection, container(connection));
   }
 
+  TableSchema schema() {
+    return schema;
+  }
+
   /** Returns the table's database and schema. */
   String container(Connection connection) throws SQLException {
     return new TableLocator(schema, ApplicationTable.OUTBOX.tableName()).location(connection);

@@ -64,7 +64,8 @@ final class RelayStateMachine {
     this.keepSent = new KeepSentPolicy(connection, table, lease, context);
     this.kept = new KeptBatchStore(connection, table, store, lease, keepSent, context);
     this.bindings = new BrokerBindings(connection, table, lease, keepSent);
-    this.ownership = new OutboxOwnership(brokers, connection, table, lease, bindings, context);
+    this.ownership =
+        new OutboxOwnership(brokers, connection, table, lease, bindings, keepSent, context);
     this.copies = new CopyDetector(brokers, connection, table, lease, keepSent, context);
     this.sentLogs =
         broker ->

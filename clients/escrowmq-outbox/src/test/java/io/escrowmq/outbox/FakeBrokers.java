@@ -44,6 +44,7 @@ final class FakeBrokers implements OutboxBrokers {
   volatile Resend resend;
   volatile String cluster = "first";
   volatile ClientLogin login = new ClientLogin(List.of("production:9876"), "");
+  volatile boolean inApplication = true;
   volatile Optional<Boolean> sourceInUse = Optional.of(false);
   final Map<String, String> formerNames = new HashMap<>();
   volatile boolean reconciles = true;
@@ -116,6 +117,11 @@ final class FakeBrokers implements OutboxBrokers {
   @Override
   public ClientLogin login() {
     return login;
+  }
+
+  @Override
+  public boolean isInApplication() {
+    return inApplication;
   }
 
   @Override

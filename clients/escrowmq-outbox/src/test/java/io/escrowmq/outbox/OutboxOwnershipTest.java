@@ -9,6 +9,7 @@ import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.InboxOwnerRow;
 import io.escrowmq.tables.internal.TableOwner;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,9 +23,14 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which cluster receives the rows of a table. */
 class OutboxOwnershipTest {
+  private static final String DISPOSABLE = "dedededede";
+
   private final FakeBrokers production = new FakeBrokers();
   private final OutboxTable table = OutboxTable.create();
   private TestDatabase database;
@@ -44,6 +50,7 @@ class OutboxOwnershipTest {
     useAndStop(production);
     FakeBrokers laptop = cluster("second", "laptop:9876");
     database.send(message("payment"));
+    database.execute("update escrow_outbox set created_at_ms = 1");
     SteppedRelay other = guarding(laptop);
     other.run(10_000);
 
@@ -132,6 +139,106 @@ class OutboxOwnershipTest {
   }
 
   @Test
+  void anIdleTableWithoutRecoverySettingsFollowsItsApplication() throws Exception {
+    useAndStop(production);
+    FakeBrokers next = cluster("second", "next:9876");
+    SteppedRelay relay = guarding(next);
+    relay.run(5_000);
+    send("payment");
+    relay.run(1_000);
+
+    assertThat(next.bodies()).containsExactly("payment");
+  }
+
+  @Test
+  void anIdleTableStaysWithARunningRelay() throws Exception {
+    SteppedRelay service = new SteppedRelay(database, production);
+    service.run(100);
+    runBoth(service, guarding(cluster("second", "laptop:9876")));
+
+    assertThatThrownBy(() -> send("refused")).hasMessageContaining("belongs to the cluster first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"keep-sent", "checkpoints", "an operator's move", "a server's relay"})
+  void anIdleTableStaysWithItsClusterBecauseOf(String reason) throws Exception {
+    FakeBrokers next = cluster("second", "next:9876");
+    useAndStop(production);
+    switch (reason) {
+      case "keep-sent" -> useAndStop(keepingTable(), production);
+      case "checkpoints" -> claimInbox();
+      case "a server's relay" -> next.inApplication = false;
+      default ->
+          database.execute(
+              "update escrow_outbox_relay set sole_broker = 'first@' where name = 'owner'");
+    }
+    guarding(next).run(8_000);
+
+    assertThatThrownBy(() -> send("refused")).hasMessageContaining("belongs to the cluster first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"localhost:1", "localhost:2", "shared:9876"})
+  void aDisposableClusterTakesTheWaitingRowsOfAnotherButNoKeptBatch(String address)
+      throws Exception {
+    OutboxTable keeping = keepingTable();
+    FakeBrokers former = cluster(DISPOSABLE + "000001", "localhost:1");
+    database.send(message("sent"));
+    useAndStop(keeping, former);
+    database.send(message("waiting"));
+    database.execute("update escrow_outbox set created_at_ms = 1");
+    FakeBrokers next = cluster(DISPOSABLE + "000002", address);
+    new SteppedRelay(database.pool(Callable::call), keeping, next).run(8_000);
+
+    assertThat(former.bodies()).containsExactly("sent");
+    assertThat(next.bodies()).containsExactly("waiting");
+    assertThat(next.losses).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"first, dedededede000001", "dedededede000001, second"})
+  void noRowPassesBetweenTheKindsAtOneAddress(String owner, String successor) throws Exception {
+    FakeBrokers brokers = cluster(owner, "localhost:1");
+    SteppedRelay relay = guarding(brokers);
+    relay.run(100);
+    brokers.down.add("a");
+    send("payment");
+    relay.run(1_000);
+    brokers.cluster = successor;
+    brokers.down.clear();
+    relay.run(10_000);
+
+    assertThat(brokers.bodies()).isEmpty();
+    assertThatThrownBy(() -> send("refused"))
+        .hasMessageContaining("belongs to the cluster " + owner);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"production:9876, false", "localhost:1, true"})
+  void anIdleTableFollowsToADisposableClusterOnlyFromThisHost(String address, boolean follows)
+      throws Exception {
+    useAndStop(cluster("first", address));
+    SteppedRelay relay = guarding(cluster(DISPOSABLE + "000001", address));
+    relay.run(8_000);
+
+    assertThat(relay.machine.isLeader()).isEqualTo(follows);
+  }
+
+  @Test
+  void aDisposableClusterAcceptsACopyOfADatabase() throws Exception {
+    OutboxTable keeping = keepingTable();
+    FakeBrokers shared = cluster(DISPOSABLE + "000001", "shared:9876");
+    useAndStop(keeping, shared);
+    database.execute(
+        "update escrow_outbox_relay set sole_broker = 'other server' where name = 'database'");
+    shared.sourceInUse = Optional.of(true);
+    database.send(message("from the copy"));
+    new SteppedRelay(database.pool(Callable::call), keeping, shared).run(3_000);
+
+    assertThat(shared.bodies()).containsExactly("from the copy");
+  }
+
+  @Test
   void theTableFollowsTheTestContextThatSends() throws Exception {
     String property = TableOwner.TEST_SERVER_PROPERTY + "test:1";
     System.setProperty(property, "true");
@@ -196,11 +303,7 @@ class OutboxOwnershipTest {
 
   @Test
   void aDatabaseOnAnotherServerSendsOnlyIfTheOriginalHasStopped() throws Exception {
-    for (String sql :
-        TableSchema.DEFAULT.statements(DatabaseVendor.H2, ApplicationTable.OUTBOX_SENT)) {
-      database.execute(sql);
-    }
-    OutboxTable keeping = table.keepingSent(Duration.ofHours(1));
+    OutboxTable keeping = keepingTable();
     new SteppedRelay(database.pool(Callable::call), keeping, production).run(100);
     for (boolean alive : List.of(true, false)) {
       try (TestDatabase copy = TestDatabase.h2("Regular", DatabaseVendor.H2)) {
@@ -239,6 +342,34 @@ class OutboxOwnershipTest {
     SteppedRelay relay = new SteppedRelay(database, brokers);
     relay.run(100);
     relay.machine.resign();
+  }
+
+  private void useAndStop(OutboxTable used, FakeBrokers brokers) throws Exception {
+    SteppedRelay relay = new SteppedRelay(database.pool(Callable::call), used, brokers);
+    relay.run(1_000);
+    relay.machine.resign();
+  }
+
+  private OutboxTable keepingTable() throws SQLException {
+    create(ApplicationTable.OUTBOX_SENT);
+    return table.keepingSent(Duration.ofHours(1));
+  }
+
+  private void claimInbox() throws SQLException {
+    create(ApplicationTable.INBOX_CHECKPOINT);
+    try (Connection connection = database.connect()) {
+      InboxOwnerRow row = InboxOwnerRow.read(TableSchema.DEFAULT, connection);
+      assertThat(
+              row.replace(
+                  TableSchema.DEFAULT, connection, row.withOwner(TableOwner.parse("first@"))))
+          .isTrue();
+    }
+  }
+
+  private void create(ApplicationTable created) throws SQLException {
+    for (String sql : TableSchema.DEFAULT.statements(DatabaseVendor.H2, created)) {
+      database.execute(sql);
+    }
   }
 
   private SteppedRelay guarding(FakeBrokers brokers) {

@@ -93,6 +93,11 @@ record ServerOutboxBrokers(
   }
 
   @Override
+  public boolean isInApplication() {
+    return false;
+  }
+
+  @Override
   public CompletableFuture<String> clusterId() {
     return remote.clusterId();
   }

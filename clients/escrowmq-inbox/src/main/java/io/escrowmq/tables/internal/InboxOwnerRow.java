@@ -19,6 +19,7 @@ public record InboxOwnerRow(TableOwner owner, long version) {
 
   private static final InboxOwnerRow ABSENT = new InboxOwnerRow(TableOwner.NONE, 0);
   private static final int TIMEOUT_SECONDS = 10;
+  private static final String ACCESS_RULE_VIOLATION = "42";
 
   public static InboxOwnerRow read(TableSchema schema, Connection connection) throws SQLException {
     Dialect dialect = Dialect.of(connection);
@@ -29,6 +30,22 @@ public record InboxOwnerRow(TableOwner owner, long version) {
             .stream()
             .findFirst()
             .orElse(ABSENT);
+  }
+
+  /**
+   * Whether listeners with checkpoints have claimed the inbox. The table need not exist, and counts
+   * as claimed if the connection's user may not read it.
+   */
+  public static boolean isClaimed(TableSchema schema, Connection connection) throws SQLException {
+    try {
+      return new TableLocator(schema, TABLE).exists(connection)
+          && !read(schema, connection).owner().cluster().isEmpty();
+    } catch (SQLException e) {
+      if (String.valueOf(e.getSQLState()).startsWith(ACCESS_RULE_VIOLATION)) {
+        return true;
+      }
+      throw e;
+    }
   }
 
   public boolean isTakeoverRequested() {

@@ -107,6 +107,11 @@ public final class JournalTable {
         .orElse(TableOwner.NONE);
   }
 
+  /** Whether the database has checkpoints, which bind it to its cluster. */
+  public boolean hasClaimedInbox() throws SQLException {
+    return InboxOwnerRow.isClaimed(locator.schema(), connection);
+  }
+
   /** Replaces the owner without an update, for which applications have no privilege. */
   public void setOwner(TableOwner owner) throws SQLException {
     String row = OWNER_ROW + owner.text();

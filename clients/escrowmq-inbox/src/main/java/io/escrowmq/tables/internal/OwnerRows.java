@@ -14,7 +14,7 @@ public final class OwnerRows {
    */
   public static final String MOVED = "moved:";
 
-  /** Begins the broker's name of the kept batches that a test has left. No cluster gets them. */
+  /** Begins the broker's name of a disposable cluster's kept batches. No cluster gets them. */
   public static final String TEST_BATCHES = "test:";
 
   /** The row that identifies the database server, or marks the table as a refused copy. */

@@ -25,6 +25,9 @@ public record TableOwner(String cluster, String address) {
   /** Followed by a server's address: the system property that {@code EscrowServer} sets. */
   public static final String TEST_SERVER_PROPERTY = "escrowmq-test-server.";
 
+  /** Begins the id of a cluster whose store has declared itself disposable. */
+  private static final String DISPOSABLE_PREFIX = "dedededede";
+
   private static final String TEST = "test";
   private static final Pattern LOCALHOST =
       Pattern.compile("(?:localhost|127\\.0\\.0\\.1):(\\d{1,5})");
@@ -38,7 +41,7 @@ public record TableOwner(String cluster, String address) {
      * The cluster has replaced the owner. It may take the table unless the owner's processes run.
      */
     REPLACED,
-    /** The owner was a server on this host, and has stopped. It may return for unsent messages. */
+    /** The cluster may take the table if the owner's processes have stopped and no row waits. */
     ABANDONED,
     /** The process's server has no id, and another address than the owner. */
     UNKNOWN,
@@ -84,6 +87,11 @@ public record TableOwner(String cluster, String address) {
     return address.equals(TEST);
   }
 
+  /** Whether the cluster is a server with {@code --dev}, or a test's server. */
+  public boolean isDisposable() {
+    return isTest() || cluster.startsWith(DISPOSABLE_PREFIX);
+  }
+
   public boolean hasAddressOf(TableOwner other) {
     return !address.isEmpty() && !isTest() && address.equals(other.address);
   }
@@ -101,16 +109,37 @@ public record TableOwner(String cluster, String address) {
     if (cluster.isEmpty()) {
       return hasAddressOf(recorded) ? Verdict.OWN : Verdict.UNKNOWN;
     }
-    if (hasAddressOf(recorded) || recorded.isTest()) {
+    if (recorded.isTest()) {
       return Verdict.REPLACED;
     }
-    return recorded.isOnThisHost() ? judgeLocal(recorded) : Verdict.FOREIGN;
+    return isDisposable() ? judgeByKind(recorded) : judgeByAddress(recorded);
   }
 
-  private Verdict judgeLocal(TableOwner recorded) {
-    return isTest() || (isOnThisHost() && recorded.hasStopped())
+  private Verdict judgeByKind(TableOwner recorded) {
+    if (recorded.isDisposable()) {
+      return Verdict.REPLACED;
+    }
+    // The tests of 1.1.0 share the database of a local server.
+    return isTest() && recorded.isOnThisHost() ? Verdict.ABANDONED : Verdict.FOREIGN;
+  }
+
+  private Verdict judgeByAddress(TableOwner recorded) {
+    if (hasAddressOf(recorded)) {
+      // The address may be a tunnel to production, which must not get the rows of development.
+      return recorded.isDisposable() ? Verdict.ABANDONED : Verdict.REPLACED;
+    }
+    return isOnThisHost() && recorded.isOnThisHost() && recorded.hasStopped()
         ? Verdict.ABANDONED
         : Verdict.FOREIGN;
+  }
+
+  /**
+   * Whether a {@link Verdict#FOREIGN} table without recovery settings counts as {@link
+   * Verdict#ABANDONED}, so that it follows its application as in 1.0.0. It does not undo an
+   * operator's move, and does not leave a cluster on another host for a disposable one.
+   */
+  public boolean mayBeFollowedFrom(TableOwner recorded) {
+    return isDisposable() ? recorded.isOnThisHost() : !recorded.address.isEmpty();
   }
 
   /**
@@ -136,9 +165,13 @@ public record TableOwner(String cluster, String address) {
           + "a server without a cluster id. Correct the server address, or upgrade the server";
     }
     String remedy =
-        "the cluster %s. Correct the server address or the database URL. To move the table%s, run './mq table move %s --to %s --url JDBC_URL'"
+        "the %scluster %s. Correct the server address or the database URL. To move the table%s, run './mq table move %s --to %s --url JDBC_URL'"
             .formatted(
-                cluster, kind.equals("inbox") ? "" : " with its unsent messages", kind, cluster);
+                isDisposable() ? "disposable " : "",
+                cluster,
+                kind.equals("inbox") ? "" : " with its unsent messages",
+                kind,
+                cluster);
     String kept =
         ". With keep-sent, the relay then sends the kept messages again, unless this cluster has them; add --drop-kept if the former cluster has delivered them all";
     return cause + remedy + (kind.equals("outbox") ? kept : "");

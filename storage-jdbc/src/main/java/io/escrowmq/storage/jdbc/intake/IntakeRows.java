@@ -222,13 +222,13 @@ public final class IntakeRows {
     }
     TableOwner.Verdict verdict = TableOwner.parse(self).judge(TableOwner.parse(store));
     // Containers of different environments have equal host names and directories, and an intake has
-    // no
-    // heartbeat that would reveal a running owner.
+    // no heartbeat that would reveal a running owner.
     boolean replaced =
         verdict == TableOwner.Verdict.REPLACED
-            && LOCAL_DATABASE
-                .matcher(readerPool.read(it -> it.getConnection().getMetaData().getURL()))
-                .matches();
+            && (TableOwner.parse(store).isDisposable()
+                || LOCAL_DATABASE
+                    .matcher(readerPool.read(it -> it.getConnection().getMetaData().getURL()))
+                    .matches());
     if (verdict != TableOwner.Verdict.OWN && !replaced) {
       throw StorageException.fatal(
           "the rows of " + table("") + " are moved by another store: " + store,

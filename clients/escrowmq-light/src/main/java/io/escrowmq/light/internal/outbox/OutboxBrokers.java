@@ -313,6 +313,11 @@ public interface OutboxBrokers {
     return new ClientLogin(List.of(), "");
   }
 
+  /** Whether the relay runs in the application that writes the rows, and not in a server. */
+  default boolean isInApplication() {
+    return true;
+  }
+
   /** Returns the cluster's id from any broker; an empty text if the server has none. */
   default CompletableFuture<String> clusterId() {
     return CompletableFuture.completedFuture("");

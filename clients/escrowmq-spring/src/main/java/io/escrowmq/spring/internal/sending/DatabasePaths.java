@@ -266,5 +266,6 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
       logFailure(outbox::startRelays);
     }
     outbox.close();
+    half.unregister();
   }
 }

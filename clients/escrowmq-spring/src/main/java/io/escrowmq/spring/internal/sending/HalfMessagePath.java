@@ -82,6 +82,13 @@ public final class HalfMessagePath implements CommitPath {
     }
   }
 
+  void unregister() {
+    HalfProducer running = producer;
+    if (running != null) {
+      running.unregister();
+    }
+  }
+
   public void cleanJournals(long nowMs) {
     HalfProducer running = producer;
     if (running != null) {

@@ -9,6 +9,7 @@ import io.escrowmq.light.Transactions;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.StoreIdentity;
+import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.JournalTable;
@@ -37,6 +38,8 @@ final class HalfProducer {
 
   /** Transactions in doubt beyond this limit wait for their check-back. */
   private static final int MAX_LOOKUPS = 4;
+
+  private static final long UNREGISTER_TIMEOUT_MS = 2_000;
 
   private final Wire wire;
   private final Transactions transactions;
@@ -81,6 +84,13 @@ final class HalfProducer {
 
   void register() {
     registrar.refresh(nowMs());
+  }
+
+  /** Waits only briefly, because the marks also expire by themselves. */
+  void unregister() {
+    boolean unused =
+        BoundedWait.onNewThread(
+            "journal", () -> registrar.close(this::nowMs), UNREGISTER_TIMEOUT_MS);
   }
 
   String newKey(JournalDirectory.Identity journal, JournalTable table) throws SQLException {

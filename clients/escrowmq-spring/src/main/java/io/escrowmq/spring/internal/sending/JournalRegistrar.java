@@ -6,6 +6,7 @@ import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.JournalTable;
 import io.escrowmq.tables.internal.SenderMark;
+import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.TableOwner;
 import io.escrowmq.tables.internal.TableOwner.Verdict;
 import java.sql.SQLException;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +45,10 @@ final class JournalRegistrar {
   private final Set<Target> accepted = ConcurrentHashMap.newKeySet();
   private final Set<Target> claimed = new HashSet<>();
   private final Map<Target, SenderMark> marks = new ConcurrentHashMap<>();
+  private boolean closed;
+
+  /** False once the owner's address has led to a cluster that may not take its journal. */
+  private volatile boolean trustsAddress = true;
 
   /** Clones behind one proxy differ only in their route. */
   private record Target(Identity journal, String route) {}
@@ -70,7 +76,7 @@ final class JournalRegistrar {
     if (!self.isTest()
         && !accepted.contains(target)
         && table.location().equals(journal.location())
-        && accepts(table.owner())) {
+        && accepts(table, nowMs)) {
       accepted.add(target);
     }
     SenderMark mark = marks.get(target);
@@ -79,15 +85,41 @@ final class JournalRegistrar {
   }
 
   /** Returns false while no broker answers; the hold of the message then fails by itself. */
-  private boolean accepts(TableOwner recorded) {
-    if (!self.needsIdFor(recorded)) {
+  private boolean accepts(JournalTable table, long nowMs) throws SQLException {
+    TableOwner recorded = table.owner();
+    if (!needsIdFor(recorded)) {
       return true;
     }
     Optional<TableOwner> owner = lookUp();
-    if (owner.isPresent() && owner.get().judge(recorded) == Verdict.FOREIGN) {
+    if (owner.isPresent() && isRefused(owner.get(), recorded, table, nowMs)) {
       throw new IllegalStateException(owner.get().refusal("journal", recorded));
     }
     return owner.isPresent();
+  }
+
+  /** A journal without recovery settings follows its application, unless a sender still runs. */
+  private boolean isRefused(TableOwner owner, TableOwner recorded, JournalTable table, long nowMs)
+      throws SQLException {
+    if (owner.judge(recorded) != Verdict.FOREIGN) {
+      return false;
+    }
+    if (!owner.mayBeFollowedFrom(recorded) || table.hasClaimedInbox()) {
+      return true;
+    }
+    // The mark may be that of an instance of this cluster, which has just claimed the journal.
+    return table.marks("").stream()
+            .anyMatch(it -> it.toMs() > nowMs && !it.instance().equals(keys.instance()))
+        && !table.owner().cluster().equals(owner.cluster());
+  }
+
+  /** Whether a mark of this process would look like a running sender of another cluster. */
+  private boolean isForeign(TableOwner recorded) {
+    return needsIdFor(recorded)
+        && lookUp().filter(it -> it.judge(recorded) == Verdict.FOREIGN).isPresent();
+  }
+
+  private boolean needsIdFor(TableOwner recorded) {
+    return !trustsAddress || self.needsIdFor(recorded);
   }
 
   private Optional<TableOwner> lookUp() {
@@ -99,12 +131,42 @@ final class JournalRegistrar {
 
   /** Extends the marks, and claims the journals into which this process has sent. */
   synchronized void refresh(long nowMs) {
-    Optional<TableOwner> owner = claimed.containsAll(accepted) ? Optional.empty() : lookUp();
+    if (!closed) {
+      Optional<TableOwner> owner = claimed.containsAll(accepted) ? Optional.empty() : lookUp();
+      inEachJournal(table -> register(table, owner, nowMs));
+    }
+  }
+
+  /** Ends the marks, so that the application can move to another cluster at once. Blocks. */
+  synchronized void close(LongSupplier clockMs) {
+    closed = true;
+    Set<SenderMark> ended = Set.copyOf(marks.values());
+    marks.clear();
+    // Read after the marks have gone, so that no key that relies on a mark is later.
+    long nowMs = clockMs.getAsLong();
+    if (!ended.isEmpty()) {
+      inEachJournal(table -> endMarks(table, ended, nowMs));
+    }
+  }
+
+  /** A restored journal lacks the mark, and must not get one that covers its lost keys. */
+  private boolean endMarks(JournalTable table, Set<SenderMark> ended, long nowMs)
+      throws SQLException {
+    for (SenderMark mark : table.marks(keys.instance())) {
+      if (ended.contains(mark) && mark.fromMs() <= nowMs && nowMs < mark.toMs()) {
+        table.addMark(new SenderMark(mark.instance(), mark.fromMs(), nowMs));
+        table.deleteObsolete(List.of(mark.key()));
+      }
+    }
+    return true;
+  }
+
+  private void inEachJournal(Sql.Mapper<JournalTable, Boolean> action) {
     journals
         .candidates()
         .forEach((tenant, database) -> {
           try {
-            database.withJournal(table -> register(table, owner, nowMs));
+            database.withJournal(action);
           } catch (SQLException e) {
             log.debug(
                 "The journal of the tenant '{}' cannot be marked; the next attempt follows shortly",
@@ -122,15 +184,19 @@ final class JournalRegistrar {
     }
     Target target = new Target(journal.get(), table.login().route());
     if (owner.isPresent() && accepted.contains(target) && !claimed.contains(target)) {
-      claim(target, table, owner.get());
+      claim(target, table, owner.get(), nowMs);
     }
-    extendMark(target, table, nowMs);
+    if (accepted.contains(target) || !isForeign(table.owner())) {
+      extendMark(target, table, nowMs);
+    }
     return true;
   }
 
-  private void claim(Target target, JournalTable table, TableOwner owner) throws SQLException {
+  private void claim(Target target, JournalTable table, TableOwner owner, long nowMs)
+      throws SQLException {
     TableOwner recorded = table.owner();
-    if (owner.judge(recorded) == Verdict.FOREIGN) {
+    if (isRefused(owner, recorded, table, nowMs)) {
+      trustsAddress = false;
       accepted.remove(target);
       return;
     }

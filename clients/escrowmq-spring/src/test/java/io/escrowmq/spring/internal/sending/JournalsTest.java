@@ -255,6 +255,50 @@ class JournalsTest {
         .hasMessageContainingAll("belongs to the cluster b", "./mq table move journal --to d");
   }
 
+  @Test
+  void aJournalFollowsItsApplicationOnceTheOwnersSendersHaveStopped() throws SQLException {
+    BusinessDatabase database = cloned("north");
+    JournalDirectory journals = new JournalDirectory(database.access());
+    JournalRegistrar former = registrar(journals, "a@prod");
+    newKey(former, database, journals, NOW_MS);
+    former.refresh(NOW_MS);
+    String rolledBack = newKey(former, database, journals, NOW_MS + 1);
+    List<JournalRegistrar> moved =
+        List.of(registrar(journals, "b@next"), registrar(journals, "b@next"));
+    moved.forEach(it -> it.refresh(NOW_MS));
+    assertThatThrownBy(() -> newKey(moved.get(0), database, journals, NOW_MS + 2))
+        .hasMessageContaining("belongs to the cluster a");
+
+    former.close(() -> NOW_MS + 2);
+    for (JournalRegistrar instance : moved) {
+      newKey(instance, database, journals, NOW_MS + 3);
+      instance.refresh(NOW_MS + 3);
+    }
+
+    assertThat(database.access().<TableOwner>withJournal(it -> it.owner()).cluster())
+        .isEqualTo("b");
+    assertThat(journals.outcome(rolledBack)).isEqualTo(Outcome.ROLLBACK);
+    long expiredMs = NOW_MS + 3 + JournalRegistrar.MARK_PERIOD_MS;
+    JournalRegistrar laptop = registrar(journals, "dedededede000001@laptop");
+    assertThatThrownBy(() -> newKey(laptop, database, journals, expiredMs))
+        .hasMessageContaining("the disposable cluster");
+    assertThat(newKey(registrar(journals, "c@third"), database, journals, expiredMs)).isNotEmpty();
+  }
+
+  @Test
+  void aDisposableClusterAtTheOwnersAddressIsRefusedOnceItsIdIsKnown() throws SQLException {
+    BusinessDatabase database = cloned("north");
+    JournalDirectory journals = new JournalDirectory(database.access());
+    JournalRegistrar stray = registrar(journals, "dedededede000001@mq");
+    for (JournalRegistrar sender : List.of(registrar(journals, "a@mq"), stray)) {
+      newKey(sender, database, journals, NOW_MS);
+      sender.refresh(NOW_MS);
+    }
+
+    assertThatThrownBy(() -> newKey(stray, database, journals, NOW_MS))
+        .hasMessageContaining("belongs to the cluster a");
+  }
+
   private static JournalRegistrar registrar(JournalDirectory journals, String owner) {
     TableOwner self = TableOwner.parse(owner);
     return new JournalRegistrar(
