@@ -4,6 +4,7 @@ import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.StoredKeys;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -153,7 +154,16 @@ public final class Fence {
             : " where step_id = ? for update";
     List<Row> rows =
         Sql.on(connection)
-            .query("select state, answer from " + table + locking, Fence::rowOf, stepId);
+            .query(
+                "select state, answer, step_id from " + table + locking,
+                row -> {
+                  if (!StoredKeys.has(row, 3, stepId)) {
+                    throw new SQLException(
+                        StoredKeys.conflict(Dialect.of(connection), table, "step_id", stepId));
+                  }
+                  return rowOf(row);
+                },
+                stepId);
     if (rows.isEmpty()) {
       throw new SQLException(
           "the row of the step " + stepId + " is not visible to this transaction yet", "40001");

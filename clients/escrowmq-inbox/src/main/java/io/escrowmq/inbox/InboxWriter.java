@@ -3,6 +3,7 @@ package io.escrowmq.inbox;
 import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.StoredKeys;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -179,9 +180,6 @@ final class InboxWriter {
    */
   private void compare(InboxEntry entry) throws SQLException {
     String hash = entry.contentHash();
-    if (hash == null && !dialect.mayEquateKeys()) {
-      return;
-    }
     String sql =
         "select consumer_group, message_key"
             + (hash == null ? "" : ", content_hash")
@@ -192,12 +190,15 @@ final class InboxWriter {
     Sql.Mapper<ResultSet, InboxEntry> reader =
         row ->
             new InboxEntry(
-                dialect.readKey(row, 1),
-                dialect.readKey(row, 2),
+                StoredKeys.read(row, 1),
+                StoredKeys.read(row, 2),
                 hash == null ? null : row.getString(3));
     List<InboxEntry> rows =
         Sql.on(connection).query(sql, reader, entry.group(), entry.messageKey());
     if (rows.isEmpty()) {
+      if (needsNoComparison(entry)) {
+        return; // the row is newer than the snapshot
+      }
       throw new SQLException(
           "the row of the message "
               + entry.messageKey()
@@ -211,19 +212,21 @@ final class InboxWriter {
     }
   }
 
+  /** The default collations of the other databases distinguish all keys. */
+  private boolean needsNoComparison(InboxEntry entry) {
+    return entry.contentHash() == null && dialect != Dialect.MYSQL && dialect != Dialect.SQL_SERVER;
+  }
+
   private void requireSameKey(InboxEntry entry, InboxEntry row) throws SQLException {
-    if (dialect.mayEquateKeys()
-        && !(entry.group().equals(row.group()) && entry.messageKey().equals(row.messageKey()))) {
-      String remedy =
-          dialect == Dialect.MYSQL
-              ? "fix the column types with: alter table "
-                  + table
-                  + " modify consumer_group varbinary(1020) not null, modify message_key"
-                  + " varbinary(1020) not null"
-              : "use a binary collation, and keys without trailing spaces";
-      throw new SQLException(
-          "the table %s treats the key %s as equal to the key of another message; %s"
-              .formatted(table, entry.messageKey(), remedy));
+    if (StoredKeys.isSame(entry.group(), row.group())
+        && StoredKeys.isSame(entry.messageKey(), row.messageKey())) {
+      return;
     }
+    throw new SQLException(
+        dialect == Dialect.MYSQL
+            ? "the table %1$s treats the key %2$s as equal to the key of another message; fix the column types with: alter table %1$s modify consumer_group varbinary(1020) not null, modify message_key varbinary(1020) not null"
+                .formatted(table, entry.messageKey())
+            : StoredKeys.conflict(
+                dialect, table, "consumer_group and message_key", entry.messageKey()));
   }
 }

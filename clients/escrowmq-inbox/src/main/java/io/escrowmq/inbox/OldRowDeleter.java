@@ -3,11 +3,14 @@ package io.escrowmq.inbox;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.StoredKeys;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -60,12 +63,17 @@ final class OldRowDeleter {
     Dialect dialect = Dialect.of(connection);
     // The case keeps optimizers away from the primary key, which has all rows of the group.
     String sql =
-        "select message_key from "
+        "select message_key, consumer_group from "
             + table
             + IN_RANGE
             + " and case when consumer_group = ? then 1 else 0 end = 1";
+    Sql.Mapper<ResultSet, Optional<String>> keyOfGroup =
+        row ->
+            StoredKeys.has(row, 2, group) ? Optional.of(dialect.readKey(row, 1)) : Optional.empty();
     List<String> keys =
-        Sql.on(connection).query(sql, row -> dialect.readKey(row, 1), afterMs, untilMs, group);
+        Sql.on(connection).query(sql, keyOfGroup, afterMs, untilMs, group).stream()
+            .flatMap(Optional::stream)
+            .toList();
     int deleted = 0;
     for (List<String> part : Sql.parts(keys, BATCH_SIZE)) {
       String delete =

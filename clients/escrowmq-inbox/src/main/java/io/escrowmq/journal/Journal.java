@@ -4,6 +4,7 @@ import static io.escrowmq.tables.PooledConnections.withAutoCommit;
 import static io.escrowmq.tables.PooledConnections.withReadCommitted;
 
 import io.escrowmq.inbox.Work;
+import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.JournalTable;
@@ -21,6 +22,10 @@ import javax.sql.DataSource;
  * key, which is committed together with its other changes. A check-back inserts a row {@code 'R'}
  * unless a row exists, and then reads the row. The primary key makes the check-back wait for a
  * transaction that has written its row, and makes a transaction that has not written it yet fail.
+ *
+ * <p>Keys are compared exactly. A table whose collation equates two keys, such as {@code a} and
+ * {@code A}, has room for only one of them: the transaction of the other cannot commit, and its
+ * check-backs get no outcome until the first row is deleted or the collation is corrected.
  *
  * <p>A server can also query this table directly; see {@code docs/transactions.md}. Immutable and
  * thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2.
@@ -57,13 +62,8 @@ public final class Journal {
 
   /** Returns the script that creates the table, for all supported databases. */
   public static String ddl() {
-    return """
-    create table escrow_tx (
-      tx_id      varchar(64) not null primary key,
-      state      char(1)     not null,
-      created_at timestamp   default current_timestamp
-    );
-    """;
+    // The other databases take the collations in this script for comments.
+    return Dialect.ddl("MariaDB", ApplicationTable.JOURNAL);
   }
 
   /**
@@ -79,8 +79,9 @@ public final class Journal {
    */
   public void committing(Connection connection, String key) throws SQLException {
     check(connection, key);
-    if (!tableOf(connection).tryInsert(key)) {
-      throw new LateCommitException(key);
+    JournalTable table = tableOf(connection);
+    if (!table.tryInsert(key)) {
+      throw new LateCommitException(key, table.conflict(key).orElse(null));
     }
   }
 
@@ -173,7 +174,7 @@ public final class Journal {
    * without a row is recorded as rolled back and can then no longer commit.
    *
    * @return empty if the outcome cannot be determined now, because the transaction is about to
-   *     commit or the database is busy; retry later
+   *     commit, the database is busy, or the table equates the key with another one; retry later
    * @throws SQLException if the database does not respond, is read-only or rejects the statements
    */
   public Optional<Boolean> hasCommitted(DataSource database, String key) throws SQLException {

@@ -36,6 +36,14 @@ public final class TableSchema {
   private static final String NO_PAGE_LOCKS =
       "alter index all on escrow_outbox set (allow_page_locks = off);";
 
+  /**
+   * The type of the journal's key. Only MariaDB executes the first comment, and only MySQL the
+   * second; their default collations ignore letter case, accents or trailing spaces.
+   */
+  private static final String EXACT_JOURNAL_KEY =
+      "varchar(64) /*M! character set utf8mb4 collate utf8mb4_nopad_bin */"
+          + " /*!80017 character set utf8mb4 collate utf8mb4_0900_bin */";
+
   private final @Nullable String name;
 
   private TableSchema(@Nullable String name) {
@@ -88,6 +96,9 @@ public final class TableSchema {
     boolean pageLocks = vendor == DatabaseVendor.SQL_SERVER && table == ApplicationTable.OUTBOX;
     String path = pathOf(vendor, table);
     String script = read(path) + (pageLocks ? NO_PAGE_LOCKS : "");
+    if (vendor == DatabaseVendor.MARIADB || vendor == DatabaseVendor.MYSQL) {
+      script = script.replaceFirst("(tx_id +)varchar\\(64\\)", "$1" + EXACT_JOURNAL_KEY);
+    }
     return STATEMENT
         .matcher(script.replaceAll("(?m)^ *--.*\\R", ""))
         .results()

@@ -1,5 +1,6 @@
 package io.escrowmq.journal;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
@@ -13,5 +14,10 @@ class H2JournalTest extends JournalContract {
         "jdbc:h2:mem:journal"
             + DATABASES.incrementAndGet()
             + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=2000");
+  }
+
+  @Override
+  List<String> ignoreCase() {
+    return List.of("alter table escrow_tx alter tx_id set data type varchar_ignorecase(64)");
   }
 }

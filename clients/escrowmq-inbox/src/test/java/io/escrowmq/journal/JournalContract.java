@@ -37,6 +37,9 @@ abstract class JournalContract {
             (proxy, method, arguments) -> DriverManager.getConnection(url));
   }
 
+  /** Returns the statements that make the key column ignore letter case. */
+  abstract List<String> ignoreCase();
+
   @BeforeEach
   void createTable() throws SQLException {
     source = empty();
@@ -60,6 +63,48 @@ abstract class JournalContract {
     assertThat(journal.hasCommitted(source, "never heard of")).contains(false);
     journal.forget(source, List.of("committed", "rolled back"));
     assertThat(journal.hasCommitted(source, "committed")).contains(false);
+  }
+
+  @Test
+  void keysThatDifferInCaseAccentsOrSpacesHaveTheirOwnOutcomes() throws Exception {
+    try (Connection connection = transaction()) {
+      journal.committing(connection, "pay");
+      journal.committing(connection, "Pay");
+      connection.commit();
+    }
+
+    List<String> others = List.of("PAY", "páy", "pay ");
+    for (String key : others) {
+      assertThat(journal.hasCommitted(source, key)).as(key).contains(false);
+    }
+    journal.forget(source, others);
+    assertThat(journal.written(source, "pay")).contains(true);
+    assertThat(journal.written(source, "Pay")).contains(true);
+  }
+
+  @Test
+  void aTableThatIgnoresCaseNeverAnswersWithTheRowOfAnotherKey() throws Exception {
+    try (Connection connection = source.getConnection();
+        Statement statement = connection.createStatement()) {
+      for (String sql : ignoreCase()) {
+        statement.execute(sql);
+      }
+    }
+    try (Connection connection = transaction()) {
+      journal.committing(connection, "Xk7q");
+      connection.commit();
+      assertThatThrownBy(() -> journal.committing(connection, "xK7Q"))
+          .isInstanceOf(LateCommitException.class)
+          .hasMessageContaining("treats the key 'xK7Q' as equal to another key; give tx_id");
+      connection.rollback();
+    }
+
+    assertThat(journal.written(source, "xK7Q")).isEmpty();
+    assertThat(journal.hasCommitted(source, "xK7Q")).isEmpty();
+    journal.forget(source, List.of("xK7Q"));
+    assertThat(journal.hasCommitted(source, "Xk7q")).contains(true);
+    journal.forget(source, List.of("Xk7q"));
+    assertThat(journal.hasCommitted(source, "xK7Q")).contains(false);
   }
 
   @Test

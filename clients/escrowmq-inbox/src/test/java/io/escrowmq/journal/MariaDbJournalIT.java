@@ -1,6 +1,7 @@
 package io.escrowmq.journal;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -27,5 +28,10 @@ class MariaDbJournalIT extends JournalContract {
   @Override
   DataSource empty() {
     return connectingTo(database.url("journal" + DATABASES.incrementAndGet()));
+  }
+
+  @Override
+  List<String> ignoreCase() {
+    return List.of("alter table escrow_tx modify tx_id varchar(64) collate utf8mb4_general_ci");
   }
 }

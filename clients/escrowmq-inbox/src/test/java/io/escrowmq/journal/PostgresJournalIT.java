@@ -1,6 +1,7 @@
 package io.escrowmq.journal;
 
 import io.escrowmq.dev.postgres.DevPostgres;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -25,5 +26,12 @@ class PostgresJournalIT extends JournalContract {
   @Override
   DataSource empty() {
     return connectingTo(database.url("journal" + DATABASES.incrementAndGet()));
+  }
+
+  @Override
+  List<String> ignoreCase() {
+    return List.of(
+        "create collation lenient (provider = icu, locale = '@colStrength=primary', deterministic = false)",
+        "alter table escrow_tx alter tx_id type varchar(64) collate lenient");
   }
 }

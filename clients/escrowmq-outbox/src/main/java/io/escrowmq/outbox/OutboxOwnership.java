@@ -261,6 +261,7 @@ final class OutboxOwnership {
 
   /** Records this relay's cluster as the owner, unless kept batches must be offered to it first. */
   Change onAcquired() throws SQLException {
+    RejectedRowRetrier.exemptEarlierRows(lease, new RowStore(connection, table), context);
     comparison.heartbeat = lease.heartbeat();
     TableOwner own = self.withCluster(Objects.toString(comparison.cluster, ""));
     String former = bindings.cluster();

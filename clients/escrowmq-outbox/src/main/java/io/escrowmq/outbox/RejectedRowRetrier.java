@@ -2,6 +2,7 @@ package io.escrowmq.outbox;
 
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.outbox.RowStore.Filter;
+import io.escrowmq.tables.internal.OwnerRows;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,25 @@ final class RejectedRowRetrier {
     this.brokers = brokers;
     this.admin = admin;
     this.context = context;
+  }
+
+  /**
+   * Leaves the rows that a release before 1.1.0 has rejected to an operator. Those releases never
+   * retried a row, so the application may have given up on the message long ago. Call before the
+   * table's cluster is recorded: only those releases have used a broker without that record.
+   */
+  static void exemptEarlierRows(RelayLease lease, RowStore store, RelayContext context)
+      throws SQLException {
+    if (lease.hasRow(OwnerRows.POSITIONS) || lease.namesAfter(RowStates.ASSIGNED).isEmpty()) {
+      return;
+    }
+    int rows = store.leaveRejectedToOperator();
+    if (rows > 0) {
+      log.warn(
+          "outbox {}: {} messages that an earlier release has rejected are not retried; resend or discard them",
+          context.name(),
+          rows);
+    }
   }
 
   void retryIfDue() {

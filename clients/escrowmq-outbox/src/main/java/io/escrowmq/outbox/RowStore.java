@@ -1,5 +1,10 @@
 package io.escrowmq.outbox;
 
+import static io.escrowmq.outbox.RowConditions.exactState;
+import static io.escrowmq.outbox.RowConditions.hasKeyOf;
+import static io.escrowmq.outbox.RowConditions.in;
+import static io.escrowmq.outbox.RowConditions.isInState;
+import static io.escrowmq.outbox.RowConditions.isStateBinary;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.tables.internal.Dialect;
@@ -8,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,17 +47,21 @@ final class RowStore {
 
   /** Returns further SQL conditions, and adds their parameters. */
   interface Filter {
-    Filter ALL = values -> "";
+    Filter ALL = (dialect, values) -> "";
 
-    String condition(List<@Nullable Object> values);
+    String condition(Dialect dialect, List<@Nullable Object> values);
 
     static Filter messages(List<String> ids) {
-      return (List<@Nullable Object> values) -> " and " + in("message_id", ids, values);
+      return (Dialect dialect, List<@Nullable Object> values) ->
+          " and " + in(dialect.exact("message_id"), dialect.exact("?"), ids, values);
     }
 
     static Filter retriable(List<String> topics) {
-      return (List<@Nullable Object> values) ->
-          " and " + IS_RETRIABLE + " and " + in("topic", topics, values);
+      return (Dialect dialect, List<@Nullable Object> values) ->
+          " and "
+              + IS_RETRIABLE
+              + " and "
+              + in(dialect.exact("topic"), dialect.exact("?"), topics, values);
     }
   }
 
@@ -79,8 +87,12 @@ final class RowStore {
   List<LayoutGroup> layouts(String state, long afterId) throws SQLException {
     List<@Nullable Object> values = new ArrayList<>();
     String sql =
-        "select topic, reason, count(*), max(id) from (select topic, reason, id from %s%s) assigned group by topic, reason"
-            .formatted(rowsAfter(state, afterId, values), dialect().limit(MAX_GROUPED_ROWS));
+        "select min(topic) t, min(reason) r, count(*) n, max(id) m from (select topic, reason, id from %s%s) assigned group by %s, %s"
+            .formatted(
+                rowsAfter(state, afterId, values),
+                dialect().limit(MAX_GROUPED_ROWS),
+                dialect().exact("topic"),
+                dialect().exact("reason"));
     return connection.query(
         sql,
         values,
@@ -91,8 +103,13 @@ final class RowStore {
       throws SQLException {
     values.addAll(List.of(state, afterId));
     if (dialect() != Dialect.POSTGRESQL) {
-      return "%s where state = ? and id > ? order by %s"
-          .formatted(dialect().byState(table), dialect().orderWithinState());
+      values.add(state);
+      return "%s where state = ? and id > ? and %s = %s order by %s"
+          .formatted(
+              dialect().byState(table),
+              exactState(dialect(), "state"),
+              exactState(dialect(), "?"),
+              dialect().orderWithinState());
     }
     // With an equality, PostgreSQL may follow the primary key through the rows of all states.
     values.add(state);
@@ -112,7 +129,7 @@ final class RowStore {
             + " where "
             + RowStates.startsWith(prefix)
             + " and id + 0 > ?"
-            + filter.condition(values)
+            + filter.condition(dialect(), values)
             + " order by id + 0"
             + dialect().limit(MAX_LISTED_IDS);
     return connection.query(sql, values, row -> new RowId(row.getLong(1), row.getLong(2)));
@@ -121,9 +138,12 @@ final class RowStore {
   /** Returns up to one page of the topics with rows that {@link Filter#retriable} selects. */
   List<String> retriableTopics() throws SQLException {
     String sql =
-        "select distinct topic from %s where %s and %s order by topic"
+        "select min(topic) t from %s where %s and %s group by %s order by t"
             .formatted(
-                dialect().byState(table), RowStates.startsWith(RowStates.REJECTED), IS_RETRIABLE);
+                dialect().byState(table),
+                RowStates.startsWith(RowStates.REJECTED),
+                IS_RETRIABLE,
+                dialect().exact("topic"));
     return connection.query(
         sql + dialect().limit(MAX_PAGE_ROWS), List.of(), row -> row.getString(1));
   }
@@ -266,11 +286,12 @@ final class RowStore {
       return firstIdsBySkipping(prefix);
     }
     String sql =
-        "select state, min(id) from "
-            + dialect().byState(table)
-            + " where "
-            + RowStates.startsWith(prefix)
-            + " group by state";
+        "select %s, min(id) from %s where %s group by %s"
+            .formatted(
+                isStateBinary(dialect()) ? "state" : "min(state)",
+                dialect().byState(table),
+                RowStates.startsWith(prefix),
+                exactState(dialect(), "state"));
     Map<String, Long> ids = new TreeMap<>();
     connection
         .query(sql, List.of(), row -> Map.entry(row.getString(1), row.getLong(2)))
@@ -403,6 +424,25 @@ final class RowStore {
         stateUpdate(rows, RowStates.REJECTED, RowStates.RESOLVED, decision, values), values);
   }
 
+  /** Exempts the present rejected rows from {@link Filter#retriable}, and returns their number. */
+  int leaveRejectedToOperator() throws SQLException {
+    String reason =
+        "reason = concat('waits for an operator: ', %s(reason, 1, 900))"
+            .formatted(dialect() == Dialect.ORACLE ? "substr" : "substring");
+    int changed = 0;
+    List<RowId> rows;
+    do {
+      rows = ids(RowStates.REJECTED, 0, (dialect, values) -> " and " + IS_RETRIABLE);
+      for (List<RowId> page : Sql.parts(rows, MAX_PAGE_ROWS)) {
+        List<@Nullable Object> values = new ArrayList<>();
+        String condition = IS_RETRIABLE + " and " + isOneOf(page, values);
+        changed +=
+            connection.updateRows(dialect().update(table, reason) + " where " + condition, values);
+      }
+    } while (rows.size() == MAX_LISTED_IDS);
+    return changed;
+  }
+
   private String stateUpdate(
       List<RowId> rows,
       String from,
@@ -427,12 +467,6 @@ final class RowStore {
         + isOneOf(rows, values);
   }
 
-  private static String isInState(String stateOrPrefix, List<@Nullable Object> values) {
-    values.add(stateOrPrefix.endsWith(":") ? stateOrPrefix + "%" : stateOrPrefix);
-    // The concatenation keeps optimizers away from the index of states.
-    return "concat(state, '') like ?";
-  }
-
   static void requireAll(int expected, int found) throws SQLException {
     if (found != expected) {
       throw new SQLException(
@@ -455,21 +489,5 @@ final class RowStore {
     return in("id", rows.stream().map(RowId::id).toList(), values)
         + " and "
         + in("nonce", rows.stream().map(RowId::nonce).toList(), values);
-  }
-
-  private static String hasKeyOf(
-      String prefix, List<OutboxRow> rows, List<@Nullable Object> values) {
-    return in(
-        "state", rows.stream().map(row -> prefix + row.keyHash()).distinct().toList(), values);
-  }
-
-  /** Pads the list to a power of two, so that statement caches hold only a few variants. */
-  private static String in(String column, List<?> items, List<@Nullable Object> values) {
-    int size =
-        Math.max(
-            items.size(), Math.min(MAX_PAGE_ROWS, Integer.highestOneBit(2 * items.size() - 1)));
-    values.addAll(items);
-    values.addAll(Collections.nCopies(size - items.size(), items.get(0)));
-    return column + " in (?" + ", ?".repeat(size - 1) + ")";
   }
 }

@@ -6,6 +6,6 @@ import java.sql.SQLException;
 class H2OutboxTest extends OutboxContract {
   @Override
   TestDatabase newDatabase() throws SQLException {
-    return TestDatabase.h2("Regular", DatabaseVendor.H2);
+    return TestDatabase.h2("Regular;IGNORECASE=TRUE", DatabaseVendor.H2);
   }
 }

@@ -7,6 +7,6 @@ import java.sql.SQLException;
 class OracleModeOutboxTest extends OutboxContract {
   @Override
   TestDatabase newDatabase() throws SQLException {
-    return TestDatabase.h2("Oracle", DatabaseVendor.ORACLE);
+    return TestDatabase.h2("Oracle;IGNORECASE=TRUE", DatabaseVendor.ORACLE);
   }
 }

@@ -231,6 +231,60 @@ abstract class OutboxContract {
     assertThat(relay.admin.countUpTo(Long.MAX_VALUE)).isEqualTo(relay.admin.count());
   }
 
+  @Test
+  void rowsThatAnEarlierReleaseHasRejectedWaitForAnOperator() throws Exception {
+    brokers.missingTopics.add("t");
+    String unwanted = database.send(keyed("0", "unwanted"));
+    database.send(Outgoing.to("other", "passes"));
+    relay.run(200);
+    // 1.0.0 has written only the rows of the lease and of the brokers.
+    database.execute(
+        "delete from escrow_outbox_relay where name <> 'lease' and name not like 'broker:%'");
+
+    relay = new SteppedRelay(database, brokers);
+    database.send(keyed("1", "wanted"));
+    relay.run(4_000);
+    relay = new SteppedRelay(database, brokers);
+    relay.run(4_000);
+    assertThat(relay.admin.count().rejectedRows()).isEqualTo(2);
+    brokers.missingTopics.clear();
+    assertThat(relay.machine.retryRejected().get()).isOne();
+    relay.run(1_000);
+    assertThat(brokers.bodies()).containsExactly("passes", "wanted");
+    assertThat(relay.admin.rejected(9).get(0).reason())
+        .startsWith("waits for an operator: topic t does not exist");
+
+    assertThat(relay.admin.resolve(unwanted, RowStates.RESEND)).isOne();
+    relay.run(1_000);
+    assertThat(brokers.bodies()).containsExactly("passes", "wanted", "unwanted");
+  }
+
+  @Test
+  void topicsAndIdsThatDifferInLetterCaseStayApart() throws Exception {
+    brokers.missingTopics.addAll(List.of("Pay", "pay"));
+    database.send(Outgoing.to("Pay", "upper"));
+    database.send(Outgoing.to("pay", "lower"));
+    relay.run(200);
+    database.execute("update escrow_outbox set message_id = concat('id-', topic)");
+
+    assertThat(relay.admin.withStore(RowStore::retriableTopics))
+        .containsExactlyInAnyOrder("Pay", "pay");
+    assertThat(relay.admin.resolve("id-PAY", RowStates.DISCARD)).isZero();
+    brokers.missingTopics.remove("pay");
+    assertThat(relay.machine.retryRejected().get()).isOne();
+
+    database.execute("update escrow_outbox set state = 'broker:a', reason = null");
+    assertThat(relay.admin.<List<?>>withStore(store -> store.layouts("broker:a", 0)))
+        .extracting("topic")
+        .containsExactlyInAnyOrder("Pay", "pay");
+    database.execute("update escrow_outbox set state = concat('topic:', topic)");
+    assertThat(relay.admin.withStore(store -> store.firstIds(RowStates.DEFERRED)).keySet())
+        .containsExactlyInAnyOrder("Pay", "pay");
+    assertThat(relay.admin.<List<?>>withStore(store -> store.read("topic:pay", 0, 9)))
+        .extracting("topic")
+        .containsExactly("pay");
+  }
+
   /** Too slow to repeat on every database in every build. */
   void assertThatALongReleaseKeepsTheOrderAndLetsOtherRowsPass() throws Exception {
     List<String> bodies = IntStream.range(0, 2_200).mapToObj(Integer::toString).toList();

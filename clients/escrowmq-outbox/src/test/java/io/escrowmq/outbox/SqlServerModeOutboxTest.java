@@ -7,6 +7,6 @@ import java.sql.SQLException;
 class SqlServerModeOutboxTest extends OutboxContract {
   @Override
   TestDatabase newDatabase() throws SQLException {
-    return TestDatabase.h2("MSSQLServer", DatabaseVendor.SQL_SERVER);
+    return TestDatabase.h2("MSSQLServer;IGNORECASE=TRUE", DatabaseVendor.SQL_SERVER);
   }
 }

@@ -52,18 +52,26 @@ final class TestDatabase implements AutoCloseable {
     for (String sql : schema.statements(vendor, ApplicationTable.OUTBOX)) {
       // H2 lacks SQL Server's collations and lock options, and Oracle's ordered sequences.
       if (!sql.contains("allow_page_locks")) {
-        execute(sql.replace(" collate Latin1_General_BIN2", "").replace(" order)", ")"));
+        execute(
+            sql.replaceAll(
+                    "nvarchar(\\(\\d+\\)) collate Latin1_General_BIN2", "varchar_casesensitive$1")
+                .replace("nvarchar(", "varchar(")
+                .replace(" order)", ")"));
       }
     }
   }
 
   /**
-   * H2 lacks the second FROM clause, in which SQL Server's deletes and updates have their hints.
+   * H2 lacks SQL Server's collations, and the second FROM clause, in which its deletes and updates
+   * have their hints.
    */
   private static Object[] withoutTargetHints(Object[] arguments) {
-    if (arguments != null && arguments[0] instanceof String sql && sql.contains("forceseek")) {
+    if (arguments != null
+        && arguments[0] instanceof String sql
+        && (sql.contains("forceseek") || sql.contains("_BIN2"))) {
       return new Object[] {
-        sql.replaceFirst("^delete \\S+ (from \\S+) with \\(.*?\\)", "delete $1")
+        sql.replaceAll("(\\w+|\\?) collate Latin1_General_BIN2", "stringtoutf8($1)")
+            .replaceFirst("^delete \\S+ (from \\S+) with \\(.*?\\)", "delete $1")
             .replaceFirst("^(update .*?) from \\S+ with \\(.*?\\)", "$1")
       };
     }

@@ -32,7 +32,7 @@ public final class OutboxWorkload implements Workload {
         "runs only when a local server replaces another",
         "RelayConnection: select %s, @@global",
         "MySQL only",
-        "RowStore: select state, min(id)",
+        "RowStore: select %s, min(id)",
         "not for PostgreSQL");
   }
 
@@ -55,7 +55,7 @@ public final class OutboxWorkload implements Workload {
     for (String step : List.of("reject", "release a key", "resend all")) {
       run.allowGrowth(step, "end) from escrow_outbox", "a larger table is counted less often");
       run.allowGrowth(step, "and id + 0 >", "one call lists the rows of 100 pages");
-      run.allowGrowth(step, "select distinct topic", "more rejected rows are searched less often");
+      run.allowGrowth(step, "select min(topic)", "more rejected rows are searched less often");
       run.allowGrowth(step, "select message_id", "more rejected rows are listed less often");
     }
     if (run.vendor().equals("postgresql")) {

@@ -5,10 +5,12 @@ import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.StoredKeys;
 import io.escrowmq.tables.internal.TableLocator;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,21 +49,31 @@ record CheckpointTable(CheckpointDatabase database, String group, String broker,
     List<Row> rows =
         sql(connection)
             .query(
-                "select epoch, sequence_no, checkpoint_id, positions, message_key from "
+                "select epoch, sequence_no, checkpoint_id, positions, message_key, consumer_group, broker_name, tenant from "
                     + table()
                     + BY_KEY,
-                row ->
-                    new Row(
-                        new Checkpoint(
-                            row.getLong(1),
-                            row.getLong(2),
-                            row.getLong(3),
-                            new String(row.getBytes(4), StandardCharsets.US_ASCII)),
-                        row.getObject(5) == null ? null : dialect.readKey(row, 5)),
+                row -> rowOf(dialect, row),
                 group,
                 broker,
                 tenantKey());
     return rows.isEmpty() ? new Row(Checkpoint.NONE, null) : rows.get(0);
+  }
+
+  private Row rowOf(Dialect dialect, ResultSet row) throws SQLException {
+    if (!StoredKeys.has(row, 6, group)
+        || !StoredKeys.has(row, 7, broker)
+        || !StoredKeys.has(row, 8, tenantKey())) {
+      String key = group + " " + broker + " " + tenantKey();
+      throw new SQLException(
+          StoredKeys.conflict(dialect, table(), "consumer_group, broker_name and tenant", key));
+    }
+    return new Row(
+        new Checkpoint(
+            row.getLong(1),
+            row.getLong(2),
+            row.getLong(3),
+            new String(row.getBytes(4), StandardCharsets.US_ASCII)),
+        row.getObject(5) == null ? null : dialect.readKey(row, 5));
   }
 
   /** Like {@link #read}, but fails on a read-only replica, whose row may be outdated. */

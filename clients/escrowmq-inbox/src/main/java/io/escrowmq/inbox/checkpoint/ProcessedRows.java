@@ -5,11 +5,13 @@ import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.StoredKeys;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The rows that show whether a database still has the transactions of a consumer. */
@@ -60,20 +62,27 @@ public enum ProcessedRows {
       String query =
           "select count((select 1 from "
               + table
-              + " where consumer_group = ? and message_key = k)) from unnest(?::text[]) k";
+              + " where consumer_group = ? and message_key = k and %s = ? and %s = k))"
+                  .formatted(dialect.exact("consumer_group"), dialect.exact("message_key"))
+              + " from unnest(?::text[]) k";
       return sql.query(
               query,
               row -> row.getInt(1),
+              group,
               group,
               sql.connection().createArrayOf("text", keys.toArray()))
           .get(0);
     }
     String query =
-        "select count(*) from %s where consumer_group = ? and message_key in (%s)"
+        "select consumer_group, message_key from %s where consumer_group = ? and message_key in (%s)"
             .formatted(dialect.byId(table), Sql.repeat("?", keys));
-    return sql.query(
-            query, row -> row.getInt(1), Stream.concat(Stream.of(group), keys.stream()).toArray())
-        .get(0);
+    Set<String> stored =
+        new HashSet<>(
+            sql.query(
+                query,
+                row -> StoredKeys.has(row, 1, group) ? StoredKeys.read(row, 2) : "",
+                Stream.concat(Stream.of(group), keys.stream()).toArray()));
+    return (int) keys.stream().filter(key -> StoredKeys.contains(stored, key)).count();
   }
 
   private static boolean containsSteps(Sql sql, String table, List<String> keys)

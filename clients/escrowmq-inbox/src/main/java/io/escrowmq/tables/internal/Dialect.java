@@ -154,9 +154,19 @@ public enum Dialect {
     }
   }
 
-  /** Whether text columns may treat keys as equal that differ in case or trailing spaces. */
-  public boolean mayEquateKeys() {
-    return this == MYSQL || this == SQL_SERVER;
+  /**
+   * Returns a text column or parameter in a form that is compared and grouped exactly, whatever the
+   * collation. No index serves that form. SQL Server still ignores trailing spaces.
+   */
+  public String exact(String text) {
+    return switch (this) {
+      case POSTGRESQL -> "cast(" + text + " as text) collate \"C\"";
+      case MYSQL -> "cast(convert(" + text + " using utf8mb4) as binary)";
+      case H2 -> "stringtoutf8(" + text + ")";
+      case ORACLE -> "rawtohex(" + text + ")";
+      case SQL_SERVER -> text + " collate Latin1_General_BIN2";
+      case OTHER -> text;
+    };
   }
 
   public String readKey(ResultSet row, int column) throws SQLException {

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ public final class JournalTable {
   /** Followed by the {@link TableOwner}. */
   public static final String OWNER_ROW = "clusterid:";
 
+  private static final System.Logger LOG = System.getLogger(JournalTable.class.getName());
   private static final int STATEMENT_SECONDS = 3;
   private static final String NAME_ROW = "journal:";
 
@@ -54,6 +56,9 @@ public final class JournalTable {
     /** Nothing was written, because the connection reaches another table. */
     OTHER_LOCATION
   }
+
+  /** The row that the database finds for a key, which may be the row of an equated key. */
+  private record Row(boolean isOwn, boolean isCommitted) {}
 
   public JournalTable(TableSchema schema, Connection connection) throws SQLException {
     this.connection = connection;
@@ -219,8 +224,15 @@ public final class JournalTable {
   public int delete(List<String> keys) throws SQLException {
     int deleted = 0;
     for (List<String> part : Sql.parts(keys, MAX_KEYS_PER_STATEMENT)) {
-      String delete = "delete from " + table + " where tx_id in (" + Sql.repeat("?", part) + ")";
-      deleted += sql.update(delete, part.toArray());
+      // The first condition selects the index, and the second spares the rows of equated keys.
+      String delete =
+          "delete from %s where tx_id in (%s) and %s in (%s)"
+              .formatted(
+                  table,
+                  Sql.repeat("?", part),
+                  dialect.exact("tx_id"),
+                  Sql.repeat(dialect.exact("?"), part));
+      deleted += sql.update(delete, Stream.concat(part.stream(), part.stream()).toArray());
     }
     return deleted;
   }
@@ -252,7 +264,24 @@ public final class JournalTable {
 
   /** Returns whether the key's row is {@code 'C'}; empty if the connection sees no row. */
   public Optional<Boolean> read(String key) throws SQLException {
-    return timed.text("select state from " + table + " where tx_id = ?", key).map("C"::equals);
+    return find(key).filter(Row::isOwn).map(Row::isCommitted);
+  }
+
+  /** Returns the cause and the remedy if the row of an equated key has taken the key's place. */
+  public Optional<String> conflict(String key) throws SQLException {
+    return find(key)
+        .filter(row -> !row.isOwn())
+        .map(row -> StoredKeys.conflict(dialect, table, "tx_id", key));
+  }
+
+  private Optional<Row> find(String key) throws SQLException {
+    return timed
+        .query(
+            "select tx_id, state from " + table + " where tx_id = ?",
+            row -> new Row(StoredKeys.has(row, 1, key), "C".equals(row.getString(2))),
+            key)
+        .stream()
+        .findFirst();
   }
 
   /** Like {@link #read}, on a connection of any isolation level without an open transaction. */
@@ -294,7 +323,14 @@ public final class JournalTable {
       if (!SqlErrors.isConstraintViolation(e)) {
         throw e;
       }
-      return read(key);
+      Optional<Boolean> outcome = read(key);
+      if (outcome.isEmpty()) {
+        // Not a rollback: the transaction can still commit after the other row has been deleted.
+        conflict(key)
+            .ifPresent(
+                it -> LOG.log(System.Logger.Level.WARNING, "a transaction stays undecided: " + it));
+      }
+      return outcome;
     }
   }
 

@@ -7,8 +7,10 @@ import io.escrowmq.storage.jdbc.database.JdbiFactory;
 import io.escrowmq.storage.jdbc.database.PrimaryConnector;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.StoredKeys;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -51,9 +53,7 @@ public final class JournalCheck implements AutoCloseable {
   private final String insert;
   private final String select;
   private final TableSchema schema;
-
-  /** Whether the default collation treats keys as equal that differ in case or trailing spaces. */
-  private final boolean lenientCollation;
+  private final JournalLocation location;
 
   /** Creates a check that connects on first use. Rejects the URL of an unsupported database. */
   public JournalCheck(JournalLocation location) {
@@ -108,7 +108,7 @@ public final class JournalCheck implements AutoCloseable {
                 location.keyColumn());
     int dot = location.table().indexOf('.');
     this.schema = TableSchema.of(dot < 0 ? null : location.table().substring(0, dot));
-    this.lenientCollation = url.text().startsWith("jdbc:mariadb:");
+    this.location = location;
   }
 
   private static Properties properties(
@@ -219,16 +219,14 @@ public final class JournalCheck implements AutoCloseable {
   }
 
   private Optional<Verdict> read(Handle handle, String key) {
-    return handle.select(select, key).map((row, _) -> verdict(row, key)).findFirst();
+    return handle.select(select, key).map((row, _) -> verdict(handle, row, key)).findFirst();
   }
 
-  private Verdict verdict(ResultSet row, String key) throws SQLException {
-    if (lenientCollation && !key.equals(row.getString(2))) {
+  private Verdict verdict(Handle handle, ResultSet row, String key) throws SQLException {
+    if (!StoredKeys.has(row, 2, key)) {
       throw new SQLException(
-          ("the journal treats the key %s as equal to the key of another transaction, %s:"
-                  + " its key column needs the collation utf8mb4_nopad_bin (on MySQL,"
-                  + " utf8mb4_0900_bin)")
-              .formatted(key, row.getString(2)));
+          StoredKeys.conflict(
+              Dialect.of(handle.getConnection()), location.table(), location.keyColumn(), key));
     }
     String state = String.valueOf(row.getString(1)).strip();
     return switch (state) {

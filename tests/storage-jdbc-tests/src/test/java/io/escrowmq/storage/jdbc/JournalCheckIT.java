@@ -130,6 +130,20 @@ final class JournalCheckIT {
   }
 
   @Test
+  void theRowOfAKeyInAnotherLetterCaseDecidesNothing() throws SQLException {
+    String url = prepared("h2");
+    PostgresServer.execute(
+        url, "alter table escrow_tx alter tx_id set data type varchar_ignorecase(64)");
+    PostgresServer.execute(url, "insert into escrow_tx (tx_id, state) values ('done', 'C')");
+    try (JournalCheck check = new JournalCheck(place(url))) {
+      assertThat(check.settle("done")).contains(Verdict.COMMITTED);
+      assertThatThrownBy(() -> check.settle("DONE"))
+          .isInstanceOf(SQLException.class)
+          .hasMessageContaining("varchar_casesensitive");
+    }
+  }
+
+  @Test
   @Tag("mariadb")
   void theSameOnMariaDb() throws Exception {
     whatIsCommittedIsCommittedAndWhatIsNotThereNeverWillBe("mariadb");

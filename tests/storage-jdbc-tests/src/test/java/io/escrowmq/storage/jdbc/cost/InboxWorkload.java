@@ -53,7 +53,7 @@ public final class InboxWorkload implements Workload {
   @Override
   public Map<String, String> notExercised() {
     return Map.of(
-        "ProcessedRows: select count(*) from",
+        "ProcessedRows: select consumer_group, message_key from",
         "not on PostgreSQL",
         "ProcessedRows: select processed_at_ms from",
         "MySQL only",
