@@ -50,7 +50,7 @@ public final class StoredKeys {
         switch (dialect) {
           case MYSQL -> "the collation utf8mb4_nopad_bin (on MySQL, utf8mb4_0900_bin)";
           case POSTGRESQL -> "the type varchar with a deterministic collation";
-          case H2 -> "the type varchar_casesensitive, in a database without a collation";
+          case H2 -> "the type varchar, in a database without IGNORECASE or a collation";
           case ORACLE -> "the collation BINARY, or sessions with NLS_COMP=BINARY";
           case SQL_SERVER, OTHER -> "a binary collation, and keys without trailing spaces";
         };

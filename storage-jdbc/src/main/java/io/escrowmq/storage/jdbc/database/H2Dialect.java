@@ -22,6 +22,29 @@ record H2Dialect() implements SqlDialect {
     return "h2";
   }
 
+  /**
+   * Corrects the column of topics in a database with {@code IGNORECASE}, whose unique key would
+   * have no room for both {@code Pay} and {@code pay}.
+   */
+  void distinguishTopics(Handle handle) {
+    String query =
+        "select count(*) > 0 from information_schema.columns where table_schema = current_schema"
+            + " and lower(table_name) = 'mq_queue' and lower(column_name) = 'topic'"
+            + " and upper(data_type) = 'VARCHAR_IGNORECASE'";
+    if (!handle.select(query).mapTo(boolean.class).one()) {
+      return;
+    }
+    // H2 rebuilds the table from its definition, to which it would apply the setting again.
+    boolean ignoresCase =
+        handle.select("select cast('a' as varchar) = 'A'").mapTo(boolean.class).one();
+    handle.execute("set ignorecase false");
+    try {
+      handle.execute("alter table mq_queue alter topic set data type varchar(255)");
+    } finally {
+      handle.execute("set ignorecase " + ignoresCase);
+    }
+  }
+
   @Override
   public String deleteRange(String table, String key, String column, int rows) {
     return "delete from %s where %s between :first and :last fetch first %s rows only"

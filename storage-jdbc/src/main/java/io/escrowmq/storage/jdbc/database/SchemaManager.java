@@ -133,10 +133,18 @@ public final class SchemaManager {
           "Start the newer server that upgraded them, or restore a backup from before the"
               + " upgrade.");
     }
-    if (found >= VERSION) {
-      return;
+    boolean mayChange = connectionFactory.options().schema() != JdbcOptions.SchemaPolicy.VALIDATE;
+    if (found < VERSION) {
+      requireChangeable(mayChange, found);
+      createOrUpgrade(handle, found);
     }
-    if (connectionFactory.options().schema() == JdbcOptions.SchemaPolicy.VALIDATE) {
+    if (mayChange && connectionFactory.dialect() instanceof H2Dialect h2) {
+      h2.distinguishTopics(handle);
+    }
+  }
+
+  private void requireChangeable(boolean mayChange, int found) {
+    if (!mayChange) {
       throw StorageException.fatal(
           found == NONE
               ? "the database has no EscrowMQ tables"
@@ -149,7 +157,6 @@ public final class SchemaManager {
                   .orElse("")
               + "' prints, or set escrowmq.storage.jdbc.schema=migrate.");
     }
-    createOrUpgrade(handle, found);
   }
 
   private void createOrUpgrade(Handle handle, int found) {

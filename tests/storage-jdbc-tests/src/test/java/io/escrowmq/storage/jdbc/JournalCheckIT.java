@@ -139,7 +139,7 @@ final class JournalCheckIT {
       assertThat(check.settle("done")).contains(Verdict.COMMITTED);
       assertThatThrownBy(() -> check.settle("DONE"))
           .isInstanceOf(SQLException.class)
-          .hasMessageContaining("varchar_casesensitive");
+          .hasMessageContaining("without IGNORECASE");
     }
   }
 
