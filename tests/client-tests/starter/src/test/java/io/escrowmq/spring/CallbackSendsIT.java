@@ -196,6 +196,45 @@ class CallbackSendsIT {
     }
   }
 
+  /** The statement {@code rollback} stands for a deadlock that the application catches. */
+  @Test
+  @Tag("mariadb")
+  void behindALazyProxyAnImplicitCommitPassesAndARollbackFails() throws Exception {
+    try (DevMariaDb server = DevMariaDb.start()) {
+      DataSource source =
+          new LazyConnectionDataSourceProxy(new DriverManagerDataSource(server.url("implicit")));
+      SendingApplication.withTables(new BusinessDatabase(source));
+      try (SendingApplication bank =
+          application(source, new DataSourceTransactionManager(source))) {
+        bank.sql.execute("create table staging (id int)");
+        bank.commit(() -> {
+          bank.sql.execute("truncate table staging");
+          bank.send("after");
+        });
+        bank.commit(() -> {
+          bank.send("before");
+          bank.sql.update(connection -> connection.prepareStatement("TRUNCATE staging"));
+          assertThatThrownBy(() -> bank.sql.execute("drop table missing"))
+              .hasStackTraceContaining("Unknown table");
+        });
+        for (List<String> statements :
+            List.of(
+                List.of("rollback", "truncate staging"),
+                List.of("truncate staging", "rollback"),
+                List.of("create temporary table scratch (id int)", "rollback"))) {
+          assertThatThrownBy(() ->
+                  bank.commit(() -> {
+                    statements.forEach(bank.sql::execute);
+                    bank.send("lost debit");
+                  }))
+              .hasMessageContaining("the database has already ended it");
+        }
+
+        assertThat(bank.delivered()).containsExactly("after", "before");
+      }
+    }
+  }
+
   @Test
   void aCallbackWritesItsRowAfterAnotherHasFailed() {
     try (SendingApplication bank = application(pool, new DataSourceTransactionManager(pool))) {

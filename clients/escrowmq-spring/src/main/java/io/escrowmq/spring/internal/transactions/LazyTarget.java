@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -32,6 +33,8 @@ final class LazyTarget extends DelegatingDataSource implements MethodInterceptor
 
   /** Final, unlike the inherited field, because other threads use the proxy without a lock. */
   private final DataSource pool;
+
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
   private LazyTarget(DataSource pool) {
     this.pool = pool;
@@ -86,15 +89,21 @@ final class LazyTarget extends DelegatingDataSource implements MethodInterceptor
     if (!SilentRollbackDetector.restartsSilently(target)) {
       return target;
     }
+    ImplicitCommitWatcher implicitCommits = new ImplicitCommitWatcher(target, hasWarned);
     InvocationHandler handler =
         (proxy, method, arguments) -> {
           Class<?> result = method.getReturnType();
           if (Statement.class.isAssignableFrom(result) || result == Savepoint.class) {
             SilentRollbackDetector.beforeStatement(this, (Connection) proxy);
           }
-          return ReflectionUtils.isEqualsMethod(method)
-              ? proxy == arguments[0]
-              : AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
+          if (ReflectionUtils.isEqualsMethod(method)) {
+            return proxy == arguments[0];
+          }
+          Object value = AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
+          return value instanceof Statement statement
+                  && SilentRollbackDetector.watches(this, (Connection) proxy)
+              ? implicitCommits.watch(statement, result, arguments)
+              : value;
         };
     return (Connection)
         Proxy.newProxyInstance(

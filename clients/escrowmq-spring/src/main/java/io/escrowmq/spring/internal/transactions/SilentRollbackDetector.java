@@ -42,6 +42,9 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
 
   private static final String SAVEPOINT = "savepoint escrowmq_unbroken";
 
+  /** The error code of MariaDB and MySQL. */
+  private static final int NO_SUCH_SAVEPOINT = 1305;
+
   private final Optional<CurrentTransaction> transaction = CurrentTransaction.find();
   private final Set<Connection> withSavepoint = Collections.newSetFromMap(new IdentityHashMap<>(2));
   private final Set<LazyTarget> lazyTargets = new HashSet<>();
@@ -99,6 +102,30 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
     if (detector != null && !detector.withSavepoint.contains(connection)) {
       detector.setSavepoint(connection);
     }
+  }
+
+  /** Returns whether the current transaction has a savepoint on a lazy proxy's connection. */
+  static boolean watches(LazyTarget source, Connection connection) {
+    return find()
+        .filter(it -> it.lazyTargets.contains(source) && it.withSavepoint.contains(connection))
+        .isPresent();
+  }
+
+  /** Removes the savepoint, and returns false if the database has lost it already. */
+  static boolean releaseSavepoint(Connection connection) throws SQLException {
+    try {
+      execute(connection, "release " + SAVEPOINT);
+      return true;
+    } catch (SQLException e) {
+      if (e.getErrorCode() != NO_SUCH_SAVEPOINT) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  static void renewSavepoint(Connection connection) throws SQLException {
+    execute(connection, SAVEPOINT);
   }
 
   /**
