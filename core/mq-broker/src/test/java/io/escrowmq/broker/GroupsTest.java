@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.members.GroupUse;
 import io.escrowmq.broker.members.RebalanceNotifier;
+import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.Heartbeat;
@@ -68,8 +69,33 @@ final class GroupsTest {
     assertThat(use()).isEqualTo(new GroupUse(List.of(), false, 6_000));
   }
 
+  @Test
+  void aLeaseOpposesAnExplicitDeletionOnlyAfterAnAcknowledgement() {
+    fixture.topic("t", 1);
+    PopFixture consumer = new PopFixture(fixture, "g", "t");
+    var waiting = consumer.wait(1, 60_000, 20_000);
+    assertThat(deletion().useAgainstExplicitDeletion().busy()).as("a receive waits").isTrue();
+
+    fixture.send("t", "a");
+    BrokerFixture.get(waiting);
+    fixture.send("t", "b");
+    var second = consumer.pop(1, 60_000);
+    GroupAdmin.DeletionEffect inspected = deletion();
+    assertThat(inspected.use().busy()).isTrue();
+    assertThat(inspected.useAgainstExplicitDeletion().busy()).isFalse();
+
+    consumer.ackAll(second);
+    assertThat(deletion().useAgainstExplicitDeletion().busy()).isTrue();
+    var otherShard = new GroupAdmin.DeletionEffect(0, 0, 0, GroupUse.NONE, false);
+    assertThat(inspected.plus(otherShard).useAgainstExplicitDeletion().busy()).isTrue();
+  }
+
+  private GroupAdmin.DeletionEffect deletion() {
+    return BrokerAdmin.of(fixture.broker).groups().previewDeletion("g");
+  }
+
   private GroupUse use() {
-    return BrokerAdmin.of(fixture.broker).groups().previewDeletion("g").use();
+    return deletion().use();
   }
 
   /** Four that start one after the other: the first shares its queues at once, not after them. */

@@ -183,11 +183,15 @@ final class BrokerGroupAdmin implements GroupAdmin {
             .map(it -> it.queue().topic())
             .map(it -> TopicNames.isPopRetry(it) ? TopicNames.poppedTopicOf(it) : it)
             .collect(Collectors.toSet());
+    boolean unstarted =
+        status.queues().stream().allMatch(it -> it.lag() >= it.bounds().size())
+            && !registry.consumers().useOf(group, Set.of()).busy();
     return new DeletionEffect(
         deadLetters,
         status.lag() - unread,
         unread,
-        registry.consumers().useOf(group, topicsInFlight));
+        registry.consumers().useOf(group, topicsInFlight),
+        unstarted);
   }
 
   private static boolean isRetryOf(String group, String topic) {

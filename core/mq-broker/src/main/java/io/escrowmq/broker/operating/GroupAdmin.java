@@ -64,8 +64,30 @@ public interface GroupAdmin {
    * @param retries the number of pending retries and resent dead letters, which are lost
    * @param unread the number of unconsumed messages that stay in their topics
    * @param use the consumers that would create the group again
+   * @param unstarted whether the group has passed no stored message, and no receive waits for one
    */
-  record DeletionEffect(long deadLetters, long retries, long unread, GroupUse use) {}
+  record DeletionEffect(
+      long deadLetters, long retries, long unread, GroupUse use, boolean unstarted) {
+
+    /** Adds the effect on another broker. */
+    public DeletionEffect plus(DeletionEffect other) {
+      return new DeletionEffect(
+          deadLetters + other.deadLetters,
+          retries + other.retries,
+          unread + other.unread,
+          use.plus(other.use),
+          unstarted && other.unstarted);
+    }
+
+    /**
+     * Returns the use that opposes a request which names the group. The leases of an unstarted
+     * group do not: a script leaves them when it only inspects messages, and a consumer that
+     * recreates such a group repeats no acknowledged message.
+     */
+    public GroupUse useAgainstExplicitDeletion() {
+      return unstarted ? new GroupUse(use.members(), false, use.remainingMs()) : use;
+    }
+  }
 
   /**
    * The effect of a reset on one queue.

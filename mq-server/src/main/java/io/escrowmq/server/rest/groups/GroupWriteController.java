@@ -328,6 +328,8 @@ record GroupWriteController(
    * @param inUseForMs the further silence after which the consumers without membership count as
    *     stopped; absent if there are none
    * @param busy present if such a consumer waits for messages, or has unacknowledged ones
+   * @param unstarted present if the group has passed no stored message, and no receive waits for
+   *     one. Unacknowledged messages then do not prevent the deletion
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record GroupLoss(
@@ -337,7 +339,8 @@ record GroupWriteController(
       long unread,
       List<String> members,
       @Nullable Long inUseForMs,
-      @Nullable Boolean busy) {
+      @Nullable Boolean busy,
+      @Nullable Boolean unstarted) {
 
     static GroupLoss of(GroupAdmin.DeletionEffect effect) {
       GroupUse use = effect.use();
@@ -348,25 +351,31 @@ record GroupWriteController(
           effect.unread(),
           use.members(),
           use.remainingMs() > 0 ? (Long) use.remainingMs() : null,
-          use.busy() ? (Boolean) true : null);
+          use.busy() ? (Boolean) true : null,
+          effect.unstarted() ? (Boolean) true : null);
     }
 
     static GroupLoss ofAll(Collection<GroupLoss> parts) {
       return of(
-          new GroupAdmin.DeletionEffect(
-              parts.stream().mapToLong(GroupLoss::deadLetters).sum(),
-              parts.stream().mapToLong(GroupLoss::waitingForRetry).sum(),
-              parts.stream().mapToLong(GroupLoss::unread).sum(),
-              parts.stream().map(GroupLoss::use).reduce(GroupUse.NONE, GroupUse::plus)));
+          parts.stream()
+              .map(GroupLoss::effect)
+              .reduce(
+                  new GroupAdmin.DeletionEffect(0, 0, 0, GroupUse.NONE, true),
+                  GroupAdmin.DeletionEffect::plus));
     }
 
-    GroupUse use() {
-      return new GroupUse(
-          members, Boolean.TRUE.equals(busy), Objects.requireNonNullElse(inUseForMs, 0L));
+    GroupAdmin.DeletionEffect effect() {
+      return new GroupAdmin.DeletionEffect(
+          deadLetters,
+          waitingForRetry,
+          unread,
+          new GroupUse(
+              members, Boolean.TRUE.equals(busy), Objects.requireNonNullElse(inUseForMs, 0L)),
+          Boolean.TRUE.equals(unstarted));
     }
 
     void requireAccepted(@Nullable Long expected) {
-      GroupUseGuard.requireIdle(use());
+      GroupUseGuard.requireIdle(effect().useAgainstExplicitDeletion());
       MessageLossGuard.require(expected, messages, "failed messages of the group");
     }
   }
@@ -390,7 +399,8 @@ record GroupWriteController(
     if (loss.inUseForMs() != null) {
       // Callers of this route do not repeat it, so the longest possible wait must suffice.
       boolean _ =
-          GroupUseGuard.awaitStopped(List.of(name), it -> service.previewDeletion(it).use(), time);
+          GroupUseGuard.awaitStopped(
+              List.of(name), it -> service.previewDeletion(it).useAgainstExplicitDeletion(), time);
       GroupLoss.of(service.previewDeletion(name)).requireAccepted(request.expected());
     }
     scopes.current().change(ConfigurationEdit.remove(CatalogKind.GROUP, name));

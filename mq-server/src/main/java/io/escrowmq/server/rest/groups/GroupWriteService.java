@@ -132,14 +132,7 @@ public final class GroupWriteService {
                 "/api/v1/groups/" + name,
                 (request, broker) -> request.send(broker, Map.of("preview", "true")))
             .values()) {
-      GroupWriteController.GroupLoss part =
-          response.orThrow().read(GroupWriteController.GroupLoss.class);
-      sum =
-          new GroupAdmin.DeletionEffect(
-              sum.deadLetters() + part.deadLetters(),
-              sum.retries() + part.waitingForRetry(),
-              sum.unread() + part.unread(),
-              sum.use().plus(part.use()));
+      sum = sum.plus(response.orThrow().read(GroupWriteController.GroupLoss.class).effect());
     }
     return sum;
   }
