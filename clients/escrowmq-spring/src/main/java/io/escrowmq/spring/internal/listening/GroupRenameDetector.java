@@ -10,7 +10,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,15 +32,23 @@ final class GroupRenameDetector {
   private final String applicationHash;
   private final String listenerHash;
 
+  /** The group, or for a generated group a name that is the same at each start. */
+  private final String recordedName;
+
   /**
    * The application of a listener.
    *
    * @param id the producer group
    * @param name the value of {@code spring.application.name}, or empty
+   * @param host the value of {@code HOSTNAME}, or empty
    * @param listeners all listeners, also those without an inbox
    */
   record Application(
-      String id, String name, List<ListenerConfig> listeners, boolean refusesRenames) {}
+      String id,
+      String name,
+      String host,
+      List<ListenerConfig> listeners,
+      boolean refusesRenames) {}
 
   GroupRenameDetector(
       Application application, ListenerConfig config, Class<?> beanClass, Method method) {
@@ -52,8 +62,10 @@ final class GroupRenameDetector {
         application.name().isEmpty()
             ? config.group()
             : config.group().replace(application.name(), "*");
-    this.listenerHash =
-        ListenerRecords.hash(beanClass.getName() + "#" + method.getName() + " " + pattern);
+    String methodName = beanClass.getName() + "#" + method.getName();
+    this.listenerHash = ListenerRecords.hash(methodName + " " + pattern);
+    this.recordedName =
+        config.temporary() ? "%GENERATED%" + ListenerRecords.hash(methodName) : config.group();
   }
 
   /** Whether the listener must not process a message before {@link #check} has passed. */
@@ -76,26 +88,41 @@ final class GroupRenameDetector {
     requireLaterNamesUnused(records);
     List<Row> replaced = replacedRows(rows, records);
     if (!replaced.isEmpty()) {
-      onUndeclaredRename(replaced);
+      onUndeclaredRename(replaced, rows.stream().anyMatch(it -> it.name().equals(recordedName)));
+    }
+    if (rows.stream().anyMatch(it -> it.isUnowned() && it.name().equals(config.group()))) {
+      log.warn(
+          "{} returns to the group {}, which another group had replaced. It also processes the messages that the other group has processed since then",
+          method,
+          config.group());
     }
     for (Row wanted : wantedRows()) {
-      if (!rows.contains(wanted)) {
-        // An application that never cleans its inbox may lack the permission to delete.
-        if (rows.stream().anyMatch(wanted::hasSameKey)) {
-          records.delete(wanted);
-        }
+      if (rows.stream().noneMatch(wanted::hasSameKey)) {
         records.insert(wanted);
+      } else if (!rows.contains(wanted)) {
+        rewrite(wanted, records);
       }
     }
     // Otherwise every listener that is later added to the topic would count as a rename.
     for (Row row : replaced) {
-      records.delete(row);
+      rewrite(Row.unowned(row.topic(), row.name()), records);
     }
+  }
+
+  /** An application that never cleans its inbox may lack the permission to delete. */
+  private void rewrite(Row row, ListenerRecords records) throws SQLException {
+    try {
+      records.delete(row);
+    } catch (SQLException e) {
+      log.info("escrow_inbox keeps an outdated record of {}: {}", row.name(), e.getMessage());
+      return;
+    }
+    records.insert(row);
   }
 
   private List<Row> wantedRows() {
     if (config.temporary()) {
-      return List.of(); // the group of the next start is not a rename
+      return config.topics().stream().map(topic -> Row.unowned(topic, recordedName)).toList();
     }
     String stored = ListenerRecords.hash(config.group());
     return config.topics().stream()
@@ -140,7 +167,7 @@ final class GroupRenameDetector {
   private List<Row> replacedRows(List<Row> rows, ListenerRecords records) throws SQLException {
     Set<String> knownTopics =
         rows.stream()
-            .filter(it -> it.name().equals(config.group()))
+            .filter(it -> it.name().equals(recordedName))
             .map(Row::topic)
             .collect(Collectors.toSet());
     if (knownTopics.isEmpty() && records.hasProcessed(config.group())) {
@@ -160,10 +187,23 @@ final class GroupRenameDetector {
 
   private boolean isDeclared(Row row) {
     return application.listeners().stream()
-        .anyMatch(it -> it.group().equals(row.name()) && it.topics().contains(row.topic()));
+        .filter(it -> it.topics().contains(row.topic()))
+        .anyMatch(it -> row.name().matches(onAnyHost(it.group())));
   }
 
-  private void onUndeclaredRename(List<Row> replaced) {
+  /** Returns a pattern for a group's names on all numbered hosts, such as a StatefulSet's pods. */
+  private String onAnyHost(String group) {
+    String host = application.host();
+    int start = group.lastIndexOf(host);
+    if (start < 0) {
+      return Pattern.quote(group);
+    }
+    return Pattern.quote(group.substring(0, start))
+        + Stream.of(host.split("\\d+", -1)).map(Pattern::quote).collect(Collectors.joining("\\d+"))
+        + Pattern.quote(group.substring(start + host.length()));
+  }
+
+  private void onUndeclaredRename(List<Row> replaced, boolean knownOnAnotherTopic) {
     String former = replaced.get(0).name();
     String problem =
         "%s has the group %s, which is new to the topic %s, and this application no longer reads that topic as %s. A new group processes all stored messages again"
@@ -172,7 +212,7 @@ final class GroupRenameDetector {
                 config.group(),
                 replaced.get(0).topic(),
                 replaced.stream().map(Row::name).distinct().collect(Collectors.joining(" or ")));
-    if (config.isRenamed()) {
+    if (config.isRenamed() && !knownOnAnotherTopic) {
       throw new SetupException(
           problem, "Make \"%s\" the first entry of formerGroups.".formatted(former));
     }

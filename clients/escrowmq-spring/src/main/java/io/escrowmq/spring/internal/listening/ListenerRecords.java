@@ -22,6 +22,7 @@ final class ListenerRecords {
 
   private static final String PREFIX = "%LISTENER%";
   private static final int HASH_LENGTH = 16;
+  private static final String NO_OWNER = "0".repeat(HASH_LENGTH);
   private static final int MAX_SCANNED_GROUPS = 256;
 
   private final Sql sql;
@@ -35,6 +36,15 @@ final class ListenerRecords {
    * @param storedGroup the group that the listener consumes as
    */
   record Row(String topic, String name, String application, String listener, String storedGroup) {
+
+    /** Returns the row of a name that is known, but that no other group can replace. */
+    static Row unowned(String topic, String name) {
+      return new Row(topic, name, NO_OWNER, NO_OWNER, hash(name));
+    }
+
+    boolean isUnowned() {
+      return application.equals(NO_OWNER);
+    }
 
     boolean hasSameKey(Row other) {
       return topic.equals(other.topic) && name.equals(other.name);

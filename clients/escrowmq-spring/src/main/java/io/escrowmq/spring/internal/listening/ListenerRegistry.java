@@ -125,6 +125,7 @@ public final class ListenerRegistry implements Implementation.Listeners {
         new GroupRenameDetector.Application(
             shared.group(),
             resolved(application, "${spring.application.name:}"),
+            resolved(application, "${HOSTNAME:}"),
             configs,
             refusesRenames);
     for (int i = 0; i < listeners.size(); i++) {

@@ -18,13 +18,15 @@ final class TemporaryGroups {
       Pattern.compile(
           "\\$\\{(random\\.(uuid|value|int|long)\\b|(PID|spring\\.application\\.pid)[:}])");
 
+  /** The default host name of a Docker container. */
+  private static final Pattern CONTAINER = Pattern.compile("[0-9a-f]{12}");
+
   /**
-   * The default host name of a Docker container, or the name of a pod of a Kubernetes Deployment,
-   * whose two suffixes use the alphabet of apimachinery's package {@code rand}.
+   * The name of a pod of a Kubernetes Deployment, whose two suffixes use the alphabet of
+   * apimachinery's package {@code rand}. An ordinary server may have such a name too.
    */
-  private static final Pattern GENERATED_HOST =
-      Pattern.compile(
-          "[0-9a-f]{12}|.+-[bcdfghjklmnpqrstvwxz24-9]{6,10}-[bcdfghjklmnpqrstvwxz24-9]{5}");
+  private static final Pattern POD =
+      Pattern.compile(".+-[bcdfghjklmnpqrstvwxz24-9]{6,10}-[bcdfghjklmnpqrstvwxz24-9]{5}");
 
   private TemporaryGroups() {}
 
@@ -36,10 +38,14 @@ final class TemporaryGroups {
   static boolean isTemporary(String expression, UnaryOperator<String> resolve) {
     String group = resolve.apply(expression);
     String host = resolve.apply("${HOSTNAME:}");
+    boolean generatedHost =
+        CONTAINER.matcher(host).matches()
+            || (POD.matcher(host).matches()
+                && !resolve.apply("${KUBERNETES_SERVICE_HOST:}").isEmpty());
     // A property that refers to a random value has another value each time it is resolved.
     return !group.equals(resolve.apply(expression))
         || usesGeneratedPlaceholder(expression)
-        || (GENERATED_HOST.matcher(host).matches() && group.contains(host));
+        || (generatedHost && group.contains(host));
   }
 
   /** In {@code ${group:${random.uuid}}}, the generated value is only a default. */

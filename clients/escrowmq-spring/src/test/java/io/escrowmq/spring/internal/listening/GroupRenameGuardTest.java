@@ -32,6 +32,7 @@ final class GroupRenameGuardTest {
       new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
   private BusinessDatabase database = new BusinessDatabase(source);
   private boolean refuses = true;
+  private String host = "";
 
   @EscrowListener(topic = "transfers", group = "GROUP", formerGroups = "FORMER")
   void credit(String text) {}
@@ -41,6 +42,12 @@ final class GroupRenameGuardTest {
 
   @EscrowListener(topic = "orders", group = "GROUP", formerGroups = "FORMER")
   void ship(String text) {}
+
+  @EscrowListener(topic = "transfers, orders", group = "GROUP", formerGroups = "FORMER")
+  void audit(String text) {}
+
+  @EscrowListener(topic = "transfers", group = "${random.uuid}GROUP")
+  void cache(String text) {}
 
   @BeforeEach
   void createTables() throws SQLException {
@@ -57,7 +64,8 @@ final class GroupRenameGuardTest {
     int last = names.lastIndexOf(',') + 1;
     return new ListenerConfigReader(
             it ->
-                it.replace("GROUP", names.substring(last))
+                it.replace("${random.uuid}", "")
+                    .replace("GROUP", names.substring(last))
                     .replace("FORMER", names.substring(0, last)),
             ListenerDefaults.NONE)
         .of(method(listener).getAnnotation(EscrowListener.class), method(listener));
@@ -67,7 +75,7 @@ final class GroupRenameGuardTest {
     List<String> all = List.of(listeners);
     GroupRenameDetector.Application application =
         new GroupRenameDetector.Application(
-            name, name, all.stream().map(GroupRenameGuardTest::config).toList(), refuses);
+            name, name, host, all.stream().map(GroupRenameGuardTest::config).toList(), refuses);
     return all.stream()
         .map(it -> new GroupRenameDetector(application, config(it), getClass(), method(it)))
         .map(it -> new GroupRenameGuard(database.access(), it))
@@ -191,9 +199,51 @@ final class GroupRenameGuardTest {
     database = new BusinessDatabase(new DriverManagerDataSource(url, "bank", ""));
     start("bank", "credit a");
     start("bank", "credit a,b");
+    start("bank", "reward a,b");
+    start("green", "reward a,b");
 
     database = owned;
     assertRefused("bank", "credit c", "formerGroups = \"a\"");
+  }
+
+  @Test
+  void aGeneratedGroupReplacesAnotherOnlyAtItsFirstStart() {
+    start("bank", "credit a");
+    assertRefused("bank", "cache r1", "formerGroups = \"a\"");
+
+    start("bank", "cache r2", "credit a");
+    start("bank", "cache r3");
+  }
+
+  @Test
+  void theGroupsOfNumberedHostsDoNotReplaceEachOther() {
+    host = "bank-0";
+    start("bank", "credit v1-bank-0");
+    host = "bank-10";
+    start("bank", "credit v1-bank-10");
+    start("bank", "credit v1-bank-10", "reward b");
+
+    assertRefused("bank", "credit v2-bank-10", "v1-bank-10");
+  }
+
+  @Test
+  void anIntendedReplacementOfAnIdleGroupCanBeRolledBack() {
+    start("bank", "credit a");
+    refuses = false;
+    start("bank", "reward b");
+    refuses = true;
+    start("bank", "credit a");
+    start("bank", "reward b");
+
+    assertRefused("bank", "credit c", "as a or b");
+  }
+
+  @Test
+  void aRenamedListenerCanTakeOverTheTopicOfARemovedOne() {
+    start("bank", "credit a,b", "ship c");
+    assertRefused("bank", "audit a,b", "refuse-renames=false");
+    refuses = false;
+    start("bank", "audit a,b");
   }
 
   private static void assertWaits(GroupRenameGuard guard, String problem) {

@@ -24,6 +24,7 @@ final class TemporaryGroupsTest {
     "cache-${HOSTNAME},            3f4e8a1c9b02,          true",
     "cache-${HOSTNAME},            bank-0,                false",
     "cache-${HOSTNAME},            srv-pgsql,             false",
+    "credits-${HOSTNAME},          vm-prdsql-srv24,       false",
   })
   void onlyAGeneratedNameIsTemporary(String expression, String host, boolean temporary) {
     Map<String, String> properties =
@@ -32,6 +33,7 @@ final class TemporaryGroupsTest {
             "indirect", "cache-${random.uuid}",
             "random.int(1)", "0",
             "PID", "1",
+            "KUBERNETES_SERVICE_HOST", host.startsWith("bank-") ? "kubernetes" : "",
             "HOSTNAME", host);
     AtomicInteger random = new AtomicInteger();
     PropertyPlaceholderHelper.PlaceholderResolver source =
