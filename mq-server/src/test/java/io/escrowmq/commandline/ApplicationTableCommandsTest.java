@@ -54,6 +54,18 @@ final class ApplicationTableCommandsTest {
   }
 
   @Test
+  void ddlPrintsTheSameTablesForEachMigrationTool() {
+    String plain = CliRun.of("ddl", "--vendor", "h2").out();
+    assertThat(plain).contains("escrow_outbox_sent (", "escrow_inbox_checkpoint (");
+    assertThat(CliRun.of("ddl", "--vendor", "h2", "--format", "flyway").out()).endsWith(plain);
+    assertThat(CliRun.of("ddl", "--vendor", "h2", "--format", "liquibase").out())
+        .startsWith("--liquibase formatted sql")
+        .contains(plain.lines().toList());
+    assertThat(CliRun.of("ddl", "routines", "--vendor", "mysql", "--format", "liquibase").err())
+        .contains("only --format sql");
+  }
+
+  @Test
   void ddlRefusesAnUnknownVendorAndAnInvalidSchema() {
     CliRun vendor = CliRun.of("ddl", "--vendor", "h2o");
     CliRun schema = CliRun.of("ddl", "--vendor", "h2", "--schema", "a;b");

@@ -117,6 +117,13 @@ public final class TableSchema {
         .collect(Collectors.joining());
   }
 
+  /** Returns the {@link #script} as a Liquibase change log, with a change set for each table. */
+  public String liquibaseScript(DatabaseVendor vendor, ApplicationTable... tables) {
+    return Arrays.stream(tables)
+        .map(table -> "\n--changeset escrowmq:" + table.tableName() + "\n" + script(vendor, table))
+        .collect(Collectors.joining("", "--liquibase formatted sql\n", ""));
+  }
+
   private static String pathOf(DatabaseVendor vendor, ApplicationTable table) {
     String file =
         switch (table) {

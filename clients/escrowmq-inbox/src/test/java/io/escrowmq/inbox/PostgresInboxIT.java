@@ -1,5 +1,8 @@
 package io.escrowmq.inbox;
 
+import io.escrowmq.tables.DatabaseVendor;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -214,5 +217,10 @@ class PostgresInboxIT extends InboxContract {
   void liquibaseAddsTheMissingTables() throws Exception {
     LiquibaseCheck.assertCreatesAllTables(fresh());
     LiquibaseCheck.assertCreatesAllTables(new H2InboxTest().empty());
+  }
+
+  @Test
+  void liquibaseRunsThePrintedChangeLog(@TempDir Path folder) throws Exception {
+    LiquibaseCheck.assertPrintedLogCreatesAllTables(empty(), DatabaseVendor.POSTGRESQL, folder);
   }
 }

@@ -1,5 +1,9 @@
 package io.escrowmq.tables;
 
+import liquibase.resource.DirectoryResourceAccessor;
+import liquibase.resource.ResourceAccessor;
+import java.nio.file.Path;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.Connection;
@@ -14,13 +18,20 @@ public final class LiquibaseCheck {
   private LiquibaseCheck() {}
 
   public static void assertCreatesAllTables(DataSource source) throws Exception {
+    assertCreatesAllTables(source, "db/changelog/db.changelog-master.yaml", new ClassLoaderResourceAccessor());
+  }
+
+  /** Runs the change log that {@code mq ddl --format liquibase} prints. */
+  public static void assertPrintedLogCreatesAllTables(DataSource source, DatabaseVendor vendor, Path folder) throws Exception {
+    Files.writeString(folder.resolve("escrowmq.sql"), TableSchema.DEFAULT.liquibaseScript(vendor, ApplicationTable.values()));
+    assertCreatesAllTables(source, "escrowmq.sql", new DirectoryResourceAccessor(folder));
+  }
+
+  private static void assertCreatesAllTables(DataSource source, String changeLog, ResourceAccessor files) throws Exception {
     System.setProperty("liquibase.analytics.enabled", "false");
     for (int run = 0; run < 2; run++) {
       try (Liquibase liquibase =
-          new Liquibase(
-              "db/changelog/db.changelog-master.yaml",
-              new ClassLoaderResourceAccessor(),
-              new JdbcConnection(source.getConnection()))) {
+          new Liquibase(changeLog, files, new JdbcConnection(source.getConnection()))) {
         liquibase.update();
       }
     }

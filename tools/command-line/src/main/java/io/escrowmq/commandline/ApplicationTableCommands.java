@@ -55,13 +55,29 @@ final class ApplicationTableCommands {
       }
     }
 
+    private enum Format {
+      SQL,
+      FLYWAY,
+      LIQUIBASE;
+
+      @Override
+      public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+      }
+    }
+
     @Mixin private ScriptPrinter scriptPrinter;
+
+    @Option(
+        names = "--format",
+        description = "sql (the default), flyway for a migration, or liquibase for a change log.")
+    private Format format = Format.SQL;
 
     @Parameters(
         arity = "0..1",
         paramLabel = "TABLE",
         description =
-            "outbox, inbox, journal, saga or recovery; by default all five. Or routines: the stored"
+            "outbox, inbox, journal, saga or recovery; by default all five, which covers escrowmq.client.defaults=1.2. Or routines: the stored"
                 + " procedures for these tables, on postgresql, mysql or mariadb. Or intake, which needs --schema"
                 + " and the vendor postgresql, postgresql-plain or h2.")
     private @Nullable Table table;
@@ -82,8 +98,14 @@ final class ApplicationTableCommands {
 
     @Override
     public Integer call() {
-      return scriptPrinter.print(() ->
-          switch (table) {
+      return scriptPrinter.print(this::selectedScript);
+    }
+
+    private String selectedScript() {
+      if (format != Format.SQL && (table == Table.ROUTINES || table == Table.INTAKE)) {
+        throw new IllegalArgumentException("The script of " + table + " has only --format sql.");
+      }
+      return switch (table) {
             case null -> script(ApplicationTable.values());
             case OUTBOX -> script(ApplicationTable.OUTBOX);
             case INBOX -> script(ApplicationTable.INBOX);
@@ -93,11 +115,18 @@ final class ApplicationTableCommands {
                 script(ApplicationTable.OUTBOX_SENT, ApplicationTable.INBOX_CHECKPOINT);
             case ROUTINES -> SqlRoutines.script(parsedVendor(), TableSchema.of(schema));
             case INTAKE -> intakeScript();
-          });
+          };
     }
 
     private String script(ApplicationTable... tables) {
-      return TableSchema.of(schema).script(parsedVendor(), tables);
+      TableSchema target = TableSchema.of(schema);
+      return switch (format) {
+        case SQL -> target.script(parsedVendor(), tables);
+        case FLYWAY ->
+            "-- A Flyway migration. Save it under the next version, as db/migration/V2__escrowmq.sql.\n"
+                + target.script(parsedVendor(), tables);
+        case LIQUIBASE -> target.liquibaseScript(parsedVendor(), tables);
+      };
     }
 
     private String intakeScript() {
