@@ -172,6 +172,14 @@ public final class OutboxTable {
     return schema;
   }
 
+  /**
+   * Returns the reason why sends into the table at a {@link #location} are refused. Like a send,
+   * waits up to 6 seconds for the first decision of a new relay.
+   */
+  public Optional<String> refusal(String location) {
+    return guard.refusal(location);
+  }
+
   /** Returns the table's database and schema. */
   String container(Connection connection) throws SQLException {
     return new TableLocator(schema, ApplicationTable.OUTBOX.tableName()).location(connection);

@@ -72,14 +72,22 @@ final class SendGuard {
     if (unaccepted.isEmpty()) {
       return;
     }
-    String location = table.location(connection);
+    Optional<String> refusal = refusal(table.location(connection));
+    if (refusal.isPresent()) {
+      throw new SQLNonTransientException(refusal.get());
+    }
+  }
+
+  /** Returns the reason why {@link #check} throws for the table at a location. */
+  Optional<String> refusal(String location) {
     for (OutboxOwnership relay : unaccepted) {
       awaitDecision(relay, location);
       Optional<String> refusal = relay.refusal(location);
       if (refusal.isPresent()) {
-        throw new SQLNonTransientException(refusal.get());
+        return refusal;
       }
     }
+    return Optional.empty();
   }
 
   private void awaitDecision(OutboxOwnership relay, String location) {

@@ -67,6 +67,8 @@ public interface Implementation {
   interface Tables {
     void resume();
 
+    void deferRelays();
+
     void connect();
 
     List<OutboxRelay> relays();
@@ -76,6 +78,8 @@ public interface Implementation {
     Optional<String> missingTable();
 
     boolean failsAllSends();
+
+    Optional<String> refusal(boolean hasSenders);
 
     Optional<BusinessDatabase> enqueueDatabase();
 

@@ -87,7 +87,7 @@ public final class InboxCleaner implements SmartLifecycle {
     if (!database.listsTenants() && database.tenants().isEmpty()) {
       throw new SetupException(
           "The inbox cannot be cleaned, because the DataSource needs a tenant",
-          "List the tenants in an EscrowTenants bean, or remove escrowmq.client.inbox.clean.");
+          "List the tenants in an EscrowTenants bean, or set escrowmq.client.inbox.clean=false.");
     }
     this.database = database;
     this.inbox = database.schema().map(Inbox::inSchema).orElseGet(Inbox::create);

@@ -88,7 +88,7 @@ public final class OnceInDatabase {
     if (!database.listsTenants() && database.tenants().isEmpty()) {
       throw new SetupException(
           "Checkpoints cannot be stored, because the DataSource needs a tenant",
-          "List the tenants in an EscrowTenants bean, or remove escrowmq.client.recovery.checkpoints.");
+          "List the tenants in an EscrowTenants bean, or set escrowmq.client.recovery.checkpoints=false.");
     }
     String table = ApplicationTable.INBOX_CHECKPOINT.tableName();
     try {

@@ -61,6 +61,34 @@ public final class Outbox implements AutoCloseable {
     return sender.tables().filter(Tables::failsAllSends).isPresent();
   }
 
+  /**
+   * Returns the reason why every send that needs the database throws: a result of the last {@link
+   * #problems}, or a table that belongs to another cluster. Does not check the brokers.
+   *
+   * @param hasSenders whether the application is known to send; if false, the result is empty until
+   *     a send has needed the database
+   */
+  public Optional<String> refusal(boolean hasSenders) {
+    if (sender.tables().isPresent()) {
+      return sender.tables().get().refusal(hasSenders);
+    }
+    boolean needsDatabase =
+        settings.withoutTransaction() != OutboxSettings.WithoutTransaction.DIRECT
+            && mode() != TransactionMode.AFTER_COMMIT;
+    return hasSenders && needsDatabase
+        ? Optional.of(
+            "sends need a transaction, but the application has no DataSource, or has several and none is @Primary")
+        : Optional.empty();
+  }
+
+  /** Returns whether sends in transactions fail while no broker is reachable. Does not block. */
+  public boolean needsBroker() {
+    return sender.tables().isEmpty()
+        || (mode() != TransactionMode.OUTBOX
+            && mode() != TransactionMode.ENQUEUE
+            && enqueueDatabase().isEmpty());
+  }
+
   /** Returns the database once {@link TransactionMode#ENQUEUE} is selected. Does not block. */
   Optional<BusinessDatabase> enqueueDatabase() {
     return sender.tables().flatMap(Tables::enqueueDatabase);
@@ -85,6 +113,15 @@ public final class Outbox implements AutoCloseable {
    */
   public void resume() {
     sender.tables().ifPresent(Tables::resume);
+  }
+
+  /**
+   * Like {@link #resume}, for an application that may never send. No relay starts until a message
+   * is sent or the table has been used, because a relay needs the permission to publish.
+   */
+  public void resumeAsReceiver() {
+    sender.tables().ifPresent(Tables::deferRelays);
+    resume();
   }
 
   /**

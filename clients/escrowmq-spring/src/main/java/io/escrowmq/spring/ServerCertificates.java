@@ -1,5 +1,6 @@
 package io.escrowmq.spring;
 
+import javax.net.ssl.SSLParameters;
 import io.escrowmq.light.internal.SystemTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -90,13 +91,30 @@ public final class ServerCertificates {
       context.init(null, new TrustManager[] {recordingTrustManager}, null);
       try (SSLSocket encrypted =
           (SSLSocket) context.getSocketFactory().createSocket(socket, host, port, true)) {
+        if (SystemTls.verifiesHostNames()) {
+          SSLParameters parameters = encrypted.getSSLParameters();
+          parameters.setEndpointIdentificationAlgorithm("HTTPS");
+          encrypted.setSSLParameters(parameters);
+        }
         encrypted.startHandshake();
       }
     } catch (IOException | IllegalArgumentException | GeneralSecurityException e) {
       // Report only a rejected certificate. The client reports any other connection problem itself.
-      return recordingTrustManager.refusal();
+      return recordingTrustManager.refusal().or(() -> otherHost(server, e));
     }
     return Optional.empty();
+  }
+
+  /** The JDK compares the host name after the trust manager has accepted the chain. */
+  private static Optional<String> otherHost(String server, Exception failure) {
+    return SystemTls.verifiesHostNames() && failure.getCause() instanceof CertificateException cause
+        ? Optional.of(
+            "the certificate of the server "
+                + server
+                + " does not name that host ("
+                + cause.getMessage()
+                + "): add the host to the certificate's alternative names, or connect to a name that the certificate has")
+        : Optional.empty();
   }
 
   private static boolean isExpired(X509Certificate certificate) {

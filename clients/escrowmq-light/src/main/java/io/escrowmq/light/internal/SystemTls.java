@@ -1,5 +1,6 @@
 package io.escrowmq.light.internal;
 
+import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -43,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * Reads the process-wide TLS configuration of the official client, which consists of system
  * properties such as {@code tls.enable} (source: {@code TlsSystemConfig} and {@code TlsHelper} of
  * Apache RocketMQ 5.x). Used by the libraries that applications configure in the same way. As in
- * the official client, host names are not verified.
+ * the official client, host names are not verified, unless {@link #verifyHostNames} is called.
  */
 public final class SystemTls {
 
@@ -55,6 +56,8 @@ public final class SystemTls {
    */
   private static final String OFFICIAL_CONFIG_CLASS =
       "org.apache.rocketmq.remoting.netty.TlsSystemConfig";
+
+  private static final String HOST_NAMES = "escrowmq.tls.verify-host-names";
 
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN (ENCRYPTED )?PRIVATE KEY-----([^-]+)-");
@@ -121,6 +124,16 @@ public final class SystemTls {
     Setting.TEST_MODE.set(false);
   }
 
+  /** Decides whether later contexts require a certificate to name the server's host. */
+  public static void verifyHostNames(boolean verify) {
+    System.setProperty(HOST_NAMES, String.valueOf(verify));
+  }
+
+  /** Whether a certificate must name the server's host. */
+  public static boolean verifiesHostNames() {
+    return Boolean.getBoolean(HOST_NAMES);
+  }
+
   /** Whether a file of trusted certificates is configured and in effect. */
   public static boolean hasTruststore() {
     return !trustsAllCertificates() && !Setting.TRUSTED.text().isBlank();
@@ -159,6 +172,16 @@ public final class SystemTls {
    * @throws IllegalStateException if a file cannot be read
    */
   public static SSLContext context() {
+    return context(mismatch -> log.debug("A certificate names another host: {}", mismatch));
+  }
+
+  /**
+   * Like {@link #context()}.
+   *
+   * @param onOtherHost receives the reason whenever a certificate for another host is accepted only
+   *     because {@link #verifyHostNames} was never called
+   */
+  public static SSLContext context(Consumer<String> onOtherHost) {
     if (trustsAllCertificates()) {
       log.warn(
           "Connections are encrypted, but any server is trusted. Set the system properties"
@@ -168,13 +191,24 @@ public final class SystemTls {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           keys(),
-          new TrustManager[] {new AnyHostTrustManager(trustsAllCertificates() ? null : trust())},
+          new TrustManager[] {trustManager(onOtherHost)},
           null);
       return context;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException(
           "cannot load the TLS files named by the system properties tls.client.*: " + e, e);
     }
+  }
+
+  private static TrustManager trustManager(Consumer<String> onOtherHost)
+      throws IOException, GeneralSecurityException {
+    if (trustsAllCertificates()) {
+      return new AnyHostTrustManager(null, onOtherHost);
+    }
+    boolean decided = System.getProperty(HOST_NAMES) != null;
+    return verifiesHostNames()
+        ? trust()
+        : new AnyHostTrustManager(trust(), decided ? mismatch -> {} : onOtherHost);
   }
 
   private static KeyManager[] keys() throws IOException, GeneralSecurityException {
@@ -241,13 +275,15 @@ public final class SystemTls {
   }
 
   /**
-   * Validates a server's certificate chain, but not its host name: the delegate is not given the
-   * socket, which it would need for that check.
+   * Validates a server's certificate chain, and only reports a wrong host name. The delegate
+   * checks the name only if it is given the socket.
    */
   private static final class AnyHostTrustManager extends X509ExtendedTrustManager {
     private final @Nullable X509TrustManager delegate;
+    private final Consumer<String> onOtherHost;
 
-    AnyHostTrustManager(@Nullable X509TrustManager delegate) {
+    AnyHostTrustManager(@Nullable X509TrustManager delegate, Consumer<String> onOtherHost) {
+      this.onOtherHost = onOtherHost;
       this.delegate = delegate;
     }
 
@@ -263,6 +299,13 @@ public final class SystemTls {
     public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket)
         throws CertificateException {
       checkServerTrusted(chain, kind);
+      if (delegate instanceof X509ExtendedTrustManager withHost) {
+        try {
+          withHost.checkServerTrusted(chain, kind, socket);
+        } catch (CertificateException e) {
+          onOtherHost.accept(chain[0].getSubjectX500Principal() + ": " + e.getMessage());
+        }
+      }
     }
 
     @Override

@@ -46,6 +46,8 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
         .ifAvailable(it -> problems.put("intake", it.problems()));
     Outbox outbox = beans.getBean(Outbox.class);
     problems.put("tables", outbox.problems());
+    Optional<String> refusal = SendReadiness.refusal(beans);
+    problems.put("sends", refusal.stream().toList());
     problems.values().removeIf(List::isEmpty);
     boolean healthy = server.up() && problems.isEmpty();
     Map<String, Object> tables = new TreeMap<>();
@@ -64,7 +66,7 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
     }
     // With an outbox, transactions commit during a broker outage, which also fails the listeners.
     boolean usable = server.up() || outbox.mode() == TransactionMode.OUTBOX;
-    return new ApplicationHealth(usable && !outbox.failsAllSends() ? "DEGRADED" : "DOWN", details);
+    return new ApplicationHealth(usable && refusal.isEmpty() ? "DEGRADED" : "DOWN", details);
   }
 
   static Map<String, Object> detailsOf(OutboxStatus table) {

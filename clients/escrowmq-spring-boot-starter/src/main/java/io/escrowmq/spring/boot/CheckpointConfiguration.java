@@ -1,5 +1,7 @@
 package io.escrowmq.spring.boot;
 
+import org.springframework.core.env.Environment;
+import org.springframework.beans.factory.BeanFactory;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
 import org.springframework.beans.factory.ObjectProvider;
@@ -13,12 +15,16 @@ class CheckpointConfiguration {
 
   @Bean
   SmartInitializingSingleton escrowCheckpointCheck(
-      EscrowRecoveryProperties recovery, ObjectProvider<OnceInDatabase> databases) {
+      EscrowRecoveryProperties recovery, ObjectProvider<OnceInDatabase> databases, Environment environment, BeanFactory beans) {
     return () -> {
-      if (recovery.checkpoints() && databases.stream().noneMatch(OnceInDatabase::hasCheckpoints)) {
+      // The starter's own bean obeys the setting, and stays lazy in an application that only sends.
+      boolean obeyed =
+          VersionedDefaults.isImplied(environment, "recovery.checkpoints")
+              && beans.containsBean("escrowOnceInDatabase");
+      if (recovery.checkpoints() && !obeyed && databases.stream().noneMatch(OnceInDatabase::hasCheckpoints)) {
         throw new SetupException(
             "escrowmq.client.recovery.checkpoints is true, but the application has no database, or its OnceInDatabase bean ignores the setting",
-            "Configure a DataSource, call withCheckpoints where that bean is created, or remove the setting.");
+            "Configure a DataSource, call withCheckpoints where that bean is created, or set it to false.");
       }
     };
   }

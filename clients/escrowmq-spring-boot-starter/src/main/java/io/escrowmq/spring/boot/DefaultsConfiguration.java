@@ -1,5 +1,7 @@
 package io.escrowmq.spring.boot;
 
+import org.springframework.beans.factory.ObjectProvider;
+import io.micrometer.core.instrument.Gauge;
 import io.escrowmq.spring.boot.DefaultsVersion.Default;
 import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -22,8 +24,14 @@ class DefaultsConfiguration {
   @ConditionalOnClass(MeterBinder.class)
   static class Meters {
     @Bean
-    MeterBinder escrowDefaultsMeters() {
+    MeterBinder escrowDefaultsMeters(ObjectProvider<DefaultsReport> reports) {
       return registry -> {
+        reports.ifAvailable(report -> {
+          int outdated = report.outdated().size();
+          Gauge.builder("escrowmq.defaults.outdated", () -> outdated)
+              .description("Settings that still have an older default than the recommended one")
+              .register(registry);
+        });
         for (Default one : DefaultsVersion.latest().defaults()) {
           FunctionCounter.builder(
                   "escrowmq.defaults.warnings", one.setting(), DefaultsWarnings::count)

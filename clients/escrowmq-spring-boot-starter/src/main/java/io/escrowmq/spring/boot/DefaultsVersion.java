@@ -20,6 +20,8 @@ enum DefaultsVersion {
       Default.withDatabase("listener.refuse-renames", "true"),
       Default.withDatabase("recovery.checkpoints", "true"),
       Default.withDatabase("recovery.keep-sent", "24h"),
+      Default.withDatabase("require-tables", "true"),
+      Default.always("ssl.verify-host-names", "true"),
       Default.always("require-primitives", "true"));
 
   private final String number;

@@ -73,7 +73,9 @@ import tools.jackson.databind.json.JsonMapper;
     afterName = {
       "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
       "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration"
-    })
+    },
+    beforeName =
+        "org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration")
 @EnableConfigurationProperties({
   EscrowClientProperties.class,
   EscrowCommitProperties.class,
@@ -84,6 +86,8 @@ import tools.jackson.databind.json.JsonMapper;
 })
 @Import({
   DefaultsConfiguration.class,
+  RequiredTables.class,
+  DefaultsReport.class,
   IntegrationsConfiguration.class,
   InboxCleanerConfiguration.class,
   GroupRenameConfiguration.class,
@@ -305,11 +309,10 @@ public class EscrowAutoConfiguration {
     @ConditionalOnMissingBean
     SagaServices escrowSagaServices(
         ConfigurableListableBeanFactory beans,
-        EscrowClientProperties properties,
         PayloadConverters payloads) {
       return new SagaServices(
           beans,
-          database -> TableCreator.isWanted(database, properties.createTables()),
+          database -> beans.getBean(RequiredTables.class).createsStepTable(database),
           () -> configured(beans.getBean(SagaJson.class), payloads));
     }
 

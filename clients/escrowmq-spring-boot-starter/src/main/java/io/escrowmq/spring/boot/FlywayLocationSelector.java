@@ -1,5 +1,10 @@
 package io.escrowmq.spring.boot;
 
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.context.EnvironmentAware;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.List;
 import java.util.stream.Stream;
 import org.flywaydb.core.Flyway;
@@ -10,12 +15,23 @@ import org.flywaydb.core.api.configuration.Configuration;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
 /**
- * Keeps a Flyway history valid for the libraries before 1.0.0, which do not start if the history
+ * Adds the location of the recovery tables if {@code escrowmq.client.defaults} needs them. Its
+ * scripts are callbacks, which leave no row in the history.
+ *
+ * <p>Also keeps a Flyway history valid for the libraries before 1.0.0, which do not start if the history
  * names the outbox's script. The combined location has all tables in the script that they know.
  */
-final class FlywayLocationSelector implements BeanPostProcessor {
+final class FlywayLocationSelector implements BeanPostProcessor, EnvironmentAware {
   private static final String STANDARD =
       "^(classpath:escrowmq/flyway/)(postgresql|mysql|mariadb|h2)$";
+  private static final String ANY = "^(classpath:escrowmq/flyway/)(?:combined/)?(postgresql|mysql|mariadb|h2|oracle|sqlserver)$";
+
+  private Environment environment = new StandardEnvironment();
+
+  @Override
+  public void setEnvironment(Environment environment) {
+    this.environment = environment;
+  }
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
@@ -24,14 +40,29 @@ final class FlywayLocationSelector implements BeanPostProcessor {
     }
     Configuration settings = flyway.getConfiguration();
     List<String> given = Stream.of(settings.getLocations()).map(Location::getDescriptor).toList();
-    if (given.stream().noneMatch(it -> it.matches(STANDARD)) || !predatesOutbox(flyway)) {
+    if (given.stream().noneMatch(it -> it.matches(ANY))) {
       return bean;
     }
-    Stream<String> combined = given.stream().map(it -> it.replaceAll(STANDARD, "$1combined/$2"));
+    boolean combined = given.stream().anyMatch(it -> it.matches(STANDARD)) && predatesOutbox(flyway);
+    Set<String> selected = new LinkedHashSet<>();
+    for (String location : given) {
+      selected.add(combined ? location.replaceAll(STANDARD, "$1combined/$2") : location);
+      if (location.matches(ANY) && needsRecoveryTables()) {
+        selected.add(location.replaceAll(ANY, "$1recovery/$2"));
+      }
+    }
+    if (selected.equals(Set.copyOf(given))) {
+      return bean;
+    }
     return Flyway.configure(settings.getClassLoader())
         .configuration(settings)
-        .locations(combined.toArray(String[]::new))
+        .locations(selected.toArray(String[]::new))
         .load();
+  }
+
+  private boolean needsRecoveryTables() {
+    return VersionedDefaults.isImplied(environment, "recovery.checkpoints")
+        || VersionedDefaults.isImplied(environment, "recovery.keep-sent");
   }
 
   private static boolean predatesOutbox(Flyway flyway) {

@@ -1,5 +1,6 @@
 package io.escrowmq.spring.boot;
 
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.InboxCleaner;
@@ -24,8 +25,6 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(EscrowInboxProperties.class)
 class InboxCleanerConfiguration {
-
-  private static final Logger log = LoggerFactory.getLogger(InboxCleanerConfiguration.class);
 
   /**
    * Reads the setting here, because ahead-of-time processing would fix a condition at build time.
@@ -56,7 +55,8 @@ class InboxCleanerConfiguration {
       if (!Binder.get(environment).bind("escrowmq.client.inbox.clean", Boolean.class).isBound()
           && cleaners.stream().findAny().isEmpty()
           && listeners.usesInbox()) {
-        log.warn(
+        DefaultsWarnings.warn(
+            "inbox.clean",
             "The table escrow_inbox is not cleaned, and grows by about 300 bytes for each message and listener. Set escrowmq.client.inbox.clean=true, or set it to false if you delete the rows yourself (docs/spring-tables.md)");
       }
     };

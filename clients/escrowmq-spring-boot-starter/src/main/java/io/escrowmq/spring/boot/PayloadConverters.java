@@ -48,7 +48,7 @@ record PayloadConverters(
     if (requirePrimitives) {
       throw new SetupException(
           "escrowmq.client.require-primitives cannot apply to your " + type.getSimpleName(),
-          "Remove that bean; or remove the setting, and give the bean a PayloadConverter with requiringPrimitives().");
+          "Remove that bean; or set it to false, and give the bean a PayloadConverter with requiringPrimitives().");
     }
   }
 

@@ -33,6 +33,7 @@ public final class ResumedTransactions {
 
   private final ObjectProvider<Outbox> outbox;
   private volatile @Nullable Thread connecting;
+  private volatile boolean receiver;
 
   ResumedTransactions(ObjectProvider<Outbox> outbox) {
     this.outbox = outbox;
@@ -44,11 +45,14 @@ public final class ResumedTransactions {
    */
   @EventListener(ApplicationReadyEvent.class)
   void resume() {
-    outbox.ifAvailable(Outbox::resume);
+    outbox.ifAvailable(receiver ? Outbox::resumeAsReceiver : Outbox::resume);
   }
 
   /** Starts connecting in the background once all beans exist. */
   void connect(ConfigurableApplicationContext application) {
+    receiver =
+        VersionedDefaults.isImplied(application.getEnvironment(), "transactions")
+            && !sends(application.getBeanFactory());
     boolean tested = application.getEnvironment().containsProperty(TEST);
     if (!tested && application.containsBean(ARGUMENTS) && sends(application.getBeanFactory())) {
       outbox.ifAvailable(it -> connecting = DaemonThreads.start("connect", it::connect));
@@ -67,9 +71,9 @@ public final class ResumedTransactions {
     }
   }
 
-  /** Returns whether a bean of the application depends on a template. */
-  private static boolean sends(ConfigurableListableBeanFactory beans) {
-    return Arrays.stream(beans.getBeanNamesForType(EscrowTemplate.class, true, false))
+  /** Returns whether a bean of the application depends on a template, or starts sagas. */
+  static boolean sends(ConfigurableListableBeanFactory beans) {
+    return beans.getDependentBeans("escrowSagas").length > 0 || Arrays.stream(beans.getBeanNamesForType(EscrowTemplate.class, true, false))
         .anyMatch(name -> beans.getDependentBeans(name).length > 0);
   }
 }

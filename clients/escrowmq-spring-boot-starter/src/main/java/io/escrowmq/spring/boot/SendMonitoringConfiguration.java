@@ -1,5 +1,9 @@
 package io.escrowmq.spring.boot;
 
+import org.springframework.boot.autoconfigure.condition.SearchStrategy;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.availability.ApplicationAvailability;
 import io.escrowmq.spring.IntakeMonitor;
 import io.escrowmq.spring.Outbox;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -14,7 +18,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.util.function.SingletonSupplier;
 
-/** The beans that report on committed messages that wait in the application's database. */
+/** The beans that report whether the application can send, and which committed messages wait. */
 @Configuration(proxyBeanMethods = false)
 class SendMonitoringConfiguration {
   @Bean
@@ -22,6 +26,13 @@ class SendMonitoringConfiguration {
   @ConditionalOnBean(DataSource.class)
   IntakeMonitor escrowIntakeMonitor(Outbox outbox) {
     return new IntakeMonitor(outbox);
+  }
+
+  @Bean
+  @ConditionalOnMissingBean(value = ApplicationAvailability.class, search = SearchStrategy.CURRENT)
+  @ConditionalOnProperty(name = "management.health.escrowmq.enabled", matchIfMissing = true)
+  SendReadiness escrowSendReadiness(BeanFactory beans) {
+    return new SendReadiness(beans);
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -1,5 +1,7 @@
 package io.escrowmq.spring.boot;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.boot.EscrowClientProperties.TableCreation;
@@ -16,6 +18,24 @@ final class TableCreator {
         || (when == TableCreation.EMBEDDED && database.isEmbedded());
   }
 
+  /** Returns the tables that the settings need, without the table of saga steps. */
+  static List<ApplicationTable> tablesOf(TransactionMode mode, EscrowRecoveryProperties recovery) {
+    List<ApplicationTable> tables = new ArrayList<>(List.of(ApplicationTable.INBOX));
+    if (recovery.checkpoints()) {
+      tables.add(ApplicationTable.INBOX_CHECKPOINT);
+    }
+    if (mode == TransactionMode.HALF) {
+      tables.add(ApplicationTable.JOURNAL);
+    }
+    if (mode == TransactionMode.OUTBOX) {
+      tables.add(ApplicationTable.OUTBOX);
+      if (recovery.keepSent() != null) {
+        tables.add(ApplicationTable.OUTBOX_SENT);
+      }
+    }
+    return tables;
+  }
+
   static void create(
       BusinessDatabase database,
       TableCreation when,
@@ -24,14 +44,8 @@ final class TableCreator {
     try {
       if (isWanted(database, when)) {
         database.createTables();
-        if (recovery.checkpoints()) {
-          database.create(ApplicationTable.INBOX_CHECKPOINT);
-        }
-        if (mode == TransactionMode.OUTBOX) {
-          database.create(ApplicationTable.OUTBOX);
-          if (recovery.keepSent() != null) {
-            database.create(ApplicationTable.OUTBOX_SENT);
-          }
+        for (ApplicationTable table : tablesOf(mode, recovery)) {
+          database.create(table);
         }
       }
     } catch (SQLException e) {

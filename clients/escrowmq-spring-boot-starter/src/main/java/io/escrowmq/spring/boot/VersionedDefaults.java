@@ -1,5 +1,9 @@
 package io.escrowmq.spring.boot;
 
+import org.springframework.beans.factory.ListableBeanFactory;
+import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.light.internal.SystemTls;
+import java.util.List;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.boot.DefaultsVersion.Default;
 import java.util.LinkedHashMap;
@@ -23,6 +27,7 @@ import org.springframework.core.env.MapPropertySource;
 final class VersionedDefaults implements BeanFactoryPostProcessor {
   static final String PREFIX = "escrowmq.client.";
   private static final String SOURCE = "escrowmqDefaults";
+  private static final String HOST_NAMES = "ssl.verify-host-names";
 
   private final ConfigurableEnvironment environment;
 
@@ -57,19 +62,40 @@ final class VersionedDefaults implements BeanFactoryPostProcessor {
   public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {
     // A child context inherits the sources of its parent.
     environment.getPropertySources().remove(SOURCE);
+    Map<String, Object> values = new LinkedHashMap<>();
+    for (Default one : unset(version(environment), environment, beans)) {
+      values.put(PREFIX + one.setting(), one.value());
+    }
+    if (!values.isEmpty()) {
+      environment.getPropertySources().addLast(new MapPropertySource(SOURCE, values));
+    }
+    if (isSet(environment, HOST_NAMES)) {
+      SystemTls.verifyHostNames(isOn(environment, HOST_NAMES));
+    }
+  }
+
+  /** Returns the defaults of a version that apply to this application, and have no value yet. */
+  static List<Default> unset(
+      DefaultsVersion version, Environment environment, ListableBeanFactory beans) {
     boolean hasDatabase =
         BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
                     beans, BusinessDatabase.class, true, false)
                 .length
             > 0;
-    Map<String, Object> values = new LinkedHashMap<>();
-    for (Default one : version(environment).defaults()) {
-      if ((hasDatabase || !one.needsDatabase()) && !isSet(environment, one.setting())) {
-        values.put(PREFIX + one.setting(), one.value());
-      }
-    }
-    if (!values.isEmpty()) {
-      environment.getPropertySources().addLast(new MapPropertySource(SOURCE, values));
-    }
+    boolean hasOutbox =
+        Binder.get(environment)
+                .bind(PREFIX + "transactions", TransactionMode.class)
+                .orElse(TransactionMode.OUTBOX)
+            == TransactionMode.OUTBOX;
+    return version.defaults().stream()
+        .filter(it -> hasDatabase || !it.needsDatabase())
+        .filter(it -> hasOutbox || !it.setting().equals("recovery.keep-sent"))
+        .filter(it -> !isSet(environment, it.setting()))
+        .toList();
+  }
+
+  /** Returns the value of a setting that is false by default. */
+  static boolean isOn(Environment environment, String setting) {
+    return Binder.get(environment).bind(PREFIX + setting, Boolean.class).orElse(false);
   }
 }

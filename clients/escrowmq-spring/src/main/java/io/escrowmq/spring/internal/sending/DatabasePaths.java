@@ -1,5 +1,7 @@
 package io.escrowmq.spring.internal.sending;
 
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
+import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.BusinessDatabase;
@@ -50,6 +52,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   private final TransactionMode mode;
   private final BusinessDatabase database;
   private final boolean keepsSent;
+  private final boolean sendsDirectly;
   private final HalfMessagePath half;
   private final OutboxPath outbox;
   private final AfterCommitPath afterCommit;
@@ -60,6 +63,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   private final AtomicReference<@Nullable Selection> selection = new AtomicReference<>();
   private volatile boolean joined;
   private volatile Optional<String> missingTable = Optional.empty();
+  private volatile Optional<String> databaseFailure = Optional.empty();
 
   private record Selection(TransactionMode mode, CommitPath path) {}
 
@@ -67,6 +71,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     this.mode = settings.transactions();
     this.database = database;
     this.keepsSent = settings.keepSent().isPresent() && settings.relay();
+    this.sendsDirectly = settings.withoutTransaction() == WithoutTransaction.DIRECT;
     this.half = new HalfMessagePath(plain.client(), settings, database);
     this.outbox = new OutboxPath(plain.client(), settings, database);
     this.afterCommit = new AfterCommitPath(plain);
@@ -109,7 +114,12 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     requireSentTable();
     startBackgroundWork();
     checkTables();
-    missingTable.ifPresent(it -> log.warn("Transactional messages cannot be sent yet: {}", it));
+    missingTable.ifPresent(it -> DefaultsWarnings.warn("require-tables", "Transactional messages cannot be sent yet: " + it));
+  }
+
+  @Override
+  public void deferRelays() {
+    outbox.deferRelays();
   }
 
   private void requireSentTable() {
@@ -117,7 +127,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
       if (keepsSent && !database.access().hasTable(ApplicationTable.OUTBOX_SENT.tableName())) {
         throw new SetupException(
             "escrowmq.client.recovery.keep-sent is set, but the table escrow_outbox_sent is missing",
-            "Create the table with the script of './mq ddl recovery' (docs/spring-tables.md), or remove the setting.");
+            "Create the table with the script of './mq ddl recovery' (docs/spring-tables.md), or set it to 0.");
       }
     } catch (SQLException e) {
       log.debug("The table of sent batches cannot be checked; the relay reports the failure", e);
@@ -136,7 +146,24 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
 
   @Override
   public boolean failsAllSends() {
-    return joined && missingTable.isPresent() && !database.listsTenants();
+    return refusal(false).isPresent();
+  }
+
+  /** A missing table proves nothing while all sends may go directly to a broker. */
+  @Override
+  public Optional<String> refusal(boolean hasSenders) {
+    if (!joined && !hasSenders) {
+      return Optional.empty();
+    }
+    if (mode == TransactionMode.AUTO && !joined) {
+      // missingTable has skipped the check.
+      BoundedWait.onNewThread("tables", this::checkTables, CHECK_WAIT_MS);
+    }
+    Optional<String> tables = joined || !sendsDirectly ? missingTable : Optional.empty();
+    return tables
+        .or(() -> databaseFailure)
+        .filter(it -> !database.listsTenants())
+        .or(() -> mode == TransactionMode.OUTBOX ? outbox.refusal() : Optional.empty());
   }
 
   private void checkTables() {
@@ -150,10 +177,12 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
                 // IntakeMonitor checks the table of enqueue.
                 case ENQUEUE, AFTER_COMMIT, AUTO -> Optional.empty();
               };
+      databaseFailure = Optional.empty();
     } catch (IllegalStateException e) {
+      databaseFailure = Optional.empty();
       missingTable = Optional.ofNullable(e.getMessage());
     } catch (SQLException e) {
-      log.debug("The tables cannot be checked; the background work reports the failure", e);
+      databaseFailure = Optional.of("the messaging tables cannot be read: " + e.getMessage());
     }
   }
 

@@ -64,6 +64,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private final Map<Place, ServedTable> tables = new ConcurrentHashMap<>();
   private volatile Map<String, List<ServedTable>> byLocation = Map.of();
   private volatile boolean joined;
+  private volatile boolean deferred;
   private volatile boolean closed;
 
   /** Tenants with equal places share a table, and therefore a relay. */
@@ -83,7 +84,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   public Participant join() {
     if (!joined) {
       // Only a running relay refuses sends into the table of another cluster.
-      startRelays();
+      tables.values().forEach(ServedTable::start);
       joined = true;
     }
     Set<OutboxRelay> relays = new HashSet<>();
@@ -168,14 +169,51 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     }
   }
 
+  /** Returns the reason why sends are refused, if that applies to the tables of all tenants. */
+  Optional<String> refusal() {
+    startRelays();
+    Optional<String> refusal = Optional.empty();
+    for (String location : byLocation.keySet()) {
+      refusal = table.refusal(location);
+      if (refusal.isEmpty()) {
+        break;
+      }
+    }
+    return refusal;
+  }
+
   /** Follows the list of tenants, and starts the relays that are missing. */
   void refresh() {
     locateTables();
+    if (deferred && !joined && wasUsed()) {
+      deferred = false;
+    }
     startRelays();
   }
 
+  /** Starts no relay until the application sends, or a table shows that it has sent before. */
+  void deferRelays() {
+    deferred = true;
+  }
+
+  private boolean wasUsed() {
+    for (BusinessDatabase tenant : database.tenants().values()) {
+      try {
+        if (tenant.access().hasRow(TABLE, "1 = 1")
+            || tenant.access().hasRow(TABLE + "_relay", "1 = 1")) {
+          return true;
+        }
+      } catch (SQLException e) {
+        log.debug("The outbox cannot be read; the next refresh tries again", e);
+      }
+    }
+    return false;
+  }
+
   void startRelays() {
-    tables.values().forEach(ServedTable::start);
+    if (joined || !deferred) {
+      tables.values().forEach(ServedTable::start);
+    }
   }
 
   long flush(Duration timeout) throws SQLException {

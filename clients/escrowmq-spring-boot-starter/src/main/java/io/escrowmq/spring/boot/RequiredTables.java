@@ -1,0 +1,77 @@
+package io.escrowmq.spring.boot;
+
+import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.SetupException;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.core.env.Environment;
+
+/**
+ * Applies {@code escrowmq.client.require-tables}: stops the start if a table is missing that the
+ * settings need. An unavailable database does not stop the start.
+ */
+final class RequiredTables implements SmartInitializingSingleton {
+  private static final Logger log = LoggerFactory.getLogger(RequiredTables.class);
+
+  private final ObjectProvider<BusinessDatabase> databases;
+  private final EscrowClientProperties client;
+  private final EscrowRecoveryProperties recovery;
+  private final boolean enabled;
+
+  RequiredTables(
+      ObjectProvider<BusinessDatabase> databases,
+      EscrowClientProperties client,
+      EscrowRecoveryProperties recovery,
+      Environment environment) {
+    this.databases = databases;
+    this.client = client;
+    this.recovery = recovery;
+    this.enabled = VersionedDefaults.isOn(environment, "require-tables");
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    if (enabled) {
+      List<ApplicationTable> tables = TableCreator.tablesOf(client.transactions(), recovery);
+      databases.ifUnique(database -> require(database, tables));
+    }
+  }
+
+  /** Returns whether the starter creates the table of saga steps, and otherwise requires it. */
+  boolean createsStepTable(BusinessDatabase database) throws SQLException {
+    boolean creates = TableCreator.isWanted(database, client.createTables());
+    if (enabled && !creates) {
+      require(database, List.of(ApplicationTable.STEP));
+    }
+    return creates;
+  }
+
+  private static void require(BusinessDatabase database, List<ApplicationTable> tables) {
+    try {
+      List<String> missing = new ArrayList<>();
+      for (ApplicationTable table : tables) {
+        if (!database.access().hasTable(table.tableName())) {
+          missing.add(database.access().qualified(table.tableName()));
+        }
+      }
+      if (!missing.isEmpty()) {
+        throw new SetupException(
+            "The application's database lacks the tables " + String.join(", ", missing),
+            "Create them with the script of './mq ddl --vendor "
+                + database.access().inspect(DatabaseVendor::of).id()
+                + database.schema().map(it -> " --schema " + it).orElse("")
+                + "'; add --format flyway or --format liquibase for a migration (docs/spring-tables.md)."
+                + " In development, set escrowmq.client.create-tables=always.");
+      }
+    } catch (SQLException e) {
+      log.warn("The messaging tables cannot be checked at the start: {}", e.getMessage());
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package io.escrowmq.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.SagaStep;
+import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.TableSchema;
+import java.time.Duration;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.flywaydb.core.Flyway;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Tests how each kind of application starts with the latest defaults. No server runs. */
+class LatestDefaultsStartTest {
+  private final JdbcDataSource source = new JdbcDataSource();
+  private final ApplicationContextRunner withoutDatabase =
+      new ApplicationContextRunner()
+          .withConfiguration(
+              AutoConfigurations.of(
+                  EscrowAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class))
+          .withPropertyValues(
+              "escrowmq.client.servers=127.0.0.1:1", "escrowmq.client.defaults=1.2");
+  private final ApplicationContextRunner embedded =
+      withoutDatabase.withBean(DataSource.class, () -> source);
+  private final ApplicationContextRunner administered =
+      embedded.withPropertyValues("escrowmq.client.create-tables=never");
+
+  record Sender(EscrowTemplate messages) {}
+
+  static class Steps {
+    @SagaStep(value = "note", undo = SagaStep.Undoing.NOTHING)
+    void note(String text) {}
+  }
+
+  LatestDefaultsStartTest() {
+    source.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+  }
+
+  @Test
+  void anEmbeddedDatabaseGetsItsTablesAndTheChoicesAreListed() {
+    embedded.run(context ->
+        assertThat(context.getBean(DefaultsReport.class).choices())
+            .contains(
+                "defaults 1.2: transactions=outbox",
+                "send.without-transaction=refuse",
+                "inbox.clean=true",
+                "recovery.checkpoints=true",
+                "recovery.keep-sent=24h",
+                "ssl.verify-host-names=true",
+                "require-primitives=true"));
+    administered.run(context -> assertThat(context).hasNotFailed());
+  }
+
+  @Test
+  void olderDefaultsNameTheUndecidedSettings() {
+    embedded
+        .withPropertyValues("escrowmq.client.defaults=1.1", "escrowmq.client.inbox.clean=false")
+        .run(context ->
+            assertThat(context.getBean(DefaultsReport.class).outdated())
+                .extracting(DefaultsVersion.Default::setting)
+                .contains("transactions", "ssl.verify-host-names")
+                .doesNotContain("inbox.clean"));
+  }
+
+  @Test
+  void missingTablesStopTheStartUntilTheNamedScriptHasRun() {
+    administered.run(context ->
+        assertThat(context)
+            .getFailure()
+            .hasMessageContainingAll(
+                "escrow_inbox, escrow_inbox_checkpoint, escrow_outbox, escrow_outbox_sent",
+                "'./mq ddl --vendor h2'"));
+    createAllTables();
+    administered.run(context -> assertThat(context).hasNotFailed());
+
+    new JdbcTemplate(source).execute("drop table escrow_step");
+    administered
+        .withUserConfiguration(Steps.class)
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("tables escrow_step"));
+  }
+
+  @Test
+  void theUsualFlywayLocationCreatesAllTables() {
+    administered
+        .withBean(
+            Flyway.class,
+            () ->
+                Flyway.configure()
+                    .dataSource(source)
+                    .locations("classpath:escrowmq/flyway/h2")
+                    .load())
+        .withUserConfiguration(Migration.class)
+        .run(context -> assertThat(context).hasNotFailed());
+  }
+
+  static class Migration {
+    Migration(Flyway flyway) {
+      flyway.migrate();
+    }
+  }
+
+  @Test
+  void anotherModeOrZeroKeepsNoSentMessages() {
+    for (String setting : new String[] {"transactions=half", "recovery.keep-sent=0"}) {
+      embedded
+          .withPropertyValues("escrowmq.client." + setting)
+          .run(context ->
+              assertThat(context.getBean(EscrowRecoveryProperties.class).keepSent()).isNull());
+    }
+  }
+
+  @Test
+  void severalDataSourcesWithoutAPrimaryOneCountAsNoDatabase() {
+    withoutDatabase
+        .withUserConfiguration(ListenersStartTest.TwoDatabases.class)
+        .run(context -> {
+          assertThat(context.getBean(Outbox.class).mode()).isEqualTo(TransactionMode.AUTO);
+          assertThat(context.getBean(DefaultsReport.class).choices())
+              .contains("none of the DataSources is @Primary", "without-transaction=direct");
+        });
+  }
+
+  @Test
+  void aSenderWithoutABrokerIsReadyOnlyWithAnOutbox() {
+    embedded
+        .withUserConfiguration(Sender.class)
+        .run(context -> {
+          assertThat(readiness(context)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+          assertThat(ApplicationHealth.of(context).status()).isEqualTo("DEGRADED");
+        });
+    withoutDatabase
+        .withUserConfiguration(Sender.class)
+        .run(context -> assertThat(readiness(context)).isEqualTo(ReadinessState.REFUSING_TRAFFIC));
+    withoutDatabase.run(
+        context -> assertThat(readiness(context)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC));
+  }
+
+  @Test
+  void aSenderThatLosesItsTableIsDownBeforeItsFirstSend() {
+    embedded
+        .withUserConfiguration(Sender.class)
+        .run(context -> {
+          new JdbcTemplate(source).execute("drop table escrow_outbox");
+          assertDown(context, "escrow_outbox is missing");
+        });
+  }
+
+  @Test
+  void aSenderThatLosesItsDatabaseIsDown() {
+    embedded
+        .withUserConfiguration(Sender.class)
+        .run(context -> {
+          source.setURL("jdbc:h2:mem:absent;IFEXISTS=TRUE");
+          assertDown(context, "cannot be read");
+        });
+  }
+
+  private static void assertDown(ApplicationContext context, String cause) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> ApplicationHealth.of(context).status(), "DOWN"::equals);
+    assertThat(ApplicationHealth.of(context).details().get("sends")).asString().contains(cause);
+    assertThat(readiness(context)).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+  }
+
+  private static ReadinessState readiness(ApplicationContext context) {
+    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+    return context.getBean(ApplicationAvailability.class).getReadinessState();
+  }
+
+  private void createAllTables() {
+    new JdbcTemplate(source)
+        .execute(TableSchema.DEFAULT.script(DatabaseVendor.H2, ApplicationTable.values()));
+  }
+}

@@ -1,0 +1,162 @@
+package io.escrowmq.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.server.process.TestCertificates;
+import io.escrowmq.spring.EscrowListener;
+import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.TestServer;
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
+import io.escrowmq.test.EscrowServer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Tests senders, receivers and TLS with {@code escrowmq.client.defaults=1.2}. */
+@ExtendWith(TestServer.class)
+class LatestDefaultsIT {
+  private static final String LATEST = "escrowmq.client.defaults=1.2";
+  private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
+
+  record Sender(EscrowTemplate messages) {}
+
+  static class Receiver {
+    private final List<String> received = new CopyOnWriteArrayList<>();
+
+    @EscrowListener(topic = "latest-notes", group = "latest-receiver")
+    void receive(String text) {
+      received.add(text);
+    }
+  }
+
+  @BeforeEach
+  @AfterEach
+  void forgetTheChoiceOfTheProcess() {
+    System.clearProperty("escrowmq.tls.verify-host-names");
+  }
+
+  @Test
+  void aReceiverRunsNoRelayUntilItHasSent(TestServer.Running server) {
+    ApplicationContextRunner receiver =
+        application(server.address(), "latest-receiver").withUserConfiguration(Receiver.class);
+    receiver.run(context -> {
+      context.getBean(ResumedTransactions.class).resume();
+      Outbox outbox = context.getBean(Outbox.class);
+      assertThat(outbox.flush(AWAIT_TIMEOUT)).isZero();
+      assertThat(outbox.relays()).isEmpty();
+
+      send(context, "latest-notes");
+      await().atMost(AWAIT_TIMEOUT).until(() -> !context.getBean(Receiver.class).received.isEmpty());
+    });
+    receiver.run(context -> {
+      context.getBean(ResumedTransactions.class).resume();
+      await().atMost(AWAIT_TIMEOUT).until(() -> !context.getBean(Outbox.class).relays().isEmpty());
+    });
+  }
+
+  @Test
+  void aSenderWhoseOutboxBelongsToAnotherClusterIsDownAndNotReady(TestServer.Running server) {
+    application(server.address(), "latest-shared")
+        .run(blue -> {
+          send(blue, "latest-payments");
+          assertThat(blue.getBean(Outbox.class).flush(AWAIT_TIMEOUT)).isZero();
+          try (EscrowServer other = EscrowServer.start()) {
+            application(other.address(), "latest-shared")
+                .withUserConfiguration(Sender.class)
+                .run(green -> {
+                  await()
+                      .atMost(AWAIT_TIMEOUT)
+                      .until(() -> ApplicationHealth.of(green).status(), "DOWN"::equals);
+                  assertThat(ApplicationHealth.of(green).details().get("sends"))
+                      .asString()
+                      .contains("belongs to the cluster");
+                  AvailabilityChangeEvent.publish(green, ReadinessState.ACCEPTING_TRAFFIC);
+                  assertThat(green.getBean(ApplicationAvailability.class).getReadinessState())
+                      .isEqualTo(ReadinessState.REFUSING_TRAFFIC);
+                  assertThatThrownBy(() -> send(green, "latest-payments"))
+                      .hasMessageContaining("belongs to the cluster");
+                });
+          }
+          assertThat(ApplicationHealth.of(blue).status()).isNotEqualTo("DOWN");
+        });
+  }
+
+  @Test
+  void aCertificateForAnotherHostIsCountedAndWithTheSwitchRefused(@TempDir Path directory)
+      throws Exception {
+    TestCertificates certificates = new TestCertificates(directory);
+    certificates.installForAddress("elsewhere", "127.0.0.2");
+    try (EscrowServer server =
+        EscrowServer.start(
+            "escrowmq.remoting.tls=enforced",
+            "escrowmq.remoting.tls-certificate=" + certificates.certificate(),
+            "escrowmq.remoting.tls-key=" + certificates.key(),
+            "escrowmq.remoting.tls-reload-interval=200ms")) {
+      ApplicationContextRunner application =
+          new ApplicationContextRunner()
+              .withConfiguration(
+                  AutoConfigurations.of(EscrowAutoConfiguration.class, SslAutoConfiguration.class))
+              .withPropertyValues(
+                  "escrowmq.client.servers=" + server.address(),
+                  "escrowmq.client.ssl.bundle=servers",
+                  "spring.ssl.bundle.pem.servers.truststore.certificate=file:"
+                      + certificates.authority());
+      long warnings = DefaultsWarnings.count("ssl.verify-host-names");
+      application.run(context -> context.getBean(EscrowTemplate.class).send("seed", "rye"));
+      assertThat(DefaultsWarnings.count("ssl.verify-host-names")).isGreaterThan(warnings);
+
+      application
+          .withPropertyValues(LATEST)
+          .run(context -> {
+            EscrowTemplate messages = context.getBean(EscrowTemplate.class);
+            assertThatThrownBy(() -> messages.send("seed", "oats"))
+                .isInstanceOf(SendFailedException.class);
+            assertThat(ApplicationHealth.of(context).toString())
+                .contains("DOWN", "does not name that host");
+
+            certificates.install("here");
+            await()
+                .atMost(AWAIT_TIMEOUT)
+                .until(() -> ApplicationHealth.of(context).status(), "UP"::equals);
+            messages.send("seed", "barley");
+          });
+    }
+  }
+
+  private static ApplicationContextRunner application(String servers, String database) {
+    DataSource source =
+        new DriverManagerDataSource("jdbc:h2:mem:" + database + ";DB_CLOSE_DELAY=-1");
+    return new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
+        .withPropertyValues("escrowmq.client.servers=" + servers, LATEST)
+        .withBean(DataSource.class, () -> source)
+        .withBean(
+            DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(source));
+  }
+
+  private static void send(ApplicationContext context, String topic) {
+    new TransactionTemplate(context.getBean(DataSourceTransactionManager.class))
+        .executeWithoutResult(status -> context.getBean(EscrowTemplate.class).send(topic, "note"));
+  }
+}
