@@ -47,6 +47,8 @@ record InstallationLayout(Path folder, SourceTree tree) {
     for (String page : PAGES) {
       Files.copy(tree.folder().resolve(page), target.resolve(page));
     }
+    Path readme = target.resolve("README.md");
+    Files.writeString(readme, InstalledReadme.of(Files.readString(readme), tree.version()));
     addNotices(tree, target);
     String programs = copyPrograms(tree, target.resolve("lib"));
     Files.writeString(target.resolve("lib/version"), tree.version() + "\n" + programs + "\n");

@@ -44,7 +44,7 @@ final class InstalledCommandIT {
 
   @Test
   void whatNeedsASourceTreeSaysSo() throws Exception {
-    for (String command : new String[] {"demo", "test", "install", "bench", "package", "release"}) {
+    for (String command : new String[] {"demo", "test", "bench", "package", "release"}) {
       Run run = Commands.run(Map.of(), mq.toString(), command);
       assertThat(run.code()).isEqualTo(1);
       assertThat(run.printed())
@@ -59,6 +59,24 @@ final class InstalledCommandIT {
                     "nonsense")
                 .printed())
         .contains("mq-server.jar");
+  }
+
+  @Test
+  void installTakesTheLibrariesFromTheArchiveBesideTheInstallation() throws Exception {
+    Path repository = directory.resolve("repository");
+    Map<String, String> variables = Map.of("MQ_MAVEN_ARGS", "-Dmaven.repo.local=" + repository);
+    String name = "escrowmq-1.2.3-maven";
+    Run missing = Commands.run(variables, mq.toString(), "install");
+    assertThat(missing.code()).isEqualTo(1);
+    assertThat(missing.printed()).contains("needs " + name + ".tar.gz");
+
+    Path artifact = Files.createDirectories(directory.resolve(name + "/io/escrowmq/light"));
+    Files.writeString(artifact.resolve("light.pom"), "<project/>");
+    Commands.succeed(
+        "tar", "-czf", directory.resolve(name + ".tar.gz").toString(), "-C", directory.toString(), name);
+
+    assertThat(Commands.run(variables, mq.toString(), "install").code()).isZero();
+    assertThat(repository.resolve("io/escrowmq/light/light.pom")).hasContent("<project/>");
   }
 
   @Test
