@@ -15,15 +15,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
-/** The README's example: a Spring Boot application with the starter's default settings. */
+/** The README's example: a Spring Boot application with the settings of one side. */
 final class StarterTransferService implements TransferService {
-
-  private static final Map<String, Object> REPAIR_SETTINGS =
-      Map.of(
-          "escrowmq.client.recovery.keep-sent",
-          "24h",
-          "escrowmq.client.recovery.checkpoints",
-          true);
 
   private final BankLedger ledger;
   private final String topic;
@@ -68,16 +61,14 @@ final class StarterTransferService implements TransferService {
    * Starts the application.
    *
    * @param name the name of the application and of its topic
-   * @param mode the value of {@code escrowmq.client.transactions}
-   * @param repairs whether both repairs of a restore are on
+   * @param settings further settings, by their full names
    */
   StarterTransferService(
       String name,
       BankLedger ledger,
       String nameServer,
-      String mode,
       Class<?> listener,
-      boolean repairs) {
+      Map<String, Object> settings) {
     this.ledger = ledger;
     this.topic = name;
     this.application =
@@ -92,9 +83,8 @@ final class StarterTransferService implements TransferService {
             .properties(
                 "spring.application.name=" + name,
                 "escrowmq.client.servers=" + nameServer,
-                "escrowmq.client.transactions=" + mode,
                 "escrowmq.client.create-tables=always")
-            .properties(repairs ? REPAIR_SETTINGS : Map.of())
+            .properties(settings)
             .run();
     this.messages = application.getBean(EscrowTemplate.class);
   }

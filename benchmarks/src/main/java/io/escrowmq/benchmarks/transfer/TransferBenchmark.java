@@ -22,8 +22,9 @@ public final class TransferBenchmark {
         --database NAME      postgresql (default), or mysql: the mysqld that MQ_MYSQLD names or the PATH has
         --what PARTS         spread (10,000 accounts), hot (one debited account), latency, drain; on request also bytes
                              (the growth of the tables on PostgreSQL)
-        --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-batch, outbox-shared, half, half-jdbc and
-                             outbox-jdbc (the broker's store is in the database); on request also enqueue on PostgreSQL,
+        --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-batch, outbox-shared, half, half-jdbc,
+                             outbox-jdbc (the broker's store is in the database) and outbox-defaults (the defaults 1.2);
+                             on request also enqueue on PostgreSQL,
                              and outbox-repairs (kept batches and checkpoints), which is compared with outbox
         --seconds N          measured time of each side in each part, in five turns (default 8); a ratio is their median
         --warm-seconds N     warm-up of each side (default 16)
@@ -66,7 +67,7 @@ public final class TransferBenchmark {
     String sides =
         setup.option(
             "side",
-            "local,kafka,kafka-batch,outbox,outbox-batch,outbox-shared,half,half-jdbc,outbox-jdbc");
+            "local,kafka,kafka-batch,outbox,outbox-defaults,outbox-batch,outbox-shared,half,half-jdbc,outbox-jdbc");
     this.sideNames = BenchmarkSetup.chosen(Map.of("side", sides), "side", TransferSides.NAMES);
     if (!postgres && sideNames.contains("enqueue")) {
       throw new IllegalArgumentException("--side enqueue needs --database postgresql");
@@ -129,7 +130,7 @@ public final class TransferBenchmark {
 
   /** Fails if a side that is measured with the repairs does not write their tables. */
   private static void requireRepairs(RunningSide side) {
-    if (side.name().endsWith(TransferSides.REPAIRS_SUFFIX)) {
+    if (side.name().endsWith(TransferSides.REPAIRS_SUFFIX) || side.name().endsWith(TransferSides.DEFAULTS_SUFFIX)) {
       for (String table : List.of("escrow_outbox_sent", "escrow_inbox_checkpoint")) {
         if (side.ledger().number("select count(*) from " + table) == 0) {
           throw new IllegalStateException(side.name() + " has written no row to " + table);

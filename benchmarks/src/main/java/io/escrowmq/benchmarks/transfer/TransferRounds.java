@@ -84,18 +84,19 @@ final class TransferRounds {
   /** Prints the results, with the ratios of the rates or, for a paced load, of the medians. */
   void print(BenchmarkSetup setup, String title) {
     List<String> baselines = BASELINES.stream().filter(results::containsKey).toList();
-    setup.print("%n%s%n%26s %8s %8s", title, "transfers/s", "p50 ms", "p99 ms");
+    setup.print("%n%s%n%27s %8s %8s", title, "transfers/s", "p50 ms", "p99 ms");
     baselines.forEach(name -> setup.print(" %14s", "to " + name));
     for (RunningSide side : sides) {
       LoadResult sum = resultsOf(side.name()).sum();
       setup.print(
-          "%n  %-14s %,9.0f %8.2f %8.2f",
+          "%n  %-15s %,9.0f %8.2f %8.2f",
           side.name(), sum.perSecond(), sum.millis(50), sum.millis(99));
       baselines.forEach(name -> setup.print(" %14.2f", medianRatio(side.name(), name)));
     }
     setup.print("%n");
     printVariants(setup, TransferSides.JDBC_SUFFIX, "the store in the database to the commitlog");
     printVariants(setup, TransferSides.REPAIRS_SUFFIX, "both repairs to none");
+    printVariants(setup, TransferSides.DEFAULTS_SUFFIX, "the defaults 1.2 to the defaults 1.1");
     printCosts(setup);
   }
 
@@ -110,13 +111,13 @@ final class TransferRounds {
   }
 
   private void printCosts(BenchmarkSetup setup) {
-    setup.print("%-16s", "each transfer");
+    setup.print("%-17s", "each transfer");
     for (Cost cost : Cost.values()) {
       setup.print("  %s", cost.heading);
     }
     for (RunningSide side : sides) {
       double transfers = (double) resultsOf(side.name()).sum().operations();
-      setup.print("%n  %-14s", side.name());
+      setup.print("%n  %-15s", side.name());
       Objects.requireNonNull(costs.get(side.name()))
           .forEach((cost, used) ->
               setup.print(

@@ -30,6 +30,7 @@ final class TransferSides implements AutoCloseable {
           "kafka",
           "kafka-batch",
           "outbox",
+          "outbox-defaults",
           "outbox-batch",
           "outbox-shared",
           "outbox-repairs",
@@ -43,6 +44,9 @@ final class TransferSides implements AutoCloseable {
 
   /** Marks a side whose relay keeps sent batches, and whose listener writes checkpoints. */
   static final String REPAIRS_SUFFIX = "-repairs";
+
+  /** Marks a side whose only choice is the latest {@code escrowmq.client.defaults}. */
+  static final String DEFAULTS_SUFFIX = "-defaults";
 
   private final BenchmarkSetup setup;
   private final BenchmarkDatabase database;
@@ -128,13 +132,12 @@ final class TransferSides implements AutoCloseable {
             name,
             ledger,
             server.nameServer(),
-            name.split("-", -1)[0],
             switch (name) {
               case "outbox-batch" -> StarterTransferService.BatchCreditListener.class;
               case "outbox-shared" -> StarterTransferService.SharingCreditListener.class;
               default -> StarterTransferService.CreditListener.class;
             },
-            name.endsWith(REPAIRS_SUFFIX));
+            settingsOf(name));
     return new RunningSide(
         name,
         ledger,
@@ -142,6 +145,20 @@ final class TransferSides implements AutoCloseable {
         own(service),
         ProcessHandle.of(server.pid()).orElseThrow(),
         () -> BrokerRequestCounts.of(server));
+  }
+
+  private static Map<String, Object> settingsOf(String name) {
+    if (name.endsWith(DEFAULTS_SUFFIX)) {
+      return Map.of("escrowmq.client.defaults", "1.2");
+    }
+    Map<String, Object> settings = new HashMap<>();
+    settings.put("escrowmq.client.defaults", "1.1");
+    settings.put("escrowmq.client.transactions", name.split("-", -1)[0]);
+    if (name.endsWith(REPAIRS_SUFFIX)) {
+      settings.put("escrowmq.client.recovery.keep-sent", "24h");
+      settings.put("escrowmq.client.recovery.checkpoints", true);
+    }
+    return settings;
   }
 
   /** Returns the EscrowMQ server with these settings, and starts it on first use. */
