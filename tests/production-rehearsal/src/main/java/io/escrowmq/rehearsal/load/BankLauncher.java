@@ -51,11 +51,9 @@ public final class BankLauncher {
   public BankApplication start(BankService service, Machine machine, String url, String... options)
       throws IOException {
     Map<String, String> settings = new HashMap<>(machine.properties("spring-settings"));
-    if (service != BankService.GENERAL_LEDGER) {
-      settings.putAll(machine.properties("spring-sender-settings"));
-    }
     if (!repairs) {
-      settings.keySet().removeIf(key -> key.startsWith("escrowmq.client.recovery."));
+      settings.put("escrowmq.client.recovery.checkpoints", "false");
+      settings.put("escrowmq.client.recovery.keep-sent", "0");
     }
     List<String> arguments = new ArrayList<>(List.of(options));
     settings.forEach((key, value) -> arguments.add("--" + key + "=" + value));

@@ -103,8 +103,7 @@ final class PartnerInstallation {
     command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.add(SpringPartnerBank.class.getName());
-    Map<String, String> settings = new HashMap<>(site.applications().properties("spring-settings"));
-    settings.putAll(site.applications().properties("spring-sender-settings"));
+    Map<String, String> settings = site.applications().properties("spring-settings");
     settings.forEach((key, value) -> command.add("--" + key + "=" + value));
     return command;
   }

@@ -74,12 +74,11 @@ final class ManualTest {
         });
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"spring-settings", "spring-sender-settings"})
-  void theSpringSettingsExist(String step) throws IOException {
+  @Test
+  void theSpringSettingsExist() throws IOException {
     Properties settings = new Properties();
     settings.load(
-        new StringReader(Manual.read(TREE, Vendor.POSTGRESQL).step(step).getFirst().text()));
+        new StringReader(Manual.read(TREE, Vendor.POSTGRESQL).step("spring-settings").getFirst().text()));
     List<String> known = new ArrayList<>();
     for (URL metadata :
         Collections.list(

@@ -49,12 +49,8 @@ record BankEnvironment(
       ServerProcess server = startServer(options, folder, settings);
       Path closing = folder.resolve("closing");
       String servers = "--escrowmq.client.servers=" + server.nameServer();
-      List<String> receiver = new ArrayList<>(List.of(servers));
+      List<String> receiver = List.of(servers);
       List<String> withCustomers = new ArrayList<>(List.of(servers));
-      if (options.restore()) {
-        withCustomers.add("--escrowmq.client.recovery.keep-sent=24h");
-        receiver.add("--escrowmq.client.recovery.checkpoints=true");
-      }
       withCustomers.add("--spring.main.sources=" + CustomerSimulator.class.getName());
       withCustomers.add("--" + CustomerSimulator.CLOSED + "=" + closing);
       return new BankEnvironment(
@@ -77,7 +73,10 @@ record BankEnvironment(
 
   private static List<String> withMode(List<String> arguments, List<String> modes, int start) {
     List<String> all = new ArrayList<>(arguments);
-    all.add("--escrowmq.client.transactions=" + modes.get(start % modes.size()));
+    String mode = modes.get(start % modes.size());
+    if (!mode.equals("outbox")) {
+      all.add("--escrowmq.client.transactions=" + mode);
+    }
     return all;
   }
 

@@ -60,8 +60,8 @@ class WalletIT {
     open("ann");
     open("bob");
 
-    sagas.start(transfer, "t-1", new Transfer("ann", "bob", 100));
-    sagas.start(transfer, "t-2", new Transfer("ann", "nobody", 100));
+    start(transfer, "t-1", new Transfer("ann", "bob", 100));
+    start(transfer, "t-2", new Transfer("ann", "nobody", 100));
 
     steps.saga("transfer", "t-1").endsComplete();
     assertThat(steps.saga("transfer", "t-2").endsUndone().reason()).isEqualTo("no such account");
@@ -73,7 +73,7 @@ class WalletIT {
   void aDeclinedPayoutIsCancelledButNotRefunded(TestSteps steps) {
     open("cem");
 
-    sagas.start(payout, "p-1", new Payout("cem", "blocked", 100));
+    start(payout, "p-1", new Payout("cem", "blocked", 100));
 
     assertThat(steps.saga("payout", "p-1").endsUndone().reason()).isEqualTo("the IBAN is blocked");
     assertThat(account("cem")).isEqualTo("100000 0 0");
@@ -112,9 +112,13 @@ class WalletIT {
     assertThat(account("hal")).isEqualTo("100000 0 0");
   }
 
+  private <T> void start(Saga<T> saga, String key, T input) {
+    transactions.executeWithoutResult(status -> sagas.start(saga, key, input));
+  }
+
   private void ask(String key, String owner) {
     open(owner);
-    sagas.start(payout, key, new Payout(owner, "DE1", 60_000));
+    start(payout, key, new Payout(owner, "DE1", 60_000));
     await()
         .atMost(Duration.ofMinutes(1))
         .until(
