@@ -130,7 +130,8 @@ public final class TransferBenchmark {
 
   /** Fails if a side that is measured with the repairs does not write their tables. */
   private static void requireRepairs(RunningSide side) {
-    if (side.name().endsWith(TransferSides.REPAIRS_SUFFIX) || side.name().endsWith(TransferSides.DEFAULTS_SUFFIX)) {
+    if (side.name().endsWith(TransferSides.REPAIRS_SUFFIX)
+        || side.name().endsWith(TransferSides.DEFAULTS_SUFFIX)) {
       for (String table : List.of("escrow_outbox_sent", "escrow_inbox_checkpoint")) {
         if (side.ledger().number("select count(*) from " + table) == 0) {
           throw new IllegalStateException(side.name() + " has written no row to " + table);

@@ -1,14 +1,13 @@
 package io.escrowmq.inbox;
 
-import io.escrowmq.tables.DatabaseVendor;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.EmulatedDatabases;
 import io.escrowmq.tables.LiquibaseCheck;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -19,6 +18,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

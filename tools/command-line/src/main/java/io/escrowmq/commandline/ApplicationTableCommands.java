@@ -106,16 +106,15 @@ final class ApplicationTableCommands {
         throw new IllegalArgumentException("The script of " + table + " has only --format sql.");
       }
       return switch (table) {
-            case null -> script(ApplicationTable.values());
-            case OUTBOX -> script(ApplicationTable.OUTBOX);
-            case INBOX -> script(ApplicationTable.INBOX);
-            case JOURNAL -> script(ApplicationTable.JOURNAL);
-            case SAGA -> script(ApplicationTable.STEP);
-            case RECOVERY ->
-                script(ApplicationTable.OUTBOX_SENT, ApplicationTable.INBOX_CHECKPOINT);
-            case ROUTINES -> SqlRoutines.script(parsedVendor(), TableSchema.of(schema));
-            case INTAKE -> intakeScript();
-          };
+        case null -> script(ApplicationTable.values());
+        case OUTBOX -> script(ApplicationTable.OUTBOX);
+        case INBOX -> script(ApplicationTable.INBOX);
+        case JOURNAL -> script(ApplicationTable.JOURNAL);
+        case SAGA -> script(ApplicationTable.STEP);
+        case RECOVERY -> script(ApplicationTable.OUTBOX_SENT, ApplicationTable.INBOX_CHECKPOINT);
+        case ROUTINES -> SqlRoutines.script(parsedVendor(), TableSchema.of(schema));
+        case INTAKE -> intakeScript();
+      };
     }
 
     private String script(ApplicationTable... tables) {

@@ -20,7 +20,7 @@ final class InstalledReadme {
       bin/mq server     # starts a server; Ctrl-C stops it
       ```
 
-      `bin/mq install` needs the release's `escrowmq-%s-maven.tar.gz` beside this folder, or its path as the argument. `bin/mq help` lists all commands, which the manual writes as `./mq`.
+      `bin/mq install` needs the release's `escrowmq-VERSION-maven.tar.gz` beside this folder, or its path as the argument. `bin/mq help` lists all commands, which the manual writes as `./mq`.
       The demos, tests and benchmarks need the source tree.
 
       """;
@@ -36,7 +36,7 @@ final class InstalledReadme {
               .formatted(FIRST_REPLACED.strip(), FIRST_KEPT));
     }
     return readme.substring(0, start)
-        + RUN.formatted(version)
+        + RUN.replace("VERSION", version)
         + readme.substring(end).replaceAll("\\./mq (?!demo|test|bench|package|release)", "bin/mq ");
   }
 }

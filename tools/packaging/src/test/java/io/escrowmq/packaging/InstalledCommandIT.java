@@ -73,7 +73,12 @@ final class InstalledCommandIT {
     Path artifact = Files.createDirectories(directory.resolve(name + "/io/escrowmq/light"));
     Files.writeString(artifact.resolve("light.pom"), "<project/>");
     Commands.succeed(
-        "tar", "-czf", directory.resolve(name + ".tar.gz").toString(), "-C", directory.toString(), name);
+        "tar",
+        "-czf",
+        directory.resolve(name + ".tar.gz").toString(),
+        "-C",
+        directory.toString(),
+        name);
 
     assertThat(Commands.run(variables, mq.toString(), "install").code()).isZero();
     assertThat(repository.resolve("io/escrowmq/light/light.pom")).hasContent("<project/>");

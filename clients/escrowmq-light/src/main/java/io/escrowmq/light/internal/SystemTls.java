@@ -1,6 +1,5 @@
 package io.escrowmq.light.internal;
 
-import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
@@ -22,6 +21,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Cipher;
@@ -189,10 +189,7 @@ public final class SystemTls {
     }
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          keys(),
-          new TrustManager[] {trustManager(onOtherHost)},
-          null);
+      context.init(keys(), new TrustManager[] {trustManager(onOtherHost)}, null);
       return context;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException(
@@ -275,8 +272,8 @@ public final class SystemTls {
   }
 
   /**
-   * Validates a server's certificate chain, and only reports a wrong host name. The delegate
-   * checks the name only if it is given the socket.
+   * Validates a server's certificate chain, and only reports a wrong host name. The delegate checks
+   * the name only if it is given the socket.
    */
   private static final class AnyHostTrustManager extends X509ExtendedTrustManager {
     private final @Nullable X509TrustManager delegate;

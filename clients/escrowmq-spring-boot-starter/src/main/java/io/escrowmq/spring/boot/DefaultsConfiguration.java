@@ -1,11 +1,11 @@
 package io.escrowmq.spring.boot;
 
-import org.springframework.beans.factory.ObjectProvider;
-import io.micrometer.core.instrument.Gauge;
 import io.escrowmq.spring.boot.DefaultsVersion.Default;
 import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -308,8 +308,7 @@ public class EscrowAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     SagaServices escrowSagaServices(
-        ConfigurableListableBeanFactory beans,
-        PayloadConverters payloads) {
+        ConfigurableListableBeanFactory beans, PayloadConverters payloads) {
       return new SagaServices(
           beans,
           database -> beans.getBean(RequiredTables.class).createsStepTable(database),

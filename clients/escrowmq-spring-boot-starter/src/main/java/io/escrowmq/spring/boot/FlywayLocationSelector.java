@@ -1,11 +1,8 @@
 package io.escrowmq.spring.boot;
 
-import org.springframework.core.env.StandardEnvironment;
-import org.springframework.core.env.Environment;
-import org.springframework.context.EnvironmentAware;
 import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.FlywayException;
@@ -13,18 +10,23 @@ import org.flywaydb.core.api.Location;
 import org.flywaydb.core.api.MigrationInfo;
 import org.flywaydb.core.api.configuration.Configuration;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.context.EnvironmentAware;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.StandardEnvironment;
 
 /**
  * Adds the location of the recovery tables if {@code escrowmq.client.defaults} needs them. Its
  * scripts are callbacks, which leave no row in the history.
  *
- * <p>Also keeps a Flyway history valid for the libraries before 1.0.0, which do not start if the history
- * names the outbox's script. The combined location has all tables in the script that they know.
+ * <p>Also keeps a Flyway history valid for the libraries before 1.0.0, which do not start if the
+ * history names the outbox's script. The combined location has all tables in the script that they
+ * know.
  */
 final class FlywayLocationSelector implements BeanPostProcessor, EnvironmentAware {
   private static final String STANDARD =
       "^(classpath:escrowmq/flyway/)(postgresql|mysql|mariadb|h2)$";
-  private static final String ANY = "^(classpath:escrowmq/flyway/)(?:combined/)?(postgresql|mysql|mariadb|h2|oracle|sqlserver)$";
+  private static final String ANY =
+      "^(classpath:escrowmq/flyway/)(?:combined/)?(postgresql|mysql|mariadb|h2|oracle|sqlserver)$";
 
   private Environment environment = new StandardEnvironment();
 
@@ -43,7 +45,8 @@ final class FlywayLocationSelector implements BeanPostProcessor, EnvironmentAwar
     if (given.stream().noneMatch(it -> it.matches(ANY))) {
       return bean;
     }
-    boolean combined = given.stream().anyMatch(it -> it.matches(STANDARD)) && predatesOutbox(flyway);
+    boolean combined =
+        given.stream().anyMatch(it -> it.matches(STANDARD)) && predatesOutbox(flyway);
     Set<String> selected = new LinkedHashSet<>();
     for (String location : given) {
       selected.add(combined ? location.replaceAll(STANDARD, "$1combined/$2") : location);

@@ -1,16 +1,14 @@
 package io.escrowmq.spring.boot;
 
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.InboxCleaner;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

@@ -73,7 +73,8 @@ public final class ResumedTransactions {
 
   /** Returns whether a bean of the application depends on a template, or starts sagas. */
   static boolean sends(ConfigurableListableBeanFactory beans) {
-    return beans.getDependentBeans("escrowSagas").length > 0 || Arrays.stream(beans.getBeanNamesForType(EscrowTemplate.class, true, false))
-        .anyMatch(name -> beans.getDependentBeans(name).length > 0);
+    return beans.getDependentBeans("escrowSagas").length > 0
+        || Arrays.stream(beans.getBeanNamesForType(EscrowTemplate.class, true, false))
+            .anyMatch(name -> beans.getDependentBeans(name).length > 0);
   }
 }

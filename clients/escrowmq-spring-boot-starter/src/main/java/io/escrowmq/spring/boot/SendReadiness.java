@@ -3,7 +3,6 @@ package io.escrowmq.spring.boot;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.ServerAddress;
 import java.util.List;
-import org.springframework.context.ConfigurableApplicationContext;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +14,7 @@ import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.AvailabilityState;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Reports the application as not ready while it cannot send. The check runs when a probe asks,

@@ -1,12 +1,12 @@
 package io.escrowmq.spring.boot;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.boot.EscrowClientProperties.TableCreation;
 import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Creates the messaging tables in the application's database, if the settings ask for it. */
 final class TableCreator {

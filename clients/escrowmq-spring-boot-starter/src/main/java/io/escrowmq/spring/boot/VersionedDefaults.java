@@ -1,14 +1,14 @@
 package io.escrowmq.spring.boot;
 
-import org.springframework.beans.factory.ListableBeanFactory;
-import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.light.internal.SystemTls;
-import java.util.List;
 import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.boot.DefaultsVersion.Default;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.properties.bind.Binder;

@@ -22,7 +22,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -78,7 +77,8 @@ final class ManualTest {
   void theSpringSettingsExist() throws IOException {
     Properties settings = new Properties();
     settings.load(
-        new StringReader(Manual.read(TREE, Vendor.POSTGRESQL).step("spring-settings").getFirst().text()));
+        new StringReader(
+            Manual.read(TREE, Vendor.POSTGRESQL).step("spring-settings").getFirst().text()));
     List<String> known = new ArrayList<>();
     for (URL metadata :
         Collections.list(

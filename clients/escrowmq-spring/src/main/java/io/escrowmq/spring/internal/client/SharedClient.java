@@ -1,9 +1,9 @@
 package io.escrowmq.spring.internal.client;
 
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.SystemTls;
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -99,7 +99,9 @@ public final class SharedClient implements AutoCloseable {
     if (!address.user().isEmpty()) {
       settings.user(address.user(), address.secret());
     }
-    return address.tls() || SystemTls.isEnabled() ? settings.tls(SystemTls.context(SharedClient::warnOfOtherHost)) : settings;
+    return address.tls() || SystemTls.isEnabled()
+        ? settings.tls(SystemTls.context(SharedClient::warnOfOtherHost))
+        : settings;
   }
 
   private static void warnOfOtherHost(String mismatch) {

@@ -1,16 +1,16 @@
 package io.escrowmq.spring.internal.sending;
 
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
-import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.Implementation;
 import io.escrowmq.spring.OutboxSettings;
+import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.internal.JournalTable;
@@ -114,7 +114,9 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     requireSentTable();
     startBackgroundWork();
     checkTables();
-    missingTable.ifPresent(it -> DefaultsWarnings.warn("require-tables", "Transactional messages cannot be sent yet: " + it));
+    missingTable.ifPresent(it ->
+        DefaultsWarnings.warn(
+            "require-tables", "Transactional messages cannot be sent yet: " + it));
   }
 
   @Override

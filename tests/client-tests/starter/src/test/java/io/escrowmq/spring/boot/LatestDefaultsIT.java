@@ -67,7 +67,9 @@ class LatestDefaultsIT {
       assertThat(outbox.relays()).isEmpty();
 
       send(context, "latest-notes");
-      await().atMost(AWAIT_TIMEOUT).until(() -> !context.getBean(Receiver.class).received.isEmpty());
+      await()
+          .atMost(AWAIT_TIMEOUT)
+          .until(() -> !context.getBean(Receiver.class).received.isEmpty());
     });
     receiver.run(context -> {
       context.getBean(ResumedTransactions.class).resume();
