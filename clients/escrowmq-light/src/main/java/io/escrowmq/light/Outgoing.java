@@ -9,6 +9,7 @@ import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.StoredMessage;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
@@ -166,7 +167,22 @@ public final class Outgoing {
    */
   public Outgoing deliverAt(Instant time) {
     long ms = DeliveryTimeCheck.checked(time).toEpochMilli();
+    if (find(PropertyCodec.DELAY_MS).isPresent()) {
+      throw new IllegalArgumentException(
+          "a message with a delay cannot also get a delivery time; omit deliverAfter or deliverAt");
+    }
     return with(PropertyCodec.DELIVER_AT, Long.toString(Math.max(1, ms)));
+  }
+
+  /**
+   * Delays the delivery. The server counts the delay from the message's arrival, so this machine's
+   * clock has no effect. A delay takes precedence over a time from {@link #deliverAt}.
+   *
+   * @param delay rounded up to milliseconds; zero or negative for no delay
+   */
+  public Outgoing deliverAfter(Duration delay) {
+    long ms = delay.isNegative() ? 0 : delay.plusNanos(999_999).toMillis();
+    return with(PropertyCodec.DELAY_MS, Long.toString(ms));
   }
 
   /**

@@ -47,8 +47,12 @@ public final class MessageValidator {
         "messages in a transaction cannot have idempotency keys; use a unique constraint");
     long deliverAtMs =
         PropertyCodec.find(properties, PropertyCodec.DELIVER_AT).map(Long::parseLong).orElse(nowMs);
+    long delayMs =
+        PropertyCodec.find(properties, PropertyCodec.DELAY_MS)
+            .map(Long::parseLong)
+            .orElse(deliverAtMs - nowMs);
     require(
-        deliverAtMs <= nowMs + MAX_DELAY.toMillis(),
+        delayMs <= MAX_DELAY.toMillis(),
         "the delivery time is more than 365 days ahead; choose an earlier time");
   }
 
