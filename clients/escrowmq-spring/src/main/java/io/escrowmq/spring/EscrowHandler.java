@@ -16,9 +16,10 @@ import org.springframework.aot.hint.annotation.Reflective;
  * a listener method.
  *
  * <p>The type of a message is its header {@value #TYPE_HEADER}, or else its tag. The tag also
- * decides if no method receives that type and the tag is a declared name. Names are only compared;
- * no class is loaded by them. A message for which there is no method fails like a payload that
- * cannot be converted.
+ * decides if no method receives that type and the tag is a declared name. A method for {@code
+ * Event<Deposit>} does not receive an {@code Event<Withdrawal>}. Names are only compared; no class
+ * is loaded by them. A message for which there is no method fails like a payload that cannot be
+ * converted.
  */
 @Documented
 @Reflective(ListenerHints.class)

@@ -148,7 +148,7 @@ public class EscrowTemplate {
   }
 
   SentPayload converted(Object payload, @Nullable String contentType) {
-    return SentPayload.of(payload, contentType, converter);
+    return SentPayload.of(payload, contentType, converter, converter.losses());
   }
 
   void intercept(OutgoingMessage message, Object payload) {

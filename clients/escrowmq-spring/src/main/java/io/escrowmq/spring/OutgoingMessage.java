@@ -2,19 +2,22 @@ package io.escrowmq.spring;
 
 import static io.escrowmq.spring.EscrowTemplate.guarded;
 
-import io.escrowmq.light.internal.DeliveryTimeCheck;
 import io.escrowmq.spring.Implementation.Sender;
+import io.escrowmq.spring.internal.messages.DeliveryTime;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.SentHeaders;
 import io.escrowmq.spring.internal.messages.SentPayload;
+import io.escrowmq.spring.internal.messages.TypeHeaders;
 import io.escrowmq.spring.internal.transactions.FailedSendVeto;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -38,7 +41,7 @@ public final class OutgoingMessage {
   private List<String> keys = List.of();
   private @Nullable String tag;
   private @Nullable String orderingKey;
-  private @Nullable Instant deliverAt;
+  private @Nullable DeliveryTime deliverAt;
   private @Nullable Integer priority;
   private boolean intercepted;
 
@@ -108,9 +111,12 @@ public final class OutgoingMessage {
     return this;
   }
 
-  /** Delays the delivery by the given time, counted from this call. */
+  /**
+   * Delays the delivery. The broker counts the delay from the message's arrival, so this machine's
+   * clock has no effect.
+   */
   public OutgoingMessage deliverAfter(Duration delay) {
-    return step(() -> deliverAt(Instant.now().plus(delay)));
+    return step(() -> deliverAt = DeliveryTime.after(delay));
   }
 
   /**
@@ -120,7 +126,7 @@ public final class OutgoingMessage {
    *     between 1970 and March 1973 (the epoch itself is allowed), or after the year 9999
    */
   public OutgoingMessage deliverAt(Instant time) {
-    return step(() -> deliverAt = time == null ? null : DeliveryTimeCheck.checked(time));
+    return step(() -> deliverAt = time == null ? null : DeliveryTime.at(time));
   }
 
   /**
@@ -223,15 +229,16 @@ public final class OutgoingMessage {
   }
 
   /** Builds the complete message on a copy, because this builder may be sent again. */
-  private MessageDraft draftOf(@Nullable Object payload) {
+  MessageDraft draftOf(@Nullable Object payload) {
     if (payload == null) {
       throw new IllegalArgumentException("the payload of a message must not be null");
     }
     OutgoingMessage whole = new OutgoingMessage(this);
     Object content = payload instanceof Message<?> message ? message.getPayload() : payload;
     SentPayload sent = template.converted(payload, headers.get(MessageHeaders.CONTENT_TYPE));
+    TypeHeaders.apply(sent.typeHeaders(), whole.headers);
     whole.addMissing(sent.headers());
-    template.intercept(whole, content);
+    whole.intercept(content, sent.typeHeaders().keySet());
     return new MessageDraft(
         topic,
         sent.body(),
@@ -242,6 +249,14 @@ public final class OutgoingMessage {
         whole.priority,
         Map.copyOf(whole.headers),
         null);
+  }
+
+  /** An interceptor may copy the headers of another message too, or choose a type name. */
+  private void intercept(Object content, Set<String> typeHeaders) {
+    Map<String, String> type = new HashMap<>();
+    typeHeaders.forEach(name -> type.put(name, headers.getOrDefault(name, "")));
+    template.intercept(this, content);
+    TypeHeaders.apply(type, headers);
   }
 
   /** Adds the attributes that are not set yet; those set on this builder take precedence. */

@@ -1,6 +1,7 @@
 package io.escrowmq.spring;
 
 import io.escrowmq.spring.internal.messages.ListenerMethodFactory;
+import io.escrowmq.spring.internal.messages.LossPolicy;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.RawPayloadConverter;
 import io.escrowmq.spring.internal.messages.VerifyingJsonConverter;
@@ -19,10 +20,11 @@ import org.springframework.messaging.support.GenericMessage;
 import org.springframework.util.MimeTypeUtils;
 
 /**
- * Converts the payloads of sends, listeners, batches and replies. A JSON payload that cannot be
- * read without changing a value causes a {@link MessageConversionException}. Spring Boot's starter
- * creates this converter; other applications pass it to the {@link EscrowTemplate}, and its {@link
- * #methodFactory} to the {@link EscrowListeners}. Thread-safe.
+ * Converts the payloads of sends, listeners, batches and replies. A JSON payload that would be
+ * written without its state, or cannot be read without changing a value, causes a {@link
+ * MessageConversionException}. Spring Boot's starter creates this converter; other applications
+ * pass it to the {@link EscrowTemplate}, and its {@link #methodFactory} to the {@link
+ * EscrowListeners}. Thread-safe.
  */
 public final class PayloadConverter extends CompositeMessageConverter {
 
@@ -30,8 +32,15 @@ public final class PayloadConverter extends CompositeMessageConverter {
   private static final Pattern MAY_BE_JSON =
       Pattern.compile("(?i)([^;]*json|text/plain|application/octet-stream)\\s*(;.*)?");
 
+  private final LossPolicy losses;
+
   private PayloadConverter(Stream<MessageConverter> converters) {
-    super(converters.toList());
+    this(converters, new LossPolicy(false));
+  }
+
+  private PayloadConverter(Stream<MessageConverter> converters, LossPolicy losses) {
+    super(converters.map(it -> VerifyingJsonConverter.withPolicy(it, losses)).toList());
+    this.losses = losses;
   }
 
   /**
@@ -49,7 +58,20 @@ public final class PayloadConverter extends CompositeMessageConverter {
 
   /** Returns a copy that refuses JSON without a member for each primitive field, at any depth. */
   public PayloadConverter requiringPrimitives() {
-    return new PayloadConverter(getConverters().stream().map(VerifyingJsonConverter::strict));
+    return new PayloadConverter(
+        getConverters().stream().map(VerifyingJsonConverter::strict), losses);
+  }
+
+  /**
+   * Returns a copy that refuses a message if a field of its payload, the class of a nested object,
+   * or a header would not be sent. Without this, such a loss is logged once.
+   */
+  public PayloadConverter requiringCompleteMessages() {
+    return new PayloadConverter(getConverters().stream(), new LossPolicy(true));
+  }
+
+  LossPolicy losses() {
+    return losses;
   }
 
   /** Adds the verification of JSON to a converter that the application has composed. */

@@ -43,7 +43,8 @@ public interface Format<V> {
   /**
    * Returns a JSON format that uses Jackson. Unknown properties are ignored. A primitive that is
    * null, or missing in a record, is rejected, as is a fraction for an integer. For a class, only
-   * public fields and properties with getters are written. Times use ISO 8601.
+   * public fields and properties with getters are written: a value that would lose all its fields
+   * is rejected, and the loss of some fields is logged once. Times use ISO 8601.
    */
   static <V> Format<V> json(Class<V> type) {
     return JsonFormat.of(type);

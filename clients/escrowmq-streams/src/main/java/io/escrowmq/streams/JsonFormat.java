@@ -1,10 +1,15 @@
 package io.escrowmq.streams;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.escrowmq.light.internal.payload.JsonLibrary;
+import io.escrowmq.light.internal.payload.LossHandler;
+import io.escrowmq.light.internal.payload.PayloadWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +67,33 @@ final class JsonFormat<V> implements Format<V> {
     }
   }
 
+  /** The mapper of one Jackson version, with the knowledge about the classes that it writes. */
+  private record Library(
+      Function<Object, String> writer,
+      BiFunction<String, Class<?>, Object> reader,
+      PayloadWriter classes)
+      implements JsonLibrary {
+
+    @Override
+    public String write(Object value) {
+      return writer.apply(value);
+    }
+
+    @Override
+    public Object read(String json, Class<?> type) {
+      return reader.apply(json, type);
+    }
+
+    /** Adds no type ids: the writer knows the declared type, and keys must keep their bytes. */
+    <V> Function<V, byte[]> checking(Type type, Function<V, byte[]> encode) {
+      return value -> {
+        byte[] bytes = encode.apply(value);
+        classes.check(value, type.element(), this, LossHandler.LOGGING);
+        return bytes;
+      };
+    }
+  }
+
   private static final class Jackson3 {
     private static final JsonMapper MAPPER =
         JsonMapper.builder()
@@ -71,6 +103,11 @@ final class JsonFormat<V> implements Format<V> {
             // Otherwise state without getters would be stored as {}.
             .enable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
             .build();
+    private static final Library LIBRARY =
+        new Library(
+            MAPPER::writeValueAsString,
+            (json, type) -> MAPPER.readValue(json, type),
+            new PayloadWriter());
 
     static <V> Format<V> of(Type given) {
       var types = MAPPER.getTypeFactory();
@@ -80,7 +117,9 @@ final class JsonFormat<V> implements Format<V> {
               : types.constructType(given.element());
       ObjectReader reader = MAPPER.readerFor(type);
       ObjectWriter writer = MAPPER.writerFor(type);
-      return Format.of(writer::writeValueAsBytes, bytes -> reader.<V>readValue(bytes));
+      return Format.of(
+          LIBRARY.<V>checking(given, writer::writeValueAsBytes),
+          bytes -> reader.<V>readValue(bytes));
     }
   }
 
@@ -110,6 +149,11 @@ final class JsonFormat<V> implements Format<V> {
                 com.fasterxml.jackson.databind.SerializationFeature.WRITE_DATES_AS_TIMESTAMPS,
                 com.fasterxml.jackson.databind.SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .build();
+    private static final Library LIBRARY =
+        new Library(
+            value -> unchecked(() -> MAPPER.writeValueAsString(value)),
+            (json, type) -> unchecked(() -> MAPPER.readValue(json, type)),
+            new PayloadWriter());
 
     static <V> Format<V> of(Type given) {
       var types = MAPPER.getTypeFactory();
@@ -120,7 +164,7 @@ final class JsonFormat<V> implements Format<V> {
       var reader = MAPPER.readerFor(type);
       var writer = MAPPER.writerFor(type);
       return Format.of(
-          value -> unchecked(() -> writer.writeValueAsBytes(value)),
+          LIBRARY.<V>checking(given, value -> unchecked(() -> writer.writeValueAsBytes(value))),
           bytes -> unchecked(() -> reader.<V>readValue(bytes)));
     }
 

@@ -22,6 +22,7 @@ enum DefaultsVersion {
       Default.withDatabase("recovery.keep-sent", "24h"),
       Default.withDatabase("require-tables", "true"),
       Default.always("ssl.verify-host-names", "true"),
+      Default.always("require-complete-messages", "true"),
       Default.always("require-primitives", "true"));
 
   private final String number;

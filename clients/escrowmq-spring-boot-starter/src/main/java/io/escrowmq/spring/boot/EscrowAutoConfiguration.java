@@ -172,10 +172,7 @@ public class EscrowAutoConfiguration {
       @EscrowMessageConverter ObjectProvider<MessageConverter> own,
       ObjectProvider<JsonPayloads> json,
       Environment environment) {
-    return new PayloadConverters(
-        own,
-        json,
-        environment.getProperty("escrowmq.client.require-primitives", Boolean.class, false));
+    return PayloadConverters.of(own, json, environment);
   }
 
   @Bean
@@ -302,7 +299,9 @@ public class EscrowAutoConfiguration {
         ObjectProvider<SagaServices> services,
         PayloadConverters payloads) {
       return new Sagas(
-          template::getObject, () -> configured(json.getObject(), payloads), services::getObject);
+          template::getObject,
+          ConfiguredSagaJson.lazy(json::getObject, payloads),
+          services::getObject);
     }
 
     @Bean
@@ -312,11 +311,7 @@ public class EscrowAutoConfiguration {
       return new SagaServices(
           beans,
           database -> beans.getBean(RequiredTables.class).createsStepTable(database),
-          () -> configured(beans.getBean(SagaJson.class), payloads));
-    }
-
-    private static SagaJson configured(SagaJson json, PayloadConverters payloads) {
-      return payloads.requirePrimitives() ? json.requiringPrimitives() : json;
+          ConfiguredSagaJson.lazy(() -> beans.getBean(SagaJson.class), payloads));
     }
   }
 

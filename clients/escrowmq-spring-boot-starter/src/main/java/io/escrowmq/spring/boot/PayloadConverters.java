@@ -1,11 +1,13 @@
 package io.escrowmq.spring.boot;
 
 import io.cloudevents.spring.messaging.CloudEventMessageConverter;
+import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.PayloadConverter;
 import io.escrowmq.spring.SetupException;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.core.env.Environment;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
 import org.springframework.util.ClassUtils;
@@ -19,10 +21,22 @@ import org.springframework.util.ClassUtils;
 record PayloadConverters(
     ObjectProvider<MessageConverter> own,
     ObjectProvider<JsonPayloads> json,
-    boolean requirePrimitives) {
+    boolean requirePrimitives,
+    boolean requireComplete) {
 
   private static final String CLOUD_EVENTS =
       "io.cloudevents.spring.messaging.CloudEventMessageConverter";
+
+  static PayloadConverters of(
+      ObjectProvider<MessageConverter> own,
+      ObjectProvider<JsonPayloads> json,
+      Environment environment) {
+    return new PayloadConverters(
+        own,
+        json,
+        environment.getProperty("escrowmq.client.require-primitives", Boolean.class, false),
+        environment.getProperty("escrowmq.client.require-complete-messages", Boolean.class, false));
+  }
 
   /**
    * Returns the combined converter: bytes and strings unchanged, CloudEvents if that library is
@@ -35,6 +49,7 @@ record PayloadConverters(
       all.add(CloudEvents.converter());
     }
     PayloadConverter converter = PayloadConverter.of(all, json.getObject().converter());
+    converter = requireComplete ? converter.requiringCompleteMessages() : converter;
     return requirePrimitives ? converter.requiringPrimitives() : converter;
   }
 
@@ -50,6 +65,16 @@ record PayloadConverters(
           "escrowmq.client.require-primitives cannot apply to your " + type.getSimpleName(),
           "Remove that bean; or set it to false, and give the bean a PayloadConverter with requiringPrimitives().");
     }
+  }
+
+  /** Throws if a setting would be ignored by the application's own template. */
+  void onReplacedTemplate() {
+    if (requireComplete) {
+      throw new SetupException(
+          "escrowmq.client.require-complete-messages cannot apply to your EscrowTemplate, nor can escrowmq.client.require-primitives",
+          "Remove that bean; or set both to false, and give the bean a PayloadConverter with requiringCompleteMessages() and requiringPrimitives().");
+    }
+    onReplaced(EscrowTemplate.class);
   }
 
   /** A separate class, so that the optional CloudEvents library is loaded only if present. */

@@ -9,8 +9,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Refuses {@code require-primitives} if the application replaces a bean that reads payloads. The
- * conditions see only the application's beans, because an import precedes the starter's own.
+ * Refuses {@code require-primitives} and {@code require-complete-messages} if the application
+ * replaces a bean that applies them. The conditions see only the application's beans, because an
+ * import precedes the starter's own.
  */
 @Configuration(proxyBeanMethods = false)
 final class RequiredPrimitivesConfiguration {
@@ -18,7 +19,7 @@ final class RequiredPrimitivesConfiguration {
   @Bean
   @ConditionalOnBean(value = EscrowTemplate.class, search = SearchStrategy.CURRENT)
   SmartInitializingSingleton escrowOwnTemplateCheck(PayloadConverters payloads) {
-    return () -> payloads.onReplaced(EscrowTemplate.class);
+    return payloads::onReplacedTemplate;
   }
 
   @Bean

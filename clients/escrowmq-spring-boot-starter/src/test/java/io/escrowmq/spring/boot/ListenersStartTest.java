@@ -164,6 +164,31 @@ class ListenersStartTest {
         });
   }
 
+  static final class WithoutOneGetter {
+    public final String to = "bob";
+    private final long cents;
+
+    WithoutOneGetter(long cents) {
+      this.cents = cents;
+    }
+
+    long cents() {
+      return cents;
+    }
+  }
+
+  @Test
+  void oneSettingRequiresCompleteMessages() {
+    application
+        .withPropertyValues("escrowmq.client.require-complete-messages=true")
+        .run(context -> {
+          assertThat(UnknownSettings.in(context.getEnvironment())).isEmpty();
+          EscrowTemplate template = context.getBean(EscrowTemplate.class);
+          assertThatThrownBy(() -> template.converted(new WithoutOneGetter(100)))
+              .hasMessageContaining("does not write the fields [cents]");
+        });
+  }
+
   @Test
   void aTemplateThatWouldNotRequirePrimitivesIsRefused() {
     application

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.SentHeaders;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Currency;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -52,6 +55,59 @@ class HeadersTest {
       assertThat(fixture.sent(new GenericMessage<>("x", Map.of("odd", value))).header("odd"))
           .isEmpty();
     }
+  }
+
+  @Test
+  void aValueWithoutTextFormIsCountedOrRefused() {
+    Message<String> message = new GenericMessage<>("x", Map.of("odd", List.of(1)));
+    long before = DefaultsWarnings.count("require-complete-messages");
+
+    fixture.sent(message);
+
+    assertThat(DefaultsWarnings.count("require-complete-messages")).isGreaterThan(before);
+    assertThatThrownBy(() -> PayloadFixture.strict().sent(message))
+        .hasMessageContaining("'odd' cannot be sent");
+  }
+
+  @EscrowHandler.TypeName("account.frozen")
+  record Frozen(String account) {}
+
+  @Test
+  void thePayloadsTypeWinsOverHeadersThatWereCopiedAsText() {
+    IncomingMessage ofOlderSender = fixture.json("{}", "ESCROW_TYPE", "Opened");
+    for (IncomingMessage received :
+        List.of(fixture.sent(new Opened("a")), fixture.sent(new Frozen("a")), ofOlderSender)) {
+      Map<String, Object> texts =
+          new HashMap<>(MessageArguments.withHeaders(received).getHeaders());
+      texts.values().removeIf(it -> !(it instanceof String));
+      OutgoingMessage copy = fixture.template.to("accounts");
+      texts.forEach((name, value) -> copy.header(name, (String) value));
+
+      assertThat(copy.draftOf(new Closed("a")).headers())
+          .containsEntry("ESCROW_TYPE", "Closed")
+          .containsEntry("ESCROW_CLASS", Closed.class.getName());
+      assertThat(fixture.sent(new GenericMessage<>(new Closed("a"), texts)).header("ESCROW_TYPE"))
+          .contains("Closed");
+      assertThat(copy.draftOf("{}").headers())
+          .as("a forwarded body keeps its type")
+          .containsEntry("ESCROW_TYPE", received.header("ESCROW_TYPE").orElseThrow());
+    }
+  }
+
+  @Test
+  void aTypeThatTheApplicationChoosesIsKept() {
+    OutgoingMessage message = fixture.template.to("accounts").header("ESCROW_TYPE", "Ended");
+
+    assertThat(message.draftOf(new Closed("a")).headers()).containsEntry("ESCROW_TYPE", "Ended");
+  }
+
+  @Test
+  void aDelayIsSentAsADelayUnlessATimeReplacesIt() {
+    OutgoingMessage message = fixture.template.to("accounts").deliverAfter(Duration.ofMinutes(1));
+
+    assertThat(message.draftOf("x").properties()).contains("TIMER_DELAY_MS\u000160000");
+    assertThat(message.deliverAt(Instant.EPOCH).draftOf("x").properties())
+        .doesNotContain("TIMER_DELAY_MS");
   }
 
   @ParameterizedTest

@@ -9,9 +9,11 @@ import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.SentPayload;
 import java.lang.reflect.Method;
+import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.messaging.converter.MessageConverter;
@@ -32,6 +34,15 @@ public final class PayloadFixture {
   public final ListenerMethodBinder binder;
 
   public PayloadFixture(MessageConverter... own) {
+    this(UnaryOperator.identity(), own);
+  }
+
+  /** Returns a fixture that refuses incomplete messages, like the defaults of 1.2. */
+  static PayloadFixture strict() {
+    return new PayloadFixture(PayloadConverter::requiringCompleteMessages, new MessageConverter[0]);
+  }
+
+  private PayloadFixture(UnaryOperator<PayloadConverter> settings, MessageConverter[] own) {
     String prefix = "org.springframework.messaging.converter.";
     String jackson3 = prefix + "JacksonJsonMessageConverter";
     Class<?> json =
@@ -41,7 +52,9 @@ public final class PayloadFixture {
                 : prefix + "MappingJackson2MessageConverter",
             null);
     converter =
-        PayloadConverter.of(List.of(own), BeanUtils.instantiateClass(json, MessageConverter.class));
+        settings.apply(
+            PayloadConverter.of(
+                List.of(own), BeanUtils.instantiateClass(json, MessageConverter.class)));
     template = new EscrowTemplate(null, converter);
     binder = new ListenerMethodBinder(beans, converter.methodFactory(), () -> template);
   }
@@ -70,7 +83,7 @@ public final class PayloadFixture {
     return binder.bind(bean, method(bean, name), name.startsWith("batch")).call(List.of(message));
   }
 
-  Object read(IncomingMessage message, Class<?> type) {
+  Object read(IncomingMessage message, Type type) {
     return template.payload(MessageArguments.withHeaders(message), PayloadType.of(type));
   }
 

@@ -262,6 +262,21 @@ class CommittedRowsIT {
 
   @ParameterizedTest
   @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+  void theBrokerCountsADelayWhateverTheSendersClock(TransactionMode mode) {
+    try (SendingApplication bank = new SendingApplication(running, mode, database)) {
+      Duration hour = Duration.ofHours(1);
+      bank.commit(() -> {
+        bank.sendDelayed("clock behind", hour, hour.multipliedBy(-2));
+        bank.sendDelayed("clock ahead", Duration.ofMillis(10), hour);
+      });
+
+      SendingApplication.until(() -> bank.texts().contains("clock ahead"));
+      assertThat(bank.delivered()).containsExactly("clock ahead");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
   void sendChecksAndCopiesTheMessage(TransactionMode mode) {
     try (SendingApplication bank = new SendingApplication(running, mode, database)) {
       byte[] buffer = {'1'};

@@ -7,11 +7,13 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Received;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.messages.DeliveryTime;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.HalfMessagePath;
 import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,6 +74,15 @@ final class SendingApplication implements AutoCloseable {
 
   void send(String text) {
     to(name).send(text.getBytes(UTF_8));
+  }
+
+  /** Sends the draft that {@code deliverAfter} creates on a machine with a wrong clock. */
+  void sendDelayed(String text, Duration delay, Duration clockError) {
+    DeliveryTime time = new DeliveryTime(Instant.now().plus(clockError).plus(delay), delay);
+    MessageDraft draft =
+        new MessageDraft(
+            name, UTF_8.encode(text), null, List.of(), "ann", time, null, Map.of(), null);
+    to(name).submit(new byte[0], (sender, _) -> sender.send(draft, false));
   }
 
   void commit(Runnable work) {

@@ -3,6 +3,7 @@ package io.escrowmq.light.internal.payload;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -38,6 +40,14 @@ record DeclaredMembers(Map<String, String> fields, Set<String> names) {
   /** Returns the normalized name of the field that would receive a member. */
   String fieldOf(String member) {
     return fields.getOrDefault(member, PayloadFields.normalized(member));
+  }
+
+  /** Returns the member that has the name of a field. The field {@code isActive} has "active". */
+  Optional<String> memberOf(Field field, Set<String> members) {
+    String key = PayloadFields.normalized(field.getName());
+    return members.stream()
+        .filter(it -> key.equals(fieldOf(it)) || key.equals("is" + fieldOf(it)))
+        .findFirst();
   }
 
   /** Whether an annotation or a setter accepts the member. */

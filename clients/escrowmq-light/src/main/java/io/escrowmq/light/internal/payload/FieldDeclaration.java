@@ -85,6 +85,15 @@ record FieldDeclaration(
         .flatMap(constructor -> Arrays.stream(constructor.getParameters()))
         .filter(parameter -> parameter.getName().equals(field.getName()))
         .forEach(places::add);
+    return Stream.concat(
+            places.stream().flatMap(it -> Arrays.stream(it.getAnnotations())),
+            annotations(owner).stream())
+        .toList();
+  }
+
+  /** Returns the annotations of a class, its superclasses and their interfaces. */
+  static List<Annotation> annotations(Class<?> owner) {
+    List<AnnotatedElement> places = new ArrayList<>();
     for (Class<?> level = owner; level != null; level = level.getSuperclass()) {
       places.add(level);
       places.addAll(List.of(level.getInterfaces()));
@@ -92,7 +101,7 @@ record FieldDeclaration(
     return places.stream().flatMap(it -> Arrays.stream(it.getAnnotations())).toList();
   }
 
-  private static Stream<Annotation> named(List<Annotation> all, String namePattern) {
+  static Stream<Annotation> named(List<Annotation> all, String namePattern) {
     return all.stream().filter(it -> it.annotationType().getSimpleName().matches(namePattern));
   }
 

@@ -1,8 +1,11 @@
 package io.escrowmq.light.internal.payload;
 
+import io.escrowmq.light.internal.JsonElement;
 import java.math.BigDecimal;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which Java types can hold a JSON value. Stateless. */
@@ -49,6 +52,13 @@ final class JsonValues {
       return json.replace("\"", "").equals(Long.toString(sent.longValue()));
     }
     return value instanceof BigDecimal;
+  }
+
+  /** Returns the JSON object whose members have these names and JSON values. */
+  static String objectOf(Map<String, String> members) {
+    return members.entrySet().stream()
+        .map(it -> JsonElement.quote(it.getKey()) + ":" + it.getValue())
+        .collect(Collectors.joining(",", "{", "}"));
   }
 
   /** Whether only the unit differs, as between 19.90 and 1990. */

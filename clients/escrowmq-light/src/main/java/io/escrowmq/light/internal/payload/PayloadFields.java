@@ -53,13 +53,15 @@ final class PayloadFields {
     return name.replace("_", "").replace("-", "").replace(".", "").toLowerCase(Locale.ROOT);
   }
 
+  static boolean isLibraryClass(Class<?> type) {
+    return LIBRARY_CLASS.matcher(type.getName()).lookingAt();
+  }
+
   private static Map<String, Field> find(Class<?> type) {
     Map<String, Field> fields = new LinkedHashMap<>();
     for (Class<?> level = type; level != null; level = level.getSuperclass()) {
       for (Field field : level.getDeclaredFields()) {
-        if (isData(field)
-            && !LIBRARY_CLASS.matcher(level.getName()).lookingAt()
-            && field.trySetAccessible()) {
+        if (isData(field) && !isLibraryClass(level) && field.trySetAccessible()) {
           fields.putIfAbsent(normalized(field.getName()), field);
         }
       }

@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -357,13 +356,7 @@ public final class PayloadVerifier {
     Map<String, String> changed = new LinkedHashMap<>(sent);
     changed.put(name, whole.equals("1") ? "2" : "1");
     return DeclaredMembers.of(owner).accepts(name)
-        || payload.dependsOn(received, objectOf(changed));
-  }
-
-  private static String objectOf(Map<String, String> members) {
-    return members.entrySet().stream()
-        .map(it -> JsonElement.quote(it.getKey()) + ":" + it.getValue())
-        .collect(Collectors.joining(",", "{", "}"));
+        || payload.dependsOn(received, JsonValues.objectOf(changed));
   }
 
   private String pathOf(String member) {

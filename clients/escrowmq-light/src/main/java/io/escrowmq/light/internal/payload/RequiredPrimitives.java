@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the primitive fields for which a payload has no member. Jackson can require the parameters
@@ -25,6 +27,11 @@ public final class RequiredPrimitives {
   private static final Pattern ZERO = Pattern.compile("false|0(\\.0+)?|\\x00");
 
   private static final int MAX_REPORTED = 10;
+
+  private static final String REMEDY =
+      "Accept a former name with @JsonAlias, give an optional member a type that can be null, or mark a computed field with @JsonIgnore";
+
+  private static final Logger log = LoggerFactory.getLogger(RequiredPrimitives.class);
 
   private final List<String> missing = new ArrayList<>();
 
@@ -40,13 +47,43 @@ public final class RequiredPrimitives {
    */
   public static Optional<String> missing(
       String received, @Nullable Object value, @Nullable String rewritten) {
+    return absent(received, value, rewritten)
+        .map(names ->
+            "the primitive members %s are required, but absent. %s".formatted(names, REMEDY));
+  }
+
+  /**
+   * Reports the missing members of a payload that is accepted without them. JSON that equals the
+   * library's own is not searched: it comes from the same class, which omits only zeros.
+   */
+  public static void report(
+      String typeName,
+      String received,
+      @Nullable Object value,
+      @Nullable String rewritten,
+      LossHandler losses) {
+    if (received.equals(rewritten)) {
+      return;
+    }
+    try {
+      absent(received, value, rewritten)
+          .ifPresent(names ->
+              losses.onAbsentPrimitives(
+                  typeName,
+                  "A %s lacks the primitive members %s, which are read as 0, false or their default. %s"
+                      .formatted(typeName, names, REMEDY)));
+    } catch (IllegalArgumentException e) {
+      log.debug("A {} is not standard JSON", typeName, e);
+    }
+  }
+
+  private static Optional<List<String>> absent(
+      String received, @Nullable Object value, @Nullable String rewritten) {
     RequiredPrimitives search = new RequiredPrimitives();
     search.visit("", received.strip(), value, rewritten == null ? "" : rewritten);
     return search.missing.isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            "the primitive members %s are required, but absent. Accept a former name with @JsonAlias, give an optional member a type that can be null, or mark a computed field with @JsonIgnore"
-                .formatted(search.missing.stream().distinct().limit(MAX_REPORTED).toList()));
+        : Optional.of(search.missing.stream().distinct().limit(MAX_REPORTED).toList());
   }
 
   /** Visits a JSON value, whose Java value is null if no field has the member's name. */

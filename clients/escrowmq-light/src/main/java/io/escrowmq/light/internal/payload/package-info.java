@@ -1,7 +1,8 @@
 /**
- * Checks that a JSON library has read a payload without changing it, for listeners, replies and
- * saga steps. Not part of the API. Start with {@link
- * io.escrowmq.light.internal.payload.PayloadVerifier}.
+ * Checks that a JSON library writes and reads a payload without changing it, for messages, replies,
+ * saga steps and streams. Not part of the API. Start with {@link
+ * io.escrowmq.light.internal.payload.PayloadWriter} for writing, and with {@link
+ * io.escrowmq.light.internal.payload.PayloadVerifier} for reading.
  */
 @NullMarked
 package io.escrowmq.light.internal.payload;

@@ -4,7 +4,6 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.PropertyCodec;
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +23,7 @@ public record MessageDraft(
     @Nullable String tag,
     List<String> keys,
     @Nullable String orderingKey,
-    @Nullable Instant deliverAt,
+    @Nullable DeliveryTime deliverAt,
     @Nullable Integer priority,
     Map<String, String> headers,
     @Nullable String id) {
@@ -90,7 +89,7 @@ public record MessageDraft(
     message = with(message, PropertyCodec.ORDERING_KEY, orderingKey);
     message = with(message, PropertyCodec.ID, id);
     message = priority == null ? message : message.priority(priority);
-    return withHeaders(deliverAt == null ? message : message.deliverAt(deliverAt), headers);
+    return withHeaders(deliverAt == null ? message : deliverAt.applyTo(message), headers);
   }
 
   private static Outgoing with(Outgoing message, String name, @Nullable String value) {

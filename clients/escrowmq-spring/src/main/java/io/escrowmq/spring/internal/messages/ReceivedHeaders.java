@@ -21,8 +21,6 @@ public final class ReceivedHeaders extends MessageHeaders {
   private static final String ADDED = "EMQ_DELIVERY_HEADERS";
 
   private static final List<String> DELIVERY_HEADERS = List.of("topic", "messageId", "attempt");
-  private static final List<String> TYPE_HEADERS =
-      List.of(PayloadType.HEADER, PayloadType.CLASS_HEADER);
   private static final Pattern MESSAGE_ID = Pattern.compile("\\p{XDigit}{32,}");
 
   /** The headers of the delivery, including those that a sender's header hides. */
@@ -42,7 +40,8 @@ public final class ReceivedHeaders extends MessageHeaders {
       DELIVERY_HEADERS.forEach(headers::remove);
     }
     delivery.forEach(headers::putIfAbsent);
-    TYPE_HEADERS.forEach(name -> delivery.put(name, headers.getOrDefault(name, "")));
+    TypeHeaders.confirm(headers);
+    TypeHeaders.NAMES.forEach(name -> delivery.put(name, headers.getOrDefault(name, "")));
     headers.put(ADDED, delivery);
   }
 
@@ -55,7 +54,7 @@ public final class ReceivedHeaders extends MessageHeaders {
     boolean copied =
         headers.get(ADDED) instanceof Map<?, ?> delivery
             && Objects.equals(delivery.get(name), headers.get(name));
-    if (TYPE_HEADERS.contains(name)) {
+    if (TypeHeaders.NAMES.contains(name)) {
       return copied && !PayloadType.headersOf(toSend.getPayload().getClass()).isEmpty();
     }
     return copied || name.equals(ADDED);

@@ -5,11 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageHeaders;
@@ -26,10 +22,6 @@ import org.springframework.util.MimeTypeUtils;
  * @param properties all other headers
  */
 public record SentHeaders(@Nullable String tag, List<String> keys, Map<String, String> properties) {
-
-  private static final Logger log = LoggerFactory.getLogger(SentHeaders.class);
-  private static final int MAX_WARNINGS = 1_000;
-  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
   /**
    * The content types that are not sent as a header. Listeners assume these types anyway, and in
@@ -54,7 +46,12 @@ public record SentHeaders(@Nullable String tag, List<String> keys, Map<String, S
     return all;
   }
 
+  /** Returns the headers of a message, and logs those that have no text form. */
   public static SentHeaders of(Message<?> message) {
+    return of(message, new LossPolicy(false));
+  }
+
+  static SentHeaders of(Message<?> message, LossPolicy losses) {
     Map<String, String> texts = new LinkedHashMap<>();
     message
         .getHeaders()
@@ -65,11 +62,11 @@ public record SentHeaders(@Nullable String tag, List<String> keys, Map<String, S
             String text = HeaderValues.text(value);
             if (text != null) {
               texts.put(name, text);
-            } else if (WARNED.size() < MAX_WARNINGS && WARNED.add(name)) {
-              log.warn(
-                  "The header '{}' is not sent, because a {} has no text form. Convert it to a String",
-                  name,
-                  value.getClass().getTypeName());
+            } else {
+              losses.onIncompleteWrite(
+                  "header " + name,
+                  "The header '%s' cannot be sent, because a %s has no text form. Convert it to a String, or remove it"
+                      .formatted(name, value.getClass().getTypeName()));
             }
           }
         });

@@ -1,6 +1,7 @@
 package io.escrowmq.spring.internal.messages;
 
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
@@ -12,8 +13,10 @@ import org.springframework.messaging.converter.MessageConverter;
  * The result of converting a payload. It shares no mutable value with the caller or the converter.
  *
  * @param headers the headers of a Spring message, and those that are needed to read the bytes back
+ * @param typeHeaders those of the headers that name the type of the payload; empty if its class has
+ *     no type name
  */
-public record SentPayload(ByteBuffer body, SentHeaders headers) {
+public record SentPayload(ByteBuffer body, SentHeaders headers, Map<String, String> typeHeaders) {
 
   static final MessageHeaders NO_HEADERS = new MessageHeaders(Map.of());
 
@@ -23,15 +26,17 @@ public record SentPayload(ByteBuffer body, SentHeaders headers) {
    * @param contentType overrides the content type of a Spring message
    */
   public static SentPayload of(
-      Object payload, @Nullable String contentType, MessageConverter converter) {
+      Object payload, @Nullable String contentType, MessageConverter converter, LossPolicy losses) {
     if (payload instanceof Message<?> message) {
-      SentHeaders own = SentHeaders.of(message);
+      SentHeaders own = SentHeaders.of(message, losses);
       SentPayload content =
           of(
               message.getPayload(),
               contentType == null ? own.properties().get(MessageHeaders.CONTENT_TYPE) : contentType,
-              converter);
-      return new SentPayload(content.body(), own.withDefaults(content.headers()));
+              converter,
+              losses);
+      TypeHeaders.apply(content.typeHeaders(), own.properties());
+      return withTypeOf(content.body(), own.withDefaults(content.headers()), content.typeHeaders());
     }
     Message<?> converted = converter.toMessage(payload, charsetFor(payload, contentType));
     if (converted == null || !(converted.getPayload() instanceof byte[] bytes)) {
@@ -39,8 +44,16 @@ public record SentPayload(ByteBuffer body, SentHeaders headers) {
           "no message converter can serialize a " + payload.getClass().getName());
     }
     SentHeaders headers = SentHeaders.ofConverter(converted);
-    PayloadType.headersOf(payload.getClass()).forEach(headers.properties()::putIfAbsent);
-    return new SentPayload(ByteBuffer.wrap(bytes.clone()), headers);
+    Map<String, String> ofPayload = TypeHeaders.of(payload, bytes);
+    TypeHeaders.apply(ofPayload, headers.properties());
+    return withTypeOf(ByteBuffer.wrap(bytes.clone()), headers, ofPayload);
+  }
+
+  private static SentPayload withTypeOf(
+      ByteBuffer body, SentHeaders headers, Map<String, String> ofPayload) {
+    Map<String, String> type = new HashMap<>(ofPayload);
+    type.replaceAll(headers.properties()::getOrDefault);
+    return new SentPayload(body, headers, type);
   }
 
   /**

@@ -4,7 +4,9 @@ import static io.escrowmq.light.internal.payload.PayloadVerifier.Strictness.OWN_
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.internal.JsonElement;
+import io.escrowmq.light.internal.payload.JsonLibrary;
 import io.escrowmq.light.internal.payload.PayloadVerifier;
+import io.escrowmq.light.internal.payload.PayloadWriter;
 import io.escrowmq.light.internal.payload.RequiredPrimitives;
 import java.util.List;
 import java.util.Map;
@@ -24,13 +26,14 @@ import org.springframework.messaging.converter.SmartMessageConverter;
 import org.springframework.messaging.support.GenericMessage;
 
 /**
- * Wraps a JSON converter, and rejects a payload that the converter has changed while reading it.
- * The value is written again; only if the bytes differ from the body are the two texts parsed and
- * compared. Thread-safe.
+ * Wraps a JSON converter, and rejects a payload that the converter would not write completely, or
+ * has changed while reading it. A value that was read is written again; only if the bytes differ
+ * from the body are the two texts parsed and compared. Thread-safe.
  *
  * @param requirePrimitives whether every payload is parsed, and rejected if it lacks a primitive
  */
-public record VerifyingJsonConverter(SmartMessageConverter json, boolean requirePrimitives)
+public record VerifyingJsonConverter(
+    SmartMessageConverter json, boolean requirePrimitives, LossPolicy losses, PayloadWriter writer)
     implements SmartMessageConverter {
 
   private static final Logger log = LoggerFactory.getLogger(VerifyingJsonConverter.class);
@@ -43,7 +46,11 @@ public record VerifyingJsonConverter(SmartMessageConverter json, boolean require
           "AbstractJsonMessageConverter");
 
   public VerifyingJsonConverter(MessageConverter json) {
-    this(new CompositeMessageConverter(List.of(json)), false);
+    this(
+        new CompositeMessageConverter(List.of(json)),
+        false,
+        new LossPolicy(false),
+        new PayloadWriter());
   }
 
   /** Wraps the converter if it is one of Spring's JSON converters. */
@@ -59,7 +66,14 @@ public record VerifyingJsonConverter(SmartMessageConverter json, boolean require
   /** Lets a verifying converter require primitives; returns any other converter unchanged. */
   public static MessageConverter strict(MessageConverter converter) {
     return converter instanceof VerifyingJsonConverter verifying
-        ? new VerifyingJsonConverter(verifying.json, true)
+        ? new VerifyingJsonConverter(verifying.json, true, verifying.losses, verifying.writer)
+        : converter;
+  }
+
+  /** Gives a verifying converter another policy; returns any other converter unchanged. */
+  public static MessageConverter withPolicy(MessageConverter converter, LossPolicy losses) {
+    return converter instanceof VerifyingJsonConverter it
+        ? new VerifyingJsonConverter(it.json, it.requirePrimitives, losses, it.writer)
         : converter;
   }
 
@@ -87,16 +101,22 @@ public record VerifyingJsonConverter(SmartMessageConverter json, boolean require
     Function<String, Optional<String>> check =
         standard ->
             PayloadVerifier.firstLoss(OWN_TYPE, standard, value, rewritten, roundTrip)
-                .or(() ->
-                    requirePrimitives
-                        ? RequiredPrimitives.missing(standard, value, rewritten)
-                        : Optional.empty());
+                .or(() -> checkPrimitives(type, standard, value, rewritten));
     Optional<String> loss = checkAsStandardJson(message, text, treeType(value, rewritten), check);
     if (loss.isPresent()) {
       throw new MessageConversionException(
           "the payload is not a valid " + type.getName() + ": " + loss.get());
     }
     return value;
+  }
+
+  private Optional<String> checkPrimitives(
+      Class<?> type, String received, Object value, @Nullable String rewritten) {
+    if (requirePrimitives) {
+      return RequiredPrimitives.missing(received, value, rewritten);
+    }
+    RequiredPrimitives.report(type.getName(), received, value, rewritten, losses);
+    return Optional.empty();
   }
 
   private Optional<String> checkAsStandardJson(
@@ -129,7 +149,7 @@ public record VerifyingJsonConverter(SmartMessageConverter json, boolean require
 
   private @Nullable String write(@Nullable Object value) {
     try {
-      Message<?> written = value == null ? null : json.toMessage(value, SentPayload.NO_HEADERS);
+      Message<?> written = value == null ? null : withTypeIds(value, SentPayload.NO_HEADERS);
       return written != null && written.getPayload() instanceof byte[] bytes
           ? new String(bytes, UTF_8).strip()
           : null;
@@ -141,12 +161,47 @@ public record VerifyingJsonConverter(SmartMessageConverter json, boolean require
 
   @Override
   public @Nullable Message<?> toMessage(Object payload, @Nullable MessageHeaders headers) {
-    return json.toMessage(payload, headers);
+    Message<?> message = withTypeIds(payload, headers);
+    if (message != null) {
+      try {
+        writer.check(payload, Object.class, new Library(json), losses);
+      } catch (IllegalArgumentException e) {
+        throw new MessageConversionException(String.valueOf(e.getMessage()), e);
+      }
+    }
+    return message;
+  }
+
+  private @Nullable Message<?> withTypeIds(Object payload, @Nullable MessageHeaders headers) {
+    Message<?> message = json.toMessage(payload, headers);
+    if (message == null || !(message.getPayload() instanceof byte[] body)) {
+      return message;
+    }
+    return writer
+        .withTypeIds(payload, () -> new String(body, UTF_8), new Library(json))
+        .<Message<?>>map(text -> new GenericMessage<>(text.getBytes(UTF_8), message.getHeaders()))
+        .orElse(message);
   }
 
   @Override
   public @Nullable Message<?> toMessage(
       Object payload, @Nullable MessageHeaders headers, @Nullable Object hint) {
-    return json.toMessage(payload, headers, hint);
+    return hint == null ? toMessage(payload, headers) : json.toMessage(payload, headers, hint);
+  }
+
+  private record Library(MessageConverter json) implements JsonLibrary {
+    @Override
+    public String write(Object value) {
+      Message<?> message = json.toMessage(value, SentPayload.NO_HEADERS);
+      if (message == null || !(message.getPayload() instanceof byte[] body)) {
+        throw new MessageConversionException("the converter does not write a " + value.getClass());
+      }
+      return new String(body, UTF_8);
+    }
+
+    @Override
+    public @Nullable Object read(String text, Class<?> type) {
+      return json.fromMessage(new GenericMessage<>(text.getBytes(UTF_8)), type);
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.inbox.checkpoint.DerivedIds;
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.internal.messages.MessageDraft;
@@ -78,8 +79,19 @@ public record EnqueuePath(BusinessDatabase database, Optional<IntakeTable> table
    * id.
    */
   private static String send(Connection connection, MessageDraft message) throws SQLException {
-    List<@Nullable Object> values = IntakeTable.valuesOf(connection, message);
-    values.add(message.deliverAt() == null ? null : Timestamp.from(message.deliverAt()));
+    List<@Nullable Object> values = IntakeTable.valuesOf(connection, withDelayHeader(message));
+    values.add(message.deliverAt() == null ? null : Timestamp.from(message.deliverAt().time()));
     return Sql.on(connection).texts(SEND, values.toArray()).get(0);
+  }
+
+  /** The function has no parameter for a delay, but accepts its property. */
+  private static MessageDraft withDelayHeader(MessageDraft message) {
+    if (message.deliverAt() == null) {
+      return message;
+    }
+    Map<String, String> headers = new HashMap<>(message.headers());
+    PropertyCodec.find(message.withHeaders(Map.of()).properties(), PropertyCodec.DELAY_MS)
+        .ifPresent(delayMs -> headers.put(PropertyCodec.DELAY_MS, delayMs));
+    return message.withHeaders(headers);
   }
 }

@@ -202,6 +202,102 @@ class TypeDispatcherTest {
     assertThat(call(new WithRefunds(), refund)).isEqualTo("refund");
   }
 
+  @EscrowListener(topic = "t", group = "g")
+  static class Billing {
+    @EscrowHandler
+    long on(Payment.Completed ownCopy) {
+      return ownCopy.cents();
+    }
+  }
+
+  @Test
+  void theOnlyMethodThatFitsReceivesItsCopyOfTheSendersClass() throws Exception {
+    assertThat(call(new Billing(), from("Completed", "orders.OrderEvents$Completed")))
+        .isEqualTo(1L);
+    assertThat(call(new Billing(), fixture.sent(new PayloadFixture.Payment.Completed(2))))
+        .isEqualTo(2L);
+    assertThatThrownBy(() -> call(new Billing(), fixture.sent(new Refund.Completed(1))))
+        .as("another class of the listener's own package")
+        .hasMessageContaining("has no @EscrowHandler method");
+  }
+
+  record Envelope<T>(String id, T data) {}
+
+  @SuppressWarnings("UnusedTypeParameter") // no field holds a T, so a sender cannot infer it
+  record Reference<T>(String id) {}
+
+  record Deposit(long cents) {}
+
+  record Withdrawal(long cents) {}
+
+  @EscrowListener(topic = "t", group = "g")
+  static class Deposits {
+    @EscrowHandler
+    long deposit(Envelope<Deposit> event) {
+      return event.data().cents();
+    }
+  }
+
+  static class DepositsAndRest extends Deposits {
+    @EscrowHandler(isDefault = true)
+    String rest(IncomingMessage message) {
+      return "rest";
+    }
+  }
+
+  static class Account extends Deposits {
+    @EscrowHandler
+    long withdrawal(Envelope<Withdrawal> event) {
+      return -event.data().cents();
+    }
+
+    @EscrowHandler
+    int several(Envelope<List<Deposit>> event) {
+      return event.data().size();
+    }
+  }
+
+  static class References extends Deposits {
+    @EscrowHandler
+    void one(Reference<Deposit> event) {}
+
+    @EscrowHandler
+    void other(Reference<Withdrawal> event) {}
+  }
+
+  @Test
+  void typeArgumentsChooseTheMethod() throws Exception {
+    IncomingMessage deposit = fixture.sent(new Envelope<>("a", new Deposit(100)));
+    IncomingMessage withdrawal = fixture.sent(new Envelope<>("b", new Withdrawal(300)));
+
+    assertThat(call(new Account(), deposit)).isEqualTo(100L);
+    assertThat(call(new Account(), withdrawal)).isEqualTo(-300L);
+    assertThat(call(new Account(), fixture.sent(new Envelope<>("c", List.of(new Deposit(1))))))
+        .isEqualTo(1);
+    assertThat(call(new DepositsAndRest(), deposit)).isEqualTo(100L);
+    assertThat(call(new DepositsAndRest(), withdrawal)).isEqualTo("rest");
+    assertThatThrownBy(() -> call(new Deposits(), withdrawal))
+        .isInstanceOf(MessageConversionException.class)
+        .hasMessageContaining("Withdrawal>");
+  }
+
+  @Test
+  void aMessageWithoutTypeArgumentsNeedsASingleMethod() throws Exception {
+    IncomingMessage ofOlderSender =
+        fixture.json("{'id':'a','data':{'cents':100}}", "ESCROW_TYPE", "Envelope");
+
+    assertThat(call(new Deposits(), ofOlderSender)).isEqualTo(100L);
+    assertThatThrownBy(() -> call(new Account(), ofOlderSender))
+        .hasMessageContaining("cannot tell");
+  }
+
+  @Test
+  void methodsThatDifferOnlyInUnknowableArgumentsAreRefused() {
+    assertThatThrownBy(() -> call(new References(), fixture.sent("{}")))
+        .isInstanceOf(SetupException.class)
+        .hasMessageContaining("Reference is ambiguous");
+  }
+
   @Test
   void aTagDispatchesAnObjectLikeAText() throws Exception {
     for (Object payload : List.of("{}", new Opened("a"))) {

@@ -1,0 +1,170 @@
+package io.escrowmq.light.internal.payload;
+
+import io.escrowmq.light.internal.payload.FieldProbe.Verdict;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ensures that the JSON of a payload has all its state and types. Each field is examined once, when
+ * it first has a value; later payloads are only searched for new classes and fields. An instance
+ * serves one library with one configuration, but does not refer to it, so that it can be kept in a
+ * weak map. Thread-safe.
+ */
+public final class PayloadWriter {
+
+  private static final String FIELD_REMEDY =
+      "Add getters such as getCents(), annotate the fields with @JsonProperty, or use a record. Mark"
+          + " a field that is not to be sent as transient or with @JsonIgnore";
+
+  private final Map<Class<?>, List<FieldState>> classes = new ConcurrentHashMap<>();
+  private final TypeIds typeIds = new TypeIds();
+  private final Subtypes subtypes = new Subtypes(typeIds);
+
+  /** The knowledge about one field. Threads that race reach the same verdict. */
+  private static final class FieldState {
+    final Field field;
+    final Class<?> declared;
+    volatile @Nullable Verdict verdict;
+
+    /** The value for which the verdict is RESTORED. It may be a default that others replace. */
+    volatile @Nullable Object restored;
+
+    FieldState(Field field, Class<?> owner) {
+      this.field = field;
+      this.declared =
+          WriteDeclaration.of(field, owner).typed()
+              ? Object.class
+              : Subtypes.elementClass(field.getGenericType());
+    }
+
+    Verdict verdictFor(Object value, Supplier<FieldProbe> probe) {
+      Verdict known = verdict;
+      if (known != null && (known != Verdict.RESTORED || Objects.deepEquals(restored, value))) {
+        return known;
+      }
+      Verdict found = probe.get().judge(field, value);
+      if (found == Verdict.RESTORED) {
+        // A field that is restored to several values is computed from the others.
+        found = known == null ? found : Verdict.IGNORED;
+        restored = value;
+      }
+      verdict = found;
+      return found;
+    }
+  }
+
+  /**
+   * Checks a payload that the library has written without an error.
+   *
+   * @param declared the class as which the payload or its elements are read; {@code Object} if
+   *     unknown
+   * @param losses decides about a payload that loses only a part of an object, or a subclass
+   * @throws IllegalArgumentException if an object of the payload loses all its state
+   */
+  public void check(Object payload, Class<?> declared, JsonLibrary library, LossHandler losses) {
+    Search search = new Search(new JsonSamples(library));
+    search.visit(payload, declared, 0);
+    search.problems.forEach((type, problem) -> losses.onIncompleteWrite(type.getName(), problem));
+  }
+
+  /**
+   * Returns the payload's JSON with the type ids of its elements and type arguments; empty if the
+   * library's own JSON lacks none.
+   */
+  public Optional<String> withTypeIds(Object payload, Supplier<String> json, JsonLibrary library) {
+    JsonSamples samples = new JsonSamples(library);
+    return typeIds.areMissing(payload, samples)
+        ? Optional.of(typeIds.complete(payload, json.get(), samples))
+        : Optional.empty();
+  }
+
+  private static List<FieldState> statesOf(Class<?> type) {
+    return PayloadFields.ofClass(type).values().stream()
+        .map(field -> new FieldState(field, type))
+        .toList();
+  }
+
+  /** One pass over the objects of a payload. */
+  private final class Search {
+    private final JsonSamples samples;
+    private final Map<Class<?>, String> problems = new LinkedHashMap<>();
+    private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>(4));
+
+    Search(JsonSamples samples) {
+      this.samples = samples;
+    }
+
+    void visit(@Nullable Object value, Class<?> declared, int depth) {
+      if (value == null || depth > PayloadParts.MAX_DEPTH) {
+        return;
+      }
+      if (PayloadParts.isContainer(value)) {
+        var elements = PayloadParts.elements(value);
+        Class<?> common = declared == Object.class ? Subtypes.sealedSupertype(elements) : declared;
+        elements.forEach(element -> visit(element, common, depth + 1));
+      } else if (PayloadParts.isObject(value.getClass())) {
+        subtypes
+            .lossOf(value, declared, samples)
+            .ifPresent(problem -> problems.putIfAbsent(declared, problem));
+        if (visited.add(value)) {
+          visitFields(value, depth);
+        }
+      }
+    }
+
+    private void visitFields(Object owner, int depth) {
+      List<String> lost = new ArrayList<>(0);
+      boolean written = false;
+      for (FieldState state : classes.computeIfAbsent(owner.getClass(), PayloadWriter::statesOf)) {
+        Object value = state.verdict == Verdict.IGNORED ? null : content(state.field, owner);
+        if (value != null) {
+          Verdict verdict = state.verdictFor(value, () -> new FieldProbe(owner, samples));
+          written |= verdict == Verdict.WRITTEN || verdict == Verdict.CONVERTED;
+          if (verdict == Verdict.WRITTEN) {
+            visit(value, state.declared, depth + 1);
+          } else if (verdict == Verdict.LOST && !visited.contains(value)) {
+            // A reference to an object that is written, such as an entity's parent, is no loss.
+            lost.add(state.field.getName());
+          }
+        }
+      }
+      if (!lost.isEmpty()) {
+        report(owner.getClass(), lost, written);
+      }
+    }
+
+    private void report(Class<?> type, List<String> lost, boolean othersWritten) {
+      if (!othersWritten) {
+        throw new IllegalArgumentException(
+            "A %s would arrive empty, because the JSON library writes none of its fields %s. %s"
+                .formatted(type.getName(), lost, FIELD_REMEDY));
+      }
+      problems.computeIfAbsent(
+          type,
+          it ->
+              "The JSON library does not write the fields %s of %s, so their values do not arrive. %s"
+                  .formatted(lost, type.getName(), FIELD_REMEDY));
+    }
+  }
+
+  /** Returns the value of a field; null if it is an empty container, which has nothing to lose. */
+  private static @Nullable Object content(Field field, Object owner) {
+    Object value = PayloadFields.read(field, owner);
+    return value != null
+            && PayloadParts.isContainer(value)
+            && PayloadParts.elements(value).isEmpty()
+        ? null
+        : value;
+  }
+}

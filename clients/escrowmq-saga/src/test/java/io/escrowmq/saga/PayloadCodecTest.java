@@ -1,0 +1,51 @@
+package io.escrowmq.saga;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import tools.jackson.core.type.TypeReference;
+
+/** A saga's value is written with its state and its types. */
+class PayloadCodecTest {
+
+  static final class Transfer {
+    private final long cents;
+
+    Transfer(long cents) {
+      this.cents = cents;
+    }
+
+    long cents() {
+      return cents;
+    }
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = Credit.class)
+  @JsonSubTypes({@JsonSubTypes.Type(Debit.class), @JsonSubTypes.Type(Credit.class)})
+  sealed interface Entry {}
+
+  record Debit(long cents) implements Entry {}
+
+  record Credit(long cents) implements Entry {}
+
+  @Test
+  void aValueThatWouldArriveEmptyIsRefused() {
+    assertThatThrownBy(() -> Jackson.PAYLOADS.write("the input", new Transfer(100)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("would arrive empty");
+  }
+
+  @Test
+  void theElementsOfAListKeepTheirTypes() {
+    List<Entry> entries = List.of(new Debit(100), new Credit(100));
+    String json = Jackson.PAYLOADS.write("the input", entries);
+
+    assertThat(
+            Jackson.PAYLOADS.read("the input", json, new TypeReference<List<Entry>>() {}.getType()))
+        .isEqualTo(entries);
+  }
+}

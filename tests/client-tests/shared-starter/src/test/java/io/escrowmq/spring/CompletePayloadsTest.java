@@ -1,0 +1,307 @@
+package io.escrowmq.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
+import java.math.BigDecimal;
+import java.net.URI;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.core.ResolvableType;
+import org.springframework.messaging.converter.MessageConversionException;
+
+/** A payload is sent with all its state and types, or the loss is reported. */
+@SuppressWarnings({"UnusedVariable", "UnusedMethod"}) // Jackson and the check use reflection
+class CompletePayloadsTest {
+
+  private final PayloadFixture lenient = new PayloadFixture();
+  private final PayloadFixture strict = PayloadFixture.strict();
+
+  static class Transfer {
+    private String to = "";
+    private long cents;
+
+    public String to() {
+      return to;
+    }
+
+    public long cents() {
+      return cents;
+    }
+
+    public void setTo(String owner) {
+      to = owner;
+    }
+
+    public void setCents(long amount) {
+      cents = amount;
+    }
+  }
+
+  static class WithOneGetter extends Transfer {
+    public String getTo() {
+      return to();
+    }
+  }
+
+  static class WithGetters extends WithOneGetter {
+    public long getCents() {
+      return cents();
+    }
+  }
+
+  static class WithATest extends Transfer {
+    public boolean isValid() {
+      return cents() > 0;
+    }
+  }
+
+  private static Transfer of(Transfer empty, long cents) {
+    empty.setTo("bob");
+    empty.setCents(cents);
+    return empty;
+  }
+
+  private static String body(IncomingMessage message) {
+    return new String(message.body(), UTF_8);
+  }
+
+  @Test
+  void aPayloadThatWouldArriveEmptyIsAlwaysRefused() {
+    assertThatThrownBy(() -> lenient.sent(of(new Transfer(), 100)))
+        .isInstanceOf(MessageConversionException.class);
+    assertThatThrownBy(() -> lenient.sent(List.of(of(new WithATest(), 100))))
+        .hasMessageContaining("would arrive empty")
+        .hasMessageContaining("[to, cents]");
+    assertThat(body(lenient.sent(of(new WithGetters(), 100)))).contains("bob", "100");
+  }
+
+  @Test
+  void theLossOfAFieldIsCountedOrRefused() {
+    long before = DefaultsWarnings.count("require-complete-messages");
+
+    assertThat(body(lenient.sent(of(new WithOneGetter(), 100)))).isEqualTo("{\"to\":\"bob\"}");
+
+    assertThat(DefaultsWarnings.count("require-complete-messages")).isGreaterThan(before);
+    assertThatThrownBy(() -> strict.sent(of(new WithOneGetter(), 100)))
+        .isInstanceOf(MessageConversionException.class)
+        .hasMessageContaining("does not write the fields [cents]");
+  }
+
+  @Test
+  void aFirstPayloadWithADefaultValueDoesNotClearItsClass() {
+    strict.sent(of(new WithOneGetter(), 0));
+
+    assertThatThrownBy(() -> strict.sent(of(new WithOneGetter(), 100)))
+        .hasMessageContaining("[cents]");
+  }
+
+  record Counted(long cents, @JsonIgnore AtomicInteger writes) {
+    @Override
+    public long cents() {
+      writes.incrementAndGet();
+      return cents;
+    }
+  }
+
+  @Test
+  void aKnownClassIsWrittenOnlyOnceForEachSend() {
+    strict.sent(new Counted(1, new AtomicInteger()));
+    Counted next = new Counted(2, new AtomicInteger());
+
+    strict.sent(next);
+
+    assertThat(next.writes()).hasValue(1);
+  }
+
+  @JsonIgnoreProperties("secret")
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  static class WithHelpers {
+    public long cents = 5;
+    public String secret = "s";
+    public String note = "";
+    private final transient String session = "t";
+    @JsonIgnore private final String audit = "a";
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Supplier<String> text = "x"::strip;
+    private final Map<String, String> cache = Map.of("a", "b");
+    private int hash = 17;
+    private String label;
+
+    WithHelpers() {
+      label();
+    }
+
+    final String label() {
+      label = label == null ? cents + " cents" : label;
+      return label;
+    }
+  }
+
+  static final class Iban {
+    private final String country;
+    private final String number;
+
+    Iban(String country, String number) {
+      this.country = country;
+      this.number = number;
+    }
+
+    @JsonValue
+    String text() {
+      return country + number;
+    }
+  }
+
+  /** Has the members that Kotlin generates for a data class with a lazy property. */
+  static final class DataClass {
+    private final boolean isPaid;
+    private final long cents;
+    private final Object label$delegate = new Transfer();
+
+    DataClass(boolean isPaid, long cents) {
+      this.isPaid = isPaid;
+      this.cents = cents;
+    }
+
+    public boolean isPaid() {
+      return isPaid;
+    }
+
+    public long getCents() {
+      return cents;
+    }
+
+    public long component2() {
+      return cents;
+    }
+  }
+
+  static final class Renamed {
+    private final long value;
+
+    Renamed(long value) {
+      this.value = value;
+    }
+
+    @JsonProperty("amount")
+    BigDecimal inEuros() {
+      return BigDecimal.valueOf(value, 2);
+    }
+  }
+
+  static final class OrderEntity {
+    private Long version = 3L;
+    private final List<LineEntity> lines = new ArrayList<>(List.of(new LineEntity(this)));
+
+    public List<LineEntity> getLines() {
+      return lines;
+    }
+  }
+
+  static final class LineEntity {
+    private final OrderEntity order;
+    private long cents = 5;
+
+    LineEntity(OrderEntity order) {
+      this.order = order;
+    }
+
+    public long getCents() {
+      return cents;
+    }
+  }
+
+  static final class Paid extends ApplicationEvent {
+    private static final long serialVersionUID = 1;
+    public final long cents = 5;
+
+    Paid() {
+      super("bank");
+    }
+  }
+
+  record Nothing() {}
+
+  record OfTheJdk(
+      UUID id, BigDecimal amount, URI link, Date at, List<byte[]> bytes, Map<String, ?> more) {}
+
+  @Test
+  void ordinaryClassesAreNotRefused() {
+    List<Object> payloads =
+        List.of(
+            new WithHelpers(),
+            new Iban("DE", "1"),
+            List.of(new Iban("DE", "1")),
+            new DataClass(true, 5),
+            new Renamed(1990),
+            new OrderEntity(),
+            new Paid(),
+            new Nothing(),
+            new OfTheJdk(
+                new UUID(1, 2),
+                BigDecimal.TEN,
+                URI.create("a:b"),
+                Date.from(Instant.EPOCH),
+                List.of(new byte[1]),
+                Map.of("a", List.of(1))));
+
+    assertThat(payloads)
+        .allSatisfy(payload -> assertThat(strict.sent(payload).body()).isNotEmpty());
+  }
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind", defaultImpl = Credit.class)
+  @JsonSubTypes({
+    @JsonSubTypes.Type(value = Debit.class, name = "debit"),
+    @JsonSubTypes.Type(value = Credit.class, name = "credit")
+  })
+  sealed interface Entry {}
+
+  record Debit(long cents) implements Entry {}
+
+  record Credit(long cents) implements Entry {}
+
+  @Test
+  void theElementsOfAListKeepTheirTypes() {
+    List<Entry> entries = List.of(new Debit(100), new Credit(100));
+    IncomingMessage message = lenient.sent(entries);
+
+    assertThat(
+            lenient.read(
+                message, ResolvableType.forClassWithGenerics(List.class, Entry.class).getType()))
+        .isEqualTo(entries);
+    assertThat(body(message)).isEqualTo(body(lenient.sent(entries.toArray(new Entry[0]))));
+  }
+
+  static class Booking {
+    public String to;
+    public long cents;
+  }
+
+  @Test
+  void aRenamedPrimitiveIsNotReadAsZeroInSilence() {
+    long before = DefaultsWarnings.count("require-primitives");
+
+    lenient.read(lenient.json("{'to':'bob','amount':100}"), Booking.class);
+
+    assertThat(DefaultsWarnings.count("require-primitives")).isGreaterThan(before);
+  }
+}
