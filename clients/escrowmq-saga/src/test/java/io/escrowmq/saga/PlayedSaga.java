@@ -34,7 +34,24 @@ final class PlayedSaga {
   private final NavigableSet<Long> timers = new TreeSet<>();
   private byte[] row = {};
   private long nowMs = 1;
+  private long rewoundAtMs;
   private SagaEnd end;
+
+  /** Returns an action that restores the present state of the saga. */
+  Runnable backUp() {
+    byte[] savedRow = row;
+    Map<String, String> savedPayloads = Map.copyOf(payloads);
+    List<Long> savedTimers = List.copyOf(timers);
+    return () -> {
+      row = savedRow;
+      payloads.clear();
+      payloads.putAll(savedPayloads);
+      timers.clear();
+      timers.addAll(savedTimers);
+      end = null;
+      rewoundAtMs = ++nowMs;
+    };
+  }
 
   List<String> start(String body) {
     return write(
@@ -111,7 +128,8 @@ final class PlayedSaga {
 
   private SagaStateMachine turn() {
     return new SagaStateMachine(
-        saga(), key -> Optional.ofNullable(payloads.get(key)), SagaTime.at(nowMs));
+            saga(), key -> Optional.ofNullable(payloads.get(key)), SagaTime.at(nowMs))
+        .after(rewoundAtMs);
   }
 
   private List<String> write(SagaStateMachine.Effects effects) {

@@ -46,6 +46,7 @@ final class SagaSimulation {
 
   private boolean rough = true;
   private boolean nested;
+  private boolean restored;
 
   /** A deliberate violation of a rule, to show that the simulation detects it. */
   enum Sabotage {
@@ -103,7 +104,45 @@ final class SagaSimulation {
    * invariants.
    */
   List<String> run() throws Exception {
+    start();
+    return runToEnd();
+  }
+
+  /** Like {@link #run}, but the server goes back once, and must then keep a reported outcome. */
+  List<String> runWithRewind() throws Exception {
+    start();
+    moveAtMost(random.nextInt(12));
+    if (server.end() != null) {
+      return runToEnd();
+    }
+    Runnable restore = server.backUp();
+    List<String> stored = List.copyOf(underWay);
+    moveAtMost(random.nextInt(2 * ROUGH_MOVES));
+    SagaEnd lost = server.end();
+    restore.run();
+    restored = true;
+    // The lost commands are gone, but an outbox may send the lost replies again.
+    sent.removeIf(it -> JsonMembers.of(it).has("action") && !stored.contains(it));
+    underWay.clear();
+    underWay.addAll(stored);
+    List<String> wrong = new ArrayList<>(runToEnd());
+    if (wrong.isEmpty() && lost != null && lost.complete() != endedComplete()) {
+      wrong.add("it has two outcomes: " + server);
+    }
+    return wrong;
+  }
+
+  private void start() {
     server.start(definition.startOf("k", "input", new Jackson())).forEach(this::send);
+  }
+
+  private void moveAtMost(int moves) throws Exception {
+    for (int move = 0; move < moves && server.end() == null; move++) {
+      move();
+    }
+  }
+
+  private List<String> runToEnd() throws Exception {
     for (int move = 0; server.end() == null; move++) {
       if (move == MAX_MOVES) {
         return List.of("it does not end: " + server);
@@ -117,7 +156,8 @@ final class SagaSimulation {
     for (String message : all) {
       deliver(message);
     }
-    List<String> wrong = new ArrayList<>(server.conflicts());
+    // After a rewind, a reply of the lost period may be reported as a conflict.
+    List<String> wrong = new ArrayList<>(restored ? List.of() : server.conflicts());
     for (Service service : services.values()) {
       service.judge(server.end().complete()).ifPresent(what -> wrong.add(what + ": " + server));
     }
@@ -138,7 +178,7 @@ final class SagaSimulation {
       server.retry().forEach(this::send);
     } else if (happens(30)) {
       server.pass(Duration.ofHours(random.nextBoolean() ? 2 : 80)).forEach(this::send);
-    } else if (happens(60)) {
+    } else if (!restored && happens(60)) {
       server.turnBack().forEach(this::send);
     } else if (happens(4)) {
       deliver(sent.get(random.nextInt(sent.size())));

@@ -51,6 +51,15 @@ final class SagaSimulationTest {
     assertThat(complete).as("both ends are usual").isBetween(SEEDS / 5, SEEDS * 4 / 5);
   }
 
+  @Test
+  void aRewindOfTheServerKeepsTheBooksAndTheOutcome() throws Exception {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      assertThat(new SagaSimulation(seed, database, SagaSimulation.Sabotage.NONE).runWithRewind())
+          .as("seed %s", seed)
+          .isEmpty();
+    }
+  }
+
   @Tag("campaign")
   @ParameterizedTest
   @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)

@@ -126,7 +126,13 @@ final class SagaBatch implements PayloadStore {
   }
 
   SagaStateMachine stateMachine(SagaInstance saga) {
-    return new SagaStateMachine(saga, this, time);
+    return new SagaStateMachine(saga, this, time).after(clock.rewoundAtMs);
+  }
+
+  /** Returns the time of the last rewind if it may have lost a start of this age, or else 0. */
+  long rewindSince(long bornMs) {
+    long rewoundAtMs = clock.rewoundAtMs;
+    return bornMs <= rewoundAtMs ? rewoundAtMs : 0;
   }
 
   void add(SagaStateMachine.Effects effects) {

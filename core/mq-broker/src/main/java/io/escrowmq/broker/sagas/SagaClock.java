@@ -24,6 +24,9 @@ final class SagaClock {
   private long savedMs;
   private long storeMs;
 
+  /** The wall time at which the store's last rewind became known; 0 if there was none. */
+  volatile long rewoundAtMs;
+
   SagaClock(TimeSource time) {
     this.time = time;
     this.createdSteadyMs = time.steadyMs();

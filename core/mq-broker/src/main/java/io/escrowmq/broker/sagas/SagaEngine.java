@@ -385,6 +385,37 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
     return fired;
   }
 
+  /** Treats the sagas that were started up to the given time as restored. Does not block. */
+  public void setRewoundAtMs(long atMs) {
+    clock.rewoundAtMs = atMs;
+  }
+
+  /** Asks the services again for the deferred replies that a rewind may have lost. Blocks. */
+  public void repeatDeferredCommands() {
+    for (SagaStatus status : SagaStatus.values()) {
+      List<SagaTables.TimedEntry> page =
+          status.isOpen() ? tables.listed(status, Optional.empty(), MAX_ROWS_PER_SCAN) : List.of();
+      while (!page.isEmpty()) {
+        page = tables.listed(status, Optional.of(repeatDeferredCommands(page)), MAX_ROWS_PER_SCAN);
+      }
+    }
+  }
+
+  /** Handles as many entries as fit into one batch, and returns the key of the last. */
+  private Bytes repeatDeferredCommands(List<SagaTables.TimedEntry> page) {
+    AtomicInteger handled = new AtomicInteger();
+    var _ =
+        write(batch -> {
+          while (handled.get() < page.size() && !batch.isFull()) {
+            batch
+                .saga(page.get(handled.getAndIncrement()).id())
+                .ifPresent(saga -> batch.add(batch.stateMachine(saga).repeatDeferredCommands()));
+          }
+          return true;
+        });
+    return page.get(handled.get() - 1).key();
+  }
+
   /** Deletes the sagas that ended before the given time. Blocks. */
   public void deleteEndedBefore(long beforeMs) {
     for (SagaStatus status : List.of(SagaStatus.COMPLETE, SagaStatus.UNDONE)) {

@@ -140,7 +140,11 @@ final class SagaEventProcessor {
     } else {
       lookup
           .route(message, start)
-          .ifPresentOrElse(batch::forward, () -> batch.add(starter.start(id, batch.time)));
+          .ifPresentOrElse(
+              batch::forward,
+              () ->
+                  batch.add(
+                      starter.start(id, batch.time, batch.rewindSince(message.bornTimeMs()))));
     }
   }
 

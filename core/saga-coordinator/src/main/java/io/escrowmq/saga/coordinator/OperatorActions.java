@@ -130,7 +130,8 @@ public record OperatorActions(
         .filter(step ->
             switch (action.kind()) {
               case DONE -> step.isUndecided();
-              case REFUSED -> step.state == StepState.SETTLING;
+              case REFUSED ->
+                  step.state == StepState.SETTLING && !stateMachine.saga.hasPassedPivot();
               case UNDONE -> step.state == StepState.UNDOING;
               default -> step.state == StepState.CONFIRMING;
             })

@@ -2,7 +2,6 @@ package io.escrowmq.saga.coordinator;
 
 import io.escrowmq.spi.protocol.sagas.SagaDesk.Cancellation;
 import io.escrowmq.spi.protocol.sagas.SagaDetails;
-import io.escrowmq.spi.protocol.sagas.StepState;
 
 /** Applies an application's request to cancel a saga. A repeated request changes nothing. */
 public record SagaCancellation(SagaStateMachine stateMachine) {
@@ -35,14 +34,16 @@ public record SagaCancellation(SagaStateMachine stateMachine) {
   }
 
   private Cancellation cancel(StepProgress current, String reason) {
-    if (!current.mayRefuse()) {
+    if (!current.mayRefuse() || stateMachine.saga.hasPassedPivot()) {
       return Cancellation.TOO_LATE;
     }
-    if (current.hasTimeLimit()) {
+    if (current.hasTimeLimit() && !current.has(StepProgress.Mark.PARKED)) {
       stateMachine.note(SagaDetails.Event.CANCELLED, current.name(), reason);
-      stateMachine.giveUp(current, cause(reason));
+      stateMachine.giveUpOrPark(current, cause(reason));
     }
-    return current.state == StepState.SETTLING ? Cancellation.UNDECIDED : Cancellation.ACCEPTED;
+    return stateMachine.saga.phase == SagaInstance.Phase.DOING
+        ? Cancellation.UNDECIDED
+        : Cancellation.ACCEPTED;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.escrowmq.saga.coordinator;
 import io.escrowmq.spi.protocol.sagas.SagaDetails;
 import io.escrowmq.spi.protocol.sagas.SagaEntry;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.protocol.sagas.StepState;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -47,6 +48,9 @@ public final class SagaInstance {
 
   /** See {@link StartProperties#detailedEnd}. */
   boolean detailedEnd;
+
+  /** The time of the last rewind that may have lost progress of this saga; 0 if there was none. */
+  long rewoundAtMs;
 
   /**
    * The immutable part of a saga.
@@ -117,6 +121,17 @@ public final class SagaInstance {
 
   boolean isOpen() {
     return phase != Phase.COMPLETE && phase != Phase.UNDONE;
+  }
+
+  /** Whether the services may be further than the saga, which may even have ended already. */
+  boolean isRestored() {
+    return rewoundAtMs != 0;
+  }
+
+  boolean hasPassedPivot() {
+    return steps.stream()
+        .anyMatch(
+            it -> it.plan.place() != StepPlan.Place.BEFORE_PIVOT && it.state == StepState.DONE);
   }
 
   /**

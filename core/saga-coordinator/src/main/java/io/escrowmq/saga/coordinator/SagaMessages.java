@@ -58,26 +58,29 @@ public final class SagaMessages {
 
   static OutgoingMessage command(
       SagaInstance saga, StepProgress step, StepAction action, PayloadStore payloads) {
+    // A recheck repeats "do", because a step without a database refuses every "settle". Only the
+    // token differs, which separates the recheck's reply from duplicates of the first reply.
+    String name = (step.isRechecking() ? StepAction.DO : action).wireName();
     StringBuilder body = begin(saga);
     add(body, "step", SagaJson.quote(step.name()));
     add(
         body,
         "id",
         SagaJson.quote(SagaDigests.of(saga.origin.secret(), "id", Integer.toString(step.number))));
-    add(body, "action", SagaJson.quote(action.wireName()));
+    add(body, "action", SagaJson.quote(name));
     add(body, "place", SagaJson.quote(wireName(step.plan.place())));
     add(body, "token", SagaJson.quote(CommandToken.of(saga, step.number, action).text()));
     add(body, "attempt", Integer.toString(step.attempt()));
     if (action == StepAction.COMPOSE) {
       add(body, "input", required(payloads, PayloadStore.input(saga.id())));
       addAnswers(body, saga, earlierSteps(saga, step), payloads);
-      return message(saga, composeTopic(saga.origin.name()), action.wireName(), body, payloads);
+      return message(saga, composeTopic(saga.origin.name()), name, body, payloads);
     }
     add(body, "command", required(payloads, PayloadStore.command(saga.id(), step.number)));
-    if (step.has(StepProgress.Mark.ANSWERED)) {
+    if (step.has(StepProgress.Mark.ANSWERED) && !step.isRechecking()) {
       add(body, "answer", required(payloads, PayloadStore.answer(saga.id(), step.number)));
     }
-    return message(saga, step.name(), action.wireName(), body, payloads);
+    return message(saga, step.name(), name, body, payloads);
   }
 
   /**

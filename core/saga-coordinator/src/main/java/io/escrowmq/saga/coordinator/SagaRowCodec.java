@@ -49,11 +49,16 @@ public final class SagaRowCodec {
    */
   private static void writeExtension(SagaInstance saga, ByteWriter out) {
     long explicitLimits = 0;
+    long rechecked = 0;
     for (StepProgress step : saga.steps) {
       explicitLimits |= step.limitIsExplicit ? 1L << step.number : 0;
+      rechecked |= step.rechecked ? 1L << step.number : 0;
     }
-    if (saga.hasHeaders || saga.detailedEnd || explicitLimits != 0) {
+    if (saga.hasHeaders || saga.detailedEnd || explicitLimits != 0 || saga.isRestored()) {
       out.bool(saga.hasHeaders).bool(saga.detailedEnd).int64(explicitLimits);
+    }
+    if (saga.isRestored()) {
+      out.int64(saga.rewoundAtMs).int64(rechecked);
     }
   }
 
@@ -61,7 +66,10 @@ public final class SagaRowCodec {
     saga.hasHeaders = in.bool();
     saga.detailedEnd = in.bool();
     long explicitLimits = in.int64();
+    saga.rewoundAtMs = in.hasMore() ? in.int64() : 0;
+    long rechecked = saga.isRestored() ? in.int64() : 0;
     for (StepProgress step : saga.steps) {
+      step.rechecked = (rechecked & (1L << step.number)) != 0;
       step.limitIsExplicit = (explicitLimits & (1L << step.number)) != 0;
     }
   }

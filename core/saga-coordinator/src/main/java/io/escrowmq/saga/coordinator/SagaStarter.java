@@ -22,6 +22,15 @@ public record SagaStarter(
 
   /** Starts a new saga. */
   public SagaStateMachine.Effects start(String id, SagaTime time) {
+    return start(id, time, 0);
+  }
+
+  /**
+   * Starts a saga that may have run before.
+   *
+   * @param rewoundAtMs the time of a rewind that may have lost the saga; otherwise 0
+   */
+  public SagaStateMachine.Effects start(String id, SagaTime time, long rewoundAtMs) {
     SagaInstance saga =
         new SagaInstance(
             new SagaInstance.Origin(
@@ -38,6 +47,7 @@ public record SagaStarter(
       stateMachine.newPayloads.put(PayloadStore.input(id), message.input());
     }
     stateMachine.note(SagaDetails.Event.STARTED, "", "");
+    saga.rewoundAtMs = rewoundAtMs;
     saga.detailedEnd = properties.detailedEnd();
     if (properties.isTooLarge()) {
       stateMachine.conflict("", "the headers of its start exceed 16 KiB, and are not passed on");

@@ -62,6 +62,32 @@ public final class SagaStateMachine {
     this.time = time;
   }
 
+  /**
+   * Applies a rewind of the store to a saga that was started before it. The saga may have been
+   * compensated in the lost period, so it rechecks each done step before it continues. It may also
+   * have completed, so only a refusal or an operator turns it back.
+   *
+   * @param rewoundAtMs the time of the last rewind; 0 if there was none
+   */
+  public SagaStateMachine after(long rewoundAtMs) {
+    if (saga.isOpen()
+        && saga.origin.startedAtMs() <= rewoundAtMs
+        && saga.rewoundAtMs < rewoundAtMs) {
+      saga.rewoundAtMs = rewoundAtMs;
+      saga.steps.forEach(step -> step.rechecked = false);
+      changed = true;
+    }
+    return this;
+  }
+
+  /** Repeats the commands whose replies were announced, because a rewind may have lost them. */
+  public Effects repeatDeferredCommands() {
+    saga.pendingSteps().stream()
+        .filter(it -> it.has(StepProgress.Mark.PENDING))
+        .forEach(this::send);
+    return finish();
+  }
+
   /** Handles a service's reply, whose token {@link CommandToken#isOf belongs to} this saga. */
   public Effects answer(SagaInputMessage.Answer answer) {
     StepProgress step = saga.steps.get(answer.token().step());
@@ -110,6 +136,8 @@ public final class SagaStateMachine {
     boolean done = answer.result() == SagaInputMessage.Result.DONE;
     if (!step.isUndecided()) {
       onLateReply(step, done, answer.followUp());
+    } else if (step.isRechecking()) {
+      onRecheckReply(step, answer);
     } else if (done) {
       step.marks.add(StepProgress.Mark.ANSWERED);
       if (answer.followUp()) {
@@ -120,6 +148,26 @@ public final class SagaStateMachine {
       refused(step, answer.text(), answer.followUp());
     } else {
       failed(step, StepAction.DO, "refused after the pivot: " + answer.text());
+    }
+  }
+
+  private void onRecheckReply(StepProgress step, SagaInputMessage.Answer answer) {
+    if (answer.result() == SagaInputMessage.Result.DONE) {
+      if (answer.token().action() == StepAction.SETTLE) {
+        step.transitionTo(StepState.DONE);
+        note(SagaDetails.Event.DONE, step.name(), "still done");
+      }
+    } else if (!saga.hasPassedPivot()) {
+      // The step's topic has a "do" that took effect, so a replay must also find an "undo".
+      refused(step, answer.text(), true);
+    } else {
+      String cause =
+          "step %s was undone before the store went back, and the pivot is done"
+              .formatted(step.name());
+      if (step.marks.add(StepProgress.Mark.CONTRADICTED)) {
+        conflict(step.name(), cause);
+      }
+      park(step, cause + ". Book the step's effect again, and answer 'done' for it");
     }
   }
 
@@ -158,6 +206,9 @@ public final class SagaStateMachine {
       confirmedOrUndone(step);
     } else if (done) {
       composed(step, answer);
+    } else if (action == StepAction.COMPOSE && step.mayRefuse() && saga.isRestored()) {
+      // No row records a compose reply, so the reply of the lost period may have been different.
+      giveUpOrPark(step, answer.text());
     } else if (action == StepAction.COMPOSE && step.mayRefuse()) {
       refused(step, answer.text(), false);
     } else {
@@ -170,6 +221,9 @@ public final class SagaStateMachine {
     // match this step.
     if (!answer.step().equals(step.name())) {
       failed(step, StepAction.COMPOSE, "the answer names the step " + answer.step());
+    } else if (step.plan.place() == StepPlan.Place.PIVOT && !nextRechecks().isEmpty()) {
+      // A pivot cannot be undone, so it is composed again after the rechecks.
+      step.transitionTo(StepState.WAITING);
     } else if (answer.text().equals("null")) {
       step.transitionTo(StepState.LEFT_OUT);
       note(SagaDetails.Event.LEFT_OUT, step.name(), "");
@@ -177,7 +231,8 @@ public final class SagaStateMachine {
       newPayloads.put(PayloadStore.command(saga.id(), step.number), answer.text());
       note(SagaDetails.Event.COMPOSED, step.name(), "");
       step.sinceMs = step.hasTimeLimit() ? step.sinceMs : time.timerMs();
-      step.transitionTo(StepState.DOING);
+      step.transitionTo(
+          saga.phase == SagaInstance.Phase.DOING ? StepState.DOING : StepState.UNDOING);
       send(step);
     }
   }
@@ -203,7 +258,7 @@ public final class SagaStateMachine {
     if (!wantsUndo) {
       step.transitionTo(StepState.REFUSED);
     }
-    turnBack(step, SagaCancellation.causeOfRefusal(saga, reason));
+    turnBack(step, SagaCancellation.causeOfRefusal(saga, reason), saga.isRestored());
   }
 
   private void failed(StepProgress step, StepAction action, String reason) {
@@ -243,19 +298,44 @@ public final class SagaStateMachine {
         send(step);
       } else if (step.hasTimeLimit()) {
         note(SagaDetails.Event.EXPIRED, step.name(), "");
-        giveUp(step, "not done within its time limit");
+        giveUpOrPark(step, "not done within its time limit");
       } else {
-        step.marks.add(StepProgress.Mark.PARKED);
-        note(SagaDetails.Event.PARKED, step.name(), "");
+        park(step, "");
       }
     }
     return finish();
   }
 
+  private void park(StepProgress step, String reason) {
+    if (step.marks.add(StepProgress.Mark.PARKED)) {
+      note(SagaDetails.Event.PARKED, step.name(), reason);
+    }
+  }
+
   /**
-   * Extends a time limit so that services have time to reply after the broker starts. The store may
-   * have been restored from a backup in which the saga is less advanced than in reality. An
-   * immediate timeout would undo only the steps in the backup, and leave the later steps in effect.
+   * Gives up on a step without an operator. A restored saga is parked instead, because its
+   * compensation would leave the steps of the lost period in effect. A pivot's service knows the
+   * outcome, and is asked as usual.
+   */
+  void giveUpOrPark(StepProgress step, String reason) {
+    if (saga.isRestored() && !isRunningPivot(step)) {
+      park(
+          step,
+          reason
+              + ". The saga may have continued before the store went back. Start the step's"
+              + " service and retry, or turn back if no later step has run");
+    } else {
+      giveUp(step, reason);
+    }
+  }
+
+  private static boolean isRunningPivot(StepProgress step) {
+    return step.plan.place() == StepPlan.Place.PIVOT && step.state == StepState.DOING;
+  }
+
+  /**
+   * Extends a time limit so that services have time to reply after the broker starts, and clients
+   * have time to prove a rewind.
    */
   private void allowForOutage(StepProgress step, long servingSinceMs) {
     long earliestMs = servingSinceMs + Math.min(step.limitMs(), MAX_GRACE_MS);
@@ -271,23 +351,26 @@ public final class SagaStateMachine {
    * for the step's final outcome.
    */
   void giveUp(StepProgress step, String reason) {
-    if (step.plan.place() == StepPlan.Place.PIVOT && step.state == StepState.DOING) {
+    if (isRunningPivot(step)) {
       request(step, StepAction.SETTLE);
     } else {
-      turnBack(step, reason);
+      turnBack(step, reason, false);
     }
   }
 
   /**
    * Starts compensating the saga. Every step whose command was sent is undone, whether or not it
    * has replied.
+   *
+   * @param undoComposing whether the steps that are being composed may have run before a rewind.
+   *     Their undo is then sent once their commands are known
    */
-  private void turnBack(StepProgress at, String reason) {
+  private void turnBack(StepProgress at, String reason, boolean undoComposing) {
     saga.phase = SagaInstance.Phase.UNDOING;
     saga.causeStep = at.name();
     saga.cause = SagaInstance.truncate(reason);
     for (StepProgress step : saga.steps) {
-      if (step.state == StepState.COMPOSING) {
+      if (step.state == StepState.COMPOSING && !undoComposing) {
         step.transitionTo(StepState.WAITING);
       } else if (step.plan.stage() == at.plan.stage()
           && (step.isUndecided() || step.state == StepState.DONE)) {
@@ -299,7 +382,13 @@ public final class SagaStateMachine {
   /** Advances the saga as far as possible without another reply, and returns the effects. */
   Effects finish() {
     while (saga.isOpen() && saga.pendingSteps().isEmpty()) {
-      advance();
+      for (StepProgress step : nextRechecks()) {
+        step.rechecked = true;
+        request(step, StepAction.SETTLE);
+      }
+      if (saga.pendingSteps().isEmpty()) {
+        advance();
+      }
     }
     long dueMs =
         saga.steps.stream().mapToLong(StepProgress::dueMs).min().orElse(SagaInstance.NEVER);
@@ -308,6 +397,12 @@ public final class SagaStateMachine {
     long timerAtMs = dueMs < saga.wakeAtMs ? dueMs : SagaInstance.NEVER;
     saga.wakeAtMs = Math.min(saga.wakeAtMs, dueMs);
     return new Effects(saga, changed, newPayloads, messages, timerAtMs, conflicts, failures);
+  }
+
+  private List<StepProgress> nextRechecks() {
+    return saga.isRestored() && saga.phase == SagaInstance.Phase.DOING
+        ? firstStage(saga.steps.reversed(), StepProgress::needsRecheck)
+        : List.of();
   }
 
   private void advance() {
@@ -385,7 +480,10 @@ public final class SagaStateMachine {
     step.endPending(time.timerMs());
     step.sendAtMs = time.timerMs() + RESEND_INTERVAL_MS;
     messages.add(SagaMessages.command(saga, step, action, this::payload));
-    note(SagaDetails.Event.SENT, step.name(), action.wireName());
+    note(
+        SagaDetails.Event.SENT,
+        step.name(),
+        step.isRechecking() ? "do, as a recheck after a rewind" : action.wireName());
   }
 
   void conflict(String step, String description) {

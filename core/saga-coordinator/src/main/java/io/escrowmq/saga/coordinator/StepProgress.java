@@ -31,6 +31,9 @@ final class StepProgress {
    */
   boolean limitIsExplicit;
 
+  /** Whether the step's recheck has been requested since the saga's last rewind. */
+  boolean rechecked;
+
   /** The flags of a step. The names are stored, and must not change. */
   enum Mark {
     /**
@@ -77,6 +80,21 @@ final class StepProgress {
   /** Whether the step waits for "done" or "refused". */
   boolean isUndecided() {
     return state == StepState.DOING || state == StepState.SETTLING;
+  }
+
+  /**
+   * Whether a done step's command is repeated after a rewind, because the step may have been undone
+   * in the lost period. Apart from this case, only a pivot is ever settling.
+   */
+  boolean isRechecking() {
+    return state == StepState.SETTLING && plan.place() == StepPlan.Place.BEFORE_PIVOT;
+  }
+
+  boolean needsRecheck() {
+    return state == StepState.DONE
+        && plan.place() == StepPlan.Place.BEFORE_PIVOT
+        && has(Mark.ANSWERED)
+        && !rechecked;
   }
 
   boolean mayRefuse() {

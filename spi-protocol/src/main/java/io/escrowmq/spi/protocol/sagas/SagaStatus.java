@@ -4,7 +4,7 @@ package io.escrowmq.spi.protocol.sagas;
 public enum SagaStatus {
   /**
    * A step that cannot be undone got no successful reply for 72 hours, and its command is no longer
-   * resent.
+   * resent. After a rewind of the store, also a saga that would otherwise have turned back.
    */
   PARKED,
   /** A step has failed ten times or more, and is still being retried. */

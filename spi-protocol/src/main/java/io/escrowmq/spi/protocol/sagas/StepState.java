@@ -12,7 +12,8 @@ public enum StepState {
   DOING,
   /**
    * The pivot (the step that cannot be undone) did not reply in time. Its service has been asked to
-   * report that the step is done, or else to block the step permanently.
+   * report that the step is done, or else to block the step permanently. After a rewind of the
+   * store, also an earlier step whose service has been asked whether the step is still done.
    */
   SETTLING,
   /** The step has taken effect. */
