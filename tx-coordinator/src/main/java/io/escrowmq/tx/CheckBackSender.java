@@ -322,6 +322,7 @@ final class CheckBackSender {
               onAttributesChanged.accept(park.handle());
               if (receipt != null && receipt.applied()) {
                 events.parked(park);
+                stateMachine.restored().onParked(park.attributes());
                 spans.record(
                     new MessageSpan.Parked(park.attributes().producerGroup(), park.reason().name()),
                     traced,

@@ -29,7 +29,6 @@ import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import io.escrowmq.tx.rules.CheckRuleRegistry;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +47,6 @@ public final class TransactionCoordinator implements AutoCloseable {
   private static final int RECENT_GENERATION_SIZE = 20_000;
   private static final int MAX_INCARNATIONS = 10_000;
   private static final int MAX_ATTEMPTS = 5;
-  private static final int OLDEST_SCAN_LIMIT = 10_000;
   private static final Step<Ended> COMMITTED = decided(Decision.COMMIT);
   private static final Step<Ended> ROLLED_BACK = decided(Decision.ROLLBACK);
 
@@ -65,7 +63,7 @@ public final class TransactionCoordinator implements AutoCloseable {
   private final CheckScheduler scheduler;
   private final MultiMessageCoordinator multiMessage;
   private final CheckRuleRegistry rules;
-  private final HoldScanCache<Long> oldestOpen;
+  private final OldestTransactionGauge oldestOpen;
 
   private TransactionCoordinator(
       Storage storage,
@@ -81,7 +79,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     this.storage = storage;
     this.rules = rules;
     this.time = time;
-    this.oldestOpen = new HoldScanCache<>(storage, HoldKind.TRANSACTION, time);
+    this.oldestOpen = new OldestTransactionGauge(storage, time);
     this.handleGenerator = handleGenerator;
     this.stateMachine = stateMachine;
     this.loop = new DecisionLoop(storage);
@@ -141,7 +139,8 @@ public final class TransactionCoordinator implements AutoCloseable {
         storage,
         time,
         handleGenerator,
-        new TransactionStateMachine(rules, storage.maintenance().clock()),
+        new TransactionStateMachine(
+            rules, storage.maintenance().clock(), new RestoredTransactions(storage.escrow())),
         policy,
         channel,
         events,
@@ -157,6 +156,10 @@ public final class TransactionCoordinator implements AutoCloseable {
   /** Returns the service for queries about open and decided transactions. */
   public TransactionQueryService register() {
     return decisionAuthorizer.register();
+  }
+
+  public RestoredTransactions restored() {
+    return stateMachine.restored();
   }
 
   public HeldMessageReader contents() {
@@ -330,7 +333,7 @@ public final class TransactionCoordinator implements AutoCloseable {
     statistics.put("delayed-pending", count(counts, HoldKind.DELAY));
     statistics.put(BrokerStatistics.TRANSACTIONS_OPEN, count(counts, HoldKind.TRANSACTION));
     statistics.put(BrokerStatistics.TRANSACTIONS_PARKED, count(counts, HoldKind.PARKED));
-    statistics.put("transactions-oldest-open-ms", oldestOpen.get(this::oldestOpenMs).value());
+    statistics.put("transactions-oldest-open-ms", oldestOpen.ageMs());
     statistics.put("transactions-waiting-for-producer", scheduler.waitingForProducer());
     events.addTo(statistics);
     multiMessage.addTo(statistics);
@@ -466,28 +469,5 @@ public final class TransactionCoordinator implements AutoCloseable {
           }
           return new Step.Complete<>(receipt.applied());
         });
-  }
-
-  /**
-   * Returns the age of the oldest open transaction, scanning only about {@link #OLDEST_SCAN_LIMIT}
-   * holds in id order; 0 if none is open.
-   */
-  private long oldestOpenMs() {
-    long nowMs = time.nowMs();
-    long oldestMs = 0;
-    Optional<HoldId> after = Optional.empty();
-    int seen = 0;
-    while (seen < OLDEST_SCAN_LIMIT) {
-      List<HoldEntry> page = storage.escrow().scan(HoldKind.TRANSACTION, after, 1000);
-      if (page.isEmpty()) {
-        break;
-      }
-      for (HoldEntry entry : page) {
-        oldestMs = Math.max(oldestMs, nowMs - entry.heldAtMs());
-      }
-      seen += page.size();
-      after = Optional.of(page.getLast().id());
-    }
-    return oldestMs;
   }
 }

@@ -42,7 +42,10 @@ import java.util.Optional;
  * @param retentionClock the store's clock for the age of its data; if empty, only the wall clock is
  *     used
  */
-record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock> retentionClock) {
+record TransactionStateMachine(
+    CheckRuleRegistry rules,
+    Optional<RetentionClock> retentionClock,
+    RestoredTransactions restored) {
 
   /** The table of committed messages that wait for their delivery time, keyed by hold id. */
   static final String DECIDED_TABLE = "tx-decided";
@@ -150,6 +153,10 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
         TxHandle.of(entry.id())
             .orElseThrow(() -> new IllegalArgumentException(entry.id() + " is not a handle"));
     CheckRules resolved = rulesOf(entry, attributes);
+    if (restored.mayHaveManualDecision(attributes, resolved)) {
+      // Earlier releases cannot read a further reason. The recovery event names the cause.
+      return park(entry, attributes, handle, ParkReason.TOO_OLD, nowMs);
+    }
     if (resolved.limit() > 0 && attributes.attempts() >= resolved.limit()) {
       return giveUp(resolved, entry, attributes, handle, ParkReason.CHECKS_USED_UP, nowMs);
     }
@@ -181,7 +188,8 @@ record TransactionStateMachine(CheckRuleRegistry rules, Optional<RetentionClock>
       TxHandle handle,
       ParkReason reason,
       long nowMs) {
-    return switch (resolved.onGiveUp()) {
+    // A restored transaction may have been committed, and is old only because the store went back.
+    return switch ((restored.contains(attributes) ? resolved.parking() : resolved).onGiveUp()) {
       case PARK -> park(entry, attributes, handle, reason, nowMs);
       case ROLLBACK -> new CheckStep.GiveUp(attributes, handle, reason);
     };

@@ -253,7 +253,8 @@ final class CheckSchedulerTest {
             scene.time,
             new TransactionStateMachine(
                 CheckRuleRegistry.open(scene.storage(), scene.time, CheckPolicy.DEFAULT),
-                Optional.empty()),
+                Optional.empty(),
+                new RestoredTransactions(scene.storage().escrow())),
             scene.producers,
             events,
             new GroupCheckSchedule(),
