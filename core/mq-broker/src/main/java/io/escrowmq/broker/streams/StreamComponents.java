@@ -25,6 +25,7 @@ public final class StreamComponents {
 
   public final StreamEngine engine;
   public final StreamDesk admin;
+  public final RestoredTaskParker parker;
   private final BrokerSettings settings;
   private final BlockStorage storage;
   private final InputQueues inputQueues;
@@ -70,6 +71,7 @@ public final class StreamComponents {
             inputQueues,
             audit);
     waiters = WaitingFetch.newWaiters();
+    parker = new RestoredTaskParker(tables, registry, waiters);
     positionChecker = new PositionChecker(history);
     StreamEventReader events = newEventReader(time, admissionControl, offsets, checks, ids, clock);
     engine =

@@ -134,7 +134,15 @@ public record TaskRow(
     /** The beginning of the origin if shards went back in time to different moments. */
     public static final String REWIND = "the rewind of ";
 
-    /** Whether the task is parked because shards went back in time to different moments. */
+    /** The origin if the store went back in time, so that the task would repeat its results. */
+    public static final String STORE_REWIND = REWIND + "the store";
+
+    /** Whether the task is parked because it would write lost results again, under new ids. */
+    public boolean isAtStoreRewind() {
+      return origin.equals(STORE_REWIND);
+    }
+
+    /** Whether the task is parked because the store, or one of its shards, went back in time. */
     public boolean isAtRewind() {
       return origin.startsWith(REWIND);
     }

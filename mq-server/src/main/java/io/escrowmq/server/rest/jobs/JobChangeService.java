@@ -23,7 +23,9 @@ import io.escrowmq.spi.protocol.security.BodyAccess;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
+import io.escrowmq.spi.protocol.streams.StreamDesk;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.stream.coordinator.TaskRow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -223,7 +225,16 @@ final class JobChangeService {
    * permission to change the job must already have been checked.
    */
   void retryParkedTasks(String name) {
-    var _ = brokers.unchecked().operations().streamAdmin().resume(name, "", false);
+    StreamDesk streams = brokers.unchecked().operations().streamAdmin();
+    // After a rewind, only an operator may let the job repeat its results.
+    boolean restored =
+        streams.find(name).stream()
+            .flatMap(it -> it.tasks().stream())
+            .flatMap(it -> it.row().stop().stream())
+            .anyMatch(TaskRow.Stop::isAtStoreRewind);
+    if (!restored) {
+      var _ = streams.resume(name, "", false);
+    }
   }
 
   /**
