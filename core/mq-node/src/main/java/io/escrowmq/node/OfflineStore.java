@@ -135,6 +135,18 @@ public final class OfflineStore {
     return keptUntilMs;
   }
 
+  /** Promotes a standby that has every write; see {@link ShardFiles#promoteWithoutLoss}. */
+  public static List<Long> promoteWithoutLoss(StoreLocation location, StorageContext context) {
+    StorageProvider engine = engine(location);
+    StorageSettings settings = offlineSettings(engine, location.settings());
+    List<Long> newestMs =
+        translateErrors(
+            location,
+            () -> engine.shardFiles().orElseThrow().promoteWithoutLoss(settings, context));
+    markArchiveAsCopy(location, context);
+    return newestMs;
+  }
+
   /** Reads all shards of a store completely. Throws {@code Corrupt} on damage. */
   public static Maintenance.Verification verify(StoreLocation location, StorageContext context) {
     List<Integer> shards = isSharded(location) ? shards(location) : List.of(location.shard());

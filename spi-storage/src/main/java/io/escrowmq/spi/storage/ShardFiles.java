@@ -54,6 +54,14 @@ public interface ShardFiles {
   }
 
   /**
+   * Like {@link #promote}, for a standby that has every write of its stopped cluster. An engine
+   * should then record no rewind, so that the broker holds no work for an operator.
+   */
+  default List<Long> promoteWithoutLoss(StorageSettings settings, StorageContext context) {
+    return promote(settings, context, false);
+  }
+
+  /**
    * Applies one batch to a restored or promoted shard on which no server has run yet.
    *
    * @throws StorageException as for {@link #fill}

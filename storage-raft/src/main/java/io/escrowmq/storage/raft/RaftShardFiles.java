@@ -144,6 +144,21 @@ final class RaftShardFiles implements ShardFiles {
 
   @Override
   public List<Long> promote(StorageSettings settings, StorageContext context, boolean preview) {
+    List<StoreRewind> rewinds = rewindsAtEnd(settings, context);
+    if (!preview) {
+      detach(settings, context, rewinds.size(), rewinds);
+    }
+    return rewinds.stream().map(StoreRewind::keptUntilMs).toList();
+  }
+
+  @Override
+  public List<Long> promoteWithoutLoss(StorageSettings settings, StorageContext context) {
+    List<Long> newestMs = promote(settings, context, true);
+    detach(settings, context, newestMs.size(), List.of());
+    return newestMs;
+  }
+
+  private List<StoreRewind> rewindsAtEnd(StorageSettings settings, StorageContext context) {
     StandbyFile.State state = new StandbyFile(settings.directory()).read();
     requirePromotable(settings, state);
     List<StoreRewind> rewinds = new ArrayList<>();
@@ -155,10 +170,7 @@ final class RaftShardFiles implements ShardFiles {
         rewinds.add(StoreRewind.atEndOf(store.reads().log(), 0, context.time().nowMs()));
       }
     }
-    if (!preview) {
-      detach(settings, context, rewinds);
-    }
-    return rewinds.stream().map(StoreRewind::keptUntilMs).toList();
+    return rewinds;
   }
 
   private static void requirePromotable(StorageSettings settings, StandbyFile.State state) {
@@ -183,8 +195,13 @@ final class RaftShardFiles implements ShardFiles {
         "Let it catch up, or restore a backup instead.");
   }
 
-  /** Deletes the old cluster's Raft state, so that the next start bootstraps from the stores. */
-  private void detach(StorageSettings settings, StorageContext context, List<StoreRewind> rewinds) {
+  /**
+   * Deletes the old cluster's Raft state, so that the next start bootstraps from the stores.
+   *
+   * @param rewinds one for each shard; empty if no write is lost
+   */
+  private void detach(
+      StorageSettings settings, StorageContext context, int shards, List<StoreRewind> rewinds) {
     StandbyFile file = new StandbyFile(settings.directory());
     Path members = settings.directory().resolve("members");
     try {
@@ -194,20 +211,22 @@ final class RaftShardFiles implements ShardFiles {
               : MemberList.VersionedList.parse(Files.readString(members).strip()).all().stream()
                   .map(Object::toString)
                   .toList();
-      file.write(new StandbyFile.State(StandbyFile.Stage.PROMOTING, rewinds.size(), former));
-      for (int shard = 0; shard < rewinds.size(); shard++) {
+      file.write(new StandbyFile.State(StandbyFile.Stage.PROMOTING, shards, former));
+      for (int shard = 0; shard < shards; shard++) {
         FolderTree.delete(raftDirectory(settings, shard));
         Disk.real().forceDirectory(RaftCluster.directory(settings, shard));
-        write(
-            settings,
-            context,
-            shard,
-            WriteBatch.of(RewindRows.encode(rewinds.get(shard)).toArray(Mutation[]::new)));
+        if (!rewinds.isEmpty()) {
+          write(
+              settings,
+              context,
+              shard,
+              WriteBatch.of(RewindRows.encode(rewinds.get(shard)).toArray(Mutation[]::new)));
+        }
       }
       Files.deleteIfExists(members);
       Files.deleteIfExists(members.resolveSibling("witness"));
       Disk.real().forceDirectory(settings.directory());
-      file.write(new StandbyFile.State(StandbyFile.Stage.PROMOTED, rewinds.size(), former));
+      file.write(new StandbyFile.State(StandbyFile.Stage.PROMOTED, shards, former));
     } catch (IOException e) {
       throw unusable(settings.directory(), e);
     }

@@ -38,6 +38,12 @@ final class ClusterPromoteCommand implements Callable<Integer> {
   @Option(names = "--preview", description = "Only show the time of each shard's newest message")
   private boolean preview;
 
+  @Option(
+      names = "--no-loss",
+      description =
+          "The standby was up to date when the members stopped. Records no rewind, so that no stream application, transaction or saga is parked")
+  private boolean noLoss;
+
   @Mixin private ConfirmationOption confirmation = new ConfirmationOption();
 
   @Override
@@ -58,7 +64,9 @@ final class ClusterPromoteCommand implements Callable<Integer> {
       return ExitCode.OK;
     }
     confirmation.require(
-        "promote this standby? Later messages and decisions are lost, and it cannot return to the old cluster.",
+        noLoss
+            ? "promote this standby? It must have every write, and it cannot return to the old cluster."
+            : "promote this standby? Later messages and decisions are lost, and it cannot return to the old cluster.",
         "the standby was not promoted");
     var _ = promote(store, false);
     out.println(
@@ -70,6 +78,10 @@ final class ClusterPromoteCommand implements Callable<Integer> {
 
   private List<Long> promote(StoreLocation store, boolean onlyCheck) {
     return CopyProgress.of(
-        spec, _ -> OfflineStore.promote(store, StorageContext.system(), onlyCheck));
+        spec,
+        _ ->
+            noLoss && !onlyCheck
+                ? OfflineStore.promoteWithoutLoss(store, StorageContext.system())
+                : OfflineStore.promote(store, StorageContext.system(), onlyCheck));
   }
 }

@@ -129,6 +129,29 @@ final class StandbyIT {
   }
 
   @Test
+  void aPromotionWithoutLossRecordsNoRewind() throws IOException {
+    List<Endpoint> voters = ports.subList(0, 1);
+    try (TestServers servers = new TestServers(folder, 1)) {
+      start(servers, voters);
+      long sent = servers.messages(0);
+      servers.stop(voters.getFirst());
+      servers.stop(standby);
+
+      assertThat(
+              new RaftShardFiles()
+                  .promoteWithoutLoss(settings(servers, standby), StorageContext.system()))
+          .hasSize(1);
+      startPromoted(servers);
+      servers.write();
+
+      assertThat(servers.messages(0)).isEqualTo(sent + 1);
+      assertThat(
+              servers.storage(0).tables().scan(RewindRows.TABLE, Bytes.EMPTY, Optional.empty(), 1))
+          .isEmpty();
+    }
+  }
+
+  @Test
   void aServerThatWouldVoteIsNotAddedAsAStandby() throws IOException {
     Endpoint voter = ports.getFirst();
     try (TestServers servers = new TestServers(folder, 1)) {
