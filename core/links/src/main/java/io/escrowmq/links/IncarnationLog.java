@@ -1,9 +1,14 @@
 package io.escrowmq.links;
 
+import io.escrowmq.broker.StoreRewinds;
 import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.codec.ByteReader;
+import io.escrowmq.links.protocol.DescribeRequest;
 import io.escrowmq.links.protocol.Incarnation;
 import io.escrowmq.links.protocol.LinkLimits;
+import io.escrowmq.links.protocol.LinkPosition;
+import io.escrowmq.links.protocol.ResumeRules;
+import io.escrowmq.links.protocol.SourceDescription;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
@@ -15,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -34,14 +40,17 @@ final class IncarnationLog {
   private final Storage storage;
   private final LinkTables tables;
   private final ShardHistory shard;
+  private final StoreRewinds rewinds;
   private final long id;
   private final Map<String, List<Long>> endsAtStart = new TreeMap<>();
   private List<Incarnation> history = List.of();
 
-  IncarnationLog(Storage storage, LinkTables tables, ShardHistory shard, long id) {
+  IncarnationLog(
+      Storage storage, LinkTables tables, ShardHistory shard, StoreRewinds rewinds, long id) {
     this.storage = storage;
     this.tables = tables;
     this.shard = shard;
+    this.rewinds = rewinds;
     this.id = id;
   }
 
@@ -136,6 +145,32 @@ final class IncarnationLog {
               }));
     }
     return rows;
+  }
+
+  /**
+   * Opens a recovery event if a receiver knows a start, or has passed a message, that this store
+   * lacks. Idempotent; blocks for a new rewind.
+   */
+  void reportRewind(String site, DescribeRequest request, SourceDescription source) {
+    List<Incarnation> known = request.incarnations();
+    List<Incarnation> own = source.incarnations();
+    // A wiped store has no start in common with the receiver, and no period to report.
+    Optional<Incarnation> fork = ResumeRules.firstUnknown(known, own);
+    if (fork.isPresent() && (!own.contains(known.getLast()) || hasPassedFork(request, source))) {
+      var _ =
+          rewinds.reportBeforeOpening(
+              own.getLast().number() - fork.get().number(),
+              "the link to site " + site + " has seen writes that the store lacks");
+    }
+  }
+
+  private static boolean hasPassedFork(DescribeRequest request, SourceDescription source) {
+    Map<QueueId, Long> passed = new HashMap<>();
+    request.positions().stream()
+        .filter(LinkPosition::isVerified)
+        .forEach(it -> passed.put(it.source(), it.next()));
+    return source.queues().stream()
+        .anyMatch(it -> it.forkOffset() >= 0 && it.forkOffset() < passed.getOrDefault(it.id(), 0L));
   }
 
   /**

@@ -52,7 +52,8 @@ public final class LinkComponents {
             core.quotas().manager(),
             topicChecks,
             this::newAssembler,
-            new IncarnationLog(core.storage(), tables, core.shardHistory(), randomIds.getAsLong()),
+            new IncarnationLog(
+                core.storage(), tables, core.shardHistory(), core.rewinds(), randomIds.getAsLong()),
             new OutboundTopics(
                 core.settings(),
                 core.storage(),

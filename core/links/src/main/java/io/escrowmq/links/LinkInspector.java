@@ -4,6 +4,7 @@ import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.links.protocol.LinkPosition;
 import io.escrowmq.links.protocol.SiteReport;
+import io.escrowmq.links.protocol.SourceHistory;
 import io.escrowmq.spi.protocol.links.LinkStatus;
 import io.escrowmq.spi.protocol.links.LinkStatus.Direction;
 import io.escrowmq.spi.protocol.links.LinkStatus.Problem;
@@ -212,12 +213,7 @@ final class LinkInspector {
         problems.add(new Problem(ProblemKind.SITE_TWICE, receiver.conflictText()));
       }
       if (isRecent(state.history().resetAtMs())) {
-        problems.add(
-            new Problem(
-                ProblemKind.SITE_RESET,
-                ("At %s the link from site %s found that one of its two stores was wiped, restored or renamed, or had lost its last writes."
-                        + " The link has resumed. Any message that existed only in a lost store is gone.")
-                    .formatted(Instant.ofEpochMilli(state.history().resetAtMs()), site.name())));
+        problems.add(new Problem(ProblemKind.SITE_RESET, resetText(site.name(), state.history())));
       }
       addQueueProblems(site.name(), state.positions().values(), problems);
       receiver
@@ -243,6 +239,20 @@ final class LinkInspector {
         .ifPresent(it ->
             it.obstacles().forEach(text -> problems.add(new Problem(ProblemKind.STOPPED, text))));
     return problems.stream().distinct().limit(SiteReport.MAX_PROBLEMS).toList();
+  }
+
+  private static String resetText(String site, SourceHistory history) {
+    Instant at = Instant.ofEpochMilli(history.resetAtMs());
+    if (history.lostAtSource().isEmpty()) {
+      return ("At %s the link from site %s found that one of its two stores was wiped, restored or renamed, or had lost its last writes."
+              + " The link has resumed. Any message that existed only in a lost store is gone.")
+          .formatted(at, site);
+    }
+    return ("At %1$s the link found that the store of site %2$s was wiped or restored, or had lost its last writes. The link has resumed."
+            + " Messages that the site has lost after the link had copied or filtered them: %3$s; their copies remain."
+            + " The loss of uncopied messages before that time is unknown."
+            + " Unless the site was wiped, './mq recovery list' at site %2$s shows the period to reconcile.")
+        .formatted(at, site, history.lostAtSource().getAsLong());
   }
 
   private static Problem misplacedKeys(String topic) {

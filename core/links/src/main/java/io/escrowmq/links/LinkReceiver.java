@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -126,14 +127,16 @@ final class LinkReceiver {
     compaction.onOpen(request, declaredHere);
     Map<QueueId, LinkPosition> positions = resumed(before.positions(), rules, request);
     SourceHistory history = before.history().accept(incarnations);
-    if (!history.abandoned().equals(before.history().abandoned())
-        || request.source().queues().stream()
-            .anyMatch(it -> isReset(before.positions().get(it.id()), positions.get(it.id()), it))) {
+    long lost = lostAtSource(before.positions(), positions);
+    boolean sourceWentBack = lost > 0 || !history.abandoned().equals(before.history().abandoned());
+    if (sourceWentBack || hasLostPosition(before.positions(), positions, request)) {
       LOG.warn(
           "the store of site {} or of this broker was wiped or restored, or has lost writes; the link resumes with the server at {}",
           site,
           peer.address());
-      history = history.withResetAt(time.nowMs());
+      history =
+          history.withReset(
+              time.nowMs(), sourceWentBack ? OptionalLong.of(lost) : OptionalLong.empty());
     }
     request
         .source()
@@ -189,18 +192,23 @@ final class LinkReceiver {
     return positions;
   }
 
+  /** Counts the messages that the link had copied or filtered, and that the source has lost. */
+  private static long lostAtSource(
+      Map<QueueId, LinkPosition> before, Map<QueueId, LinkPosition> resumed) {
+    return before.values().stream()
+        .filter(LinkPosition::isVerified)
+        .mapToLong(old -> Math.max(0, old.next() - resumed.getOrDefault(old.source(), old).next()))
+        .sum();
+  }
+
   /**
-   * Whether the source has lost messages that were already copied, or this broker has lost its
-   * position in the queue.
+   * Whether the source has had acknowledgements for a queue in which this broker had no position.
    */
-  private static boolean isReset(
-      @Nullable LinkPosition old, @Nullable LinkPosition now, SourceQueue queue) {
-    if (now == null) {
-      return false;
-    }
-    return old == null
-        ? queue.startOffset() > queue.bounds().min()
-        : old.isVerified() && now.next() < old.next();
+  private static boolean hasLostPosition(
+      Map<QueueId, LinkPosition> before, Map<QueueId, LinkPosition> resumed, OpenRequest request) {
+    return request.source().queues().stream()
+        .filter(it -> resumed.containsKey(it.id()) && !before.containsKey(it.id()))
+        .anyMatch(it -> it.startOffset() > it.bounds().min());
   }
 
   synchronized List<StoreRequest.Progress> store(LinkPeer peer, StoreRequest request) {

@@ -142,13 +142,16 @@ final class LinkSource {
       }
     }
     queues.removeIf(it -> refusals.containsKey(it.id().topic()));
-    return new SourceDescription(
-        history,
-        queues,
-        refusals,
-        forkMessages,
-        compactionOf(queues),
-        replayOffsets(peer, queues, positions.keySet()));
+    SourceDescription description =
+        new SourceDescription(
+            history,
+            queues,
+            refusals,
+            forkMessages,
+            compactionOf(queues),
+            replayOffsets(peer, queues, positions.keySet()));
+    incarnations.reportRewind(peer.site(), request, description);
+    return description;
   }
 
   private Optional<ForkMessage> forkMessage(

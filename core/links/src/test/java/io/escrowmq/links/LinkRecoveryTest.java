@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.BrokerFixture;
 import io.escrowmq.broker.Requests;
+import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.links.protocol.LinkBatch;
@@ -118,6 +119,51 @@ final class LinkRecoveryTest {
     sendAndCopy("c");
     assertCentreHas("a", "b", "c");
     assertThat(centre.problems(shop)).isEmpty();
+    assertThat(shop.broker.recovery().events().list()).isEmpty();
+  }
+
+  @Test
+  void bothSitesReportTheLossOfARestoredSource() {
+    sendAndCopy("a");
+    long survivingMs = shop.time.nowMs();
+    Storage backup = shop.backup();
+    sendAndCopy("b", "c");
+    shop.send(SALES, "never copied");
+    shop.time.advanceMs(60_000);
+    long restoredMs = shop.time.nowMs();
+    shop.startOn(backup);
+    shop.time.advanceMs(60_000);
+    shop.restart();
+    sendAndCopy("d");
+    centre.restart();
+    sendAndCopy("e");
+
+    assertThat(centre.status(shop).problems())
+        .singleElement()
+        .satisfies(it -> assertThat(it.text()).contains("filtered them: 2;", "is unknown"));
+    assertThat(shop.broker.recovery().events().list())
+        .singleElement()
+        .satisfies(it -> {
+          assertThat(it.loss()).isEqualTo(RecoveryEvent.Loss.UNKNOWN);
+          assertThat(it.state()).isEqualTo(RecoveryEvent.State.DETECTED);
+          assertThat(it.fromMs()).isEqualTo(survivingMs);
+          assertThat(it.toMs()).isEqualTo(restoredMs);
+        });
+  }
+
+  @Test
+  void aSourceThatHasLostOnlyAStartReportsAnUnknownLoss() {
+    sendAndCopy("a");
+    Storage backup = shop.backup();
+    shop.restart();
+    sendAndCopy();
+    shop.send(SALES, "never copied");
+    shop.startOn(backup);
+    sendAndCopy();
+
+    assertThat(centre.status(shop).problems().getFirst().text())
+        .contains("filtered them: 0;", "is unknown");
+    assertThat(shop.broker.recovery().events().list()).hasSize(1);
   }
 
   @Test
@@ -296,6 +342,8 @@ final class LinkRecoveryTest {
     centre.startOn(backup);
     sendAndCopy("c");
     assertCentreHas("a", "b", "c");
+    assertThat(centre.problems(shop)).isEmpty();
+    assertThat(shop.broker.recovery().events().list()).isEmpty();
   }
 
   @Test

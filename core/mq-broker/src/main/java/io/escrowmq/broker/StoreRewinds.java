@@ -91,7 +91,15 @@ public final class StoreRewinds {
    * @param incarnation the incarnation whose writes are lost; empty for the previous one
    */
   public RecoveryId report(String incarnation, String evidence) {
-    LostPeriod period = history.lostPeriod(incarnation);
+    return report(history.lostPeriod(incarnation), evidence);
+  }
+
+  /** Like the other {@code report}, for a party that counts openings; 0 is the current opening. */
+  public RecoveryId reportBeforeOpening(long openingsAgo, String evidence) {
+    return report(history.lostPeriodBeforeOpening(openingsAgo), evidence);
+  }
+
+  private RecoveryId report(LostPeriod period, String evidence) {
     if (logged.add(period)) {
       LOG.error(
           "the store went back in time before it was opened at {}: {}",

@@ -3,6 +3,7 @@ package io.escrowmq.links.protocol;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,10 +13,18 @@ import java.util.stream.Stream;
  *
  * @param abandoned the ids of incarnations that a wiped or restored store has replaced
  * @param resetAtMs when a wipe, restore or lost write was last noticed; 0 if never
+ * @param lostAtSource if the source went back at that reset, the number of its lost messages that
+ *     the link had already passed; empty if the receiver lost its positions, or if an earlier
+ *     release noticed the reset
  */
-public record SourceHistory(List<Incarnation> incarnations, List<Long> abandoned, long resetAtMs) {
+public record SourceHistory(
+    List<Incarnation> incarnations,
+    List<Long> abandoned,
+    long resetAtMs,
+    OptionalLong lostAtSource) {
 
-  public static final SourceHistory EMPTY = new SourceHistory(List.of(), List.of(), 0);
+  public static final SourceHistory EMPTY =
+      new SourceHistory(List.of(), List.of(), 0, OptionalLong.empty());
 
   /** Returns the history after the source with these incarnations was accepted. */
   public SourceHistory accept(List<Incarnation> source) {
@@ -33,20 +42,27 @@ public record SourceHistory(List<Incarnation> incarnations, List<Long> abandoned
             .filter(id -> !present.contains(id))
             .limit(2L * LinkLimits.MAX_INCARNATIONS)
             .toList(),
-        resetAtMs);
+        resetAtMs,
+        lostAtSource);
   }
 
-  public SourceHistory withResetAt(long timeMs) {
-    return new SourceHistory(incarnations, abandoned, timeMs);
+  public SourceHistory withReset(long timeMs, OptionalLong lost) {
+    return new SourceHistory(incarnations, abandoned, timeMs, lost);
   }
 
   public void write(ByteWriter out) {
     out.list(incarnations, Incarnation::write)
         .list(abandoned, (id, to) -> to.int64(id))
         .number(resetAtMs);
+    // The optional field comes last, where earlier releases ignore it.
+    lostAtSource.ifPresent(out::number);
   }
 
   public static SourceHistory read(ByteReader in) {
-    return new SourceHistory(Incarnation.readAll(in), in.list(ByteReader::int64), in.number());
+    return new SourceHistory(
+        Incarnation.readAll(in),
+        in.list(ByteReader::int64),
+        in.number(),
+        in.hasMore() ? OptionalLong.of(in.number()) : OptionalLong.empty());
   }
 }

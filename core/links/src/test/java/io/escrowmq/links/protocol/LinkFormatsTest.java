@@ -10,6 +10,7 @@ import io.escrowmq.spi.storage.QueueId;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -42,10 +43,15 @@ final class LinkFormatsTest {
         LinkPosition::read,
         "027402 027504 0270 0a 0801020304 04 0272 0c 0e 10");
     assertFormat(
-        new SourceHistory(INCARNATIONS, List.of(9L), 4),
+        new SourceHistory(INCARNATIONS, List.of(9L), 4, OptionalLong.empty()),
         SourceHistory::write,
         SourceHistory::read,
         "02 02 0000000000000002 06 02 0000000000000009 08");
+    assertFormat(
+        new SourceHistory(INCARNATIONS, List.of(9L), 4, OptionalLong.of(5)),
+        SourceHistory::write,
+        SourceHistory::read,
+        "02 02 0000000000000002 06 02 0000000000000009 08 0a");
   }
 
   @Test

@@ -235,6 +235,13 @@ public final class ShardHistory {
     return lostPeriods.computeIfAbsent(successor(incarnation), this::periodBefore);
   }
 
+  /** Returns the period of a rewind before an opening, where 0 is the current opening. Blocks. */
+  public LostPeriod lostPeriodBeforeOpening(long openingsAgo) {
+    int last = incarnations.size() - 1;
+    return lostPeriods.computeIfAbsent(
+        incarnations.get(Math.clamp(last - openingsAgo, 0, last)), this::periodBefore);
+  }
+
   private LostPeriod periodBefore(ShardIncarnation next) {
     int index = incarnations.indexOf(next);
     long fromMs = index == 0 ? 0 : incarnations.get(index - 1).beganMs();
