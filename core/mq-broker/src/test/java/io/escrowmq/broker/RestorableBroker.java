@@ -1,6 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -13,9 +14,12 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.copy.StoreCopy;
+import io.escrowmq.spi.storage.rewind.RewindRows;
+import io.escrowmq.spi.storage.rewind.StoreRewind;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
+import io.escrowmq.tx.RandomBytesSource;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +27,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A broker whose store can be backed up, restored and wiped. */
+/** A broker whose store can be backed up, restored and wiped. The test runs its check-backs. */
 public class RestorableBroker implements AutoCloseable {
 
   public final String name;
@@ -72,8 +76,12 @@ public class RestorableBroker implements AutoCloseable {
             ? known
             : new SwitchableStorage(store, store.capabilities());
     broker =
-        MessageBroker.start(
-            settings, storage, new BrokerRuntime(time, scheduler, Runnable::run), () -> {}, links);
+        MessageBroker.startStepped(
+            settings,
+            storage,
+            new BrokerRuntime(time, scheduler, Runnable::run),
+            RandomBytesSource.system(),
+            links);
     broker.advertise(BrokerFixture.ADDRESS);
     topics.stream()
         .filter(it -> broker.topics().configured(it).isEmpty())
@@ -87,6 +95,14 @@ public class RestorableBroker implements AutoCloseable {
 
   public void wipe() {
     startOn(emptyStore());
+  }
+
+  /** Starts on a backup, and records the rewind as {@code ./mq restore} does. */
+  public void restore(Storage backup) {
+    time.advanceMs(1_000);
+    RewindRows.encode(StoreRewind.atEndOf(backup.log(), 0, time.nowMs()))
+        .forEach(row -> StoreWrites.atomic(backup, row));
+    startOn(backup);
   }
 
   public Storage backup() {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.UnrepairedPeriod;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -22,6 +25,8 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.rewind.RewindRows;
+import io.escrowmq.spi.storage.rewind.StoreRewind;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
@@ -171,6 +176,74 @@ final class StreamsTest {
     assertThatThrownBy(request::run)
         .isInstanceOfSatisfying(
             BrokerException.class, it -> assertThat(it.describe()).contains(why));
+  }
+
+  private void recordRewind() {
+    fixture.time.advanceMs(1_000);
+    RewindRows.encode(StoreRewind.atEndOf(fixture.storage.log(), 0, fixture.time.nowMs()))
+        .forEach(row -> StoreWrites.atomic(fixture.storage, row));
+    fixture.restart();
+  }
+
+  private void reportRewind(String reporter) {
+    var _ =
+        fixture
+            .broker
+            .recovery()
+            .open(RecoveryKind.BROKER_REWOUND, "", reporter, 1, fixture.time.nowMs());
+    fixture.pass(Duration.ofSeconds(2));
+  }
+
+  @Test
+  void aWriterIsParkedAfterARewindUntilAnOperatorResumesIt() {
+    open("reader", new Plan(PLAN.inputs(), List.of(), PLAN.steps(), "", ""));
+    Commit repeated = commit("app", taken("app", PARTITION), List.of(), result("out", "", "pay"));
+    recordRewind();
+
+    assertThat(send(repeated)).isEqualTo(Commit.Verdict.FENCED);
+    assertThat(take("app", connection, List.of()).values())
+        .hasSize(3)
+        .allSatisfy(
+            it -> assertThat(it.stop().orElseThrow().cause()).contains("./mq streams resume app"));
+    assertThat(fixture.messages("out", 0)).isEmpty();
+    fixture.pass(Duration.ofSeconds(2));
+    assertThat(fixture.broker.recovery().events().list().getFirst().unrepaired())
+        .map(UnrepairedPeriod::subject)
+        .containsExactly("stream application app");
+
+    assertThat(desk().resume("app", "", false)).hasSize(3);
+    fixture.restart();
+    reportRewind("a relay that returns late");
+    assertThat(taken("app", PARTITION).stop()).isEmpty();
+  }
+
+  @Test
+  void anApplicationThatIsNewerThanTheOpeningIsNotParked() {
+    TaskRow running = taken("app", PARTITION);
+    reportRewind("the relay of a wiped broker");
+
+    assertThat(desk().find("app").orElseThrow().tasks()).allMatch(it -> it.row().stop().isEmpty());
+    assertThat(send(commit("app", running, List.of(), result("out", "", "pay"))))
+        .isNotEqualTo(Commit.Verdict.FENCED);
+  }
+
+  @Test
+  void aRewindThatAClientProvesFencesTheRunningTasksOnce() {
+    fixture.time.advanceMs(1_000);
+    fixture.restart();
+    TaskRow running = taken("app", PARTITION);
+    assertThat(running.stop()).isEmpty();
+
+    reportRewind("first relay");
+    assertThat(send(commit("app", running, List.of(), result("out", "", "pay"))))
+        .isEqualTo(Commit.Verdict.FENCED);
+    assertThat(taken("app", PARTITION).stop()).isPresent();
+
+    assertThat(desk().resume("app", "", false)).hasSize(3);
+    reportRewind("second relay");
+    fixture.restart();
+    fixture.pass(Duration.ofSeconds(2));
+    assertThat(taken("app", PARTITION).stop()).isEmpty();
   }
 
   @Test

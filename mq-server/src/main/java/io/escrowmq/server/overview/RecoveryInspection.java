@@ -78,7 +78,7 @@ public final class RecoveryInspection {
     }
     return switch (event.kind()) {
       case BROKER_REWOUND ->
-          "Only relays that keep sent batches send again. Have all other producers resend the period, and repeat its configuration changes";
+          "Only relays that keep sent batches send again. Have all other producers resend the period, and repeat its configuration changes and manual decisions";
       case RECEIVER_REWOUND ->
           "The listeners process the period again. Check their effects outside the database";
       case SENDER_REWOUND ->

@@ -19,6 +19,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.rocketmq.acl.common.AclClientRPCHook;
@@ -195,7 +196,21 @@ final class StoredDataIT {
       remembered.setProperty(StoredFeature.RESTORED, "true");
     }
     try (ServerClients clients = new ServerClients(server, shard)) {
-      everythingIsThere(clients, Files.readAllLines(notes.resolve("report.txt")));
+      boolean restored = remembered.containsKey(StoredFeature.RESTORED);
+      if (restored) {
+        await("an old transaction is parked after a restore")
+            .atMost(AWAIT_TIMEOUT)
+            .until(() ->
+                clients
+                        .get("/api/v1/transactions?state=parked&key=joint-open")
+                        .path("transactions")
+                        .size()
+                    == 1);
+      }
+      everythingIsThere(
+          clients,
+          Files.readAllLines(notes.resolve("report.txt")),
+          restored ? StoredDataIT::withoutParking : line -> line);
       whatWasDueIsDelivered(clients);
       transactionsAreDecided(clients, remembered);
       assertThat(sendAsApp(server, clients)).isEqualTo(StoreContent.ORDER_COUNT / 2);
@@ -217,10 +232,19 @@ final class StoredDataIT {
         || Boolean.getBoolean("escrowmq.campaign");
   }
 
-  private static void everythingIsThere(ServerClients clients, List<String> written)
+  /** Parking changes a transaction's state, and puts an event before its earlier events. */
+  private static String withoutParking(String line) {
+    return line.startsWith("transaction ")
+        ? line.replace("state: PARKED", "state: HELD").replaceFirst(" events [0-9]+ ", " events ")
+        : line;
+  }
+
+  private static void everythingIsThere(
+      ServerClients clients, List<String> written, UnaryOperator<String> normalized)
       throws Exception {
-    Collection<String> found = StoreReport.of(clients);
-    List<String> missing = written.stream().filter(line -> !found.contains(line)).toList();
+    Collection<String> found = StoreReport.of(clients).stream().map(normalized).toList();
+    List<String> missing =
+        written.stream().map(normalized).filter(line -> !found.contains(line)).toList();
     assertThat(missing).withFailMessage("the store lacks %s; it has%n%s", missing, found).isEmpty();
     assertThat(found.stream().filter(line -> line.startsWith("message ")))
         .as("no message that was not there")

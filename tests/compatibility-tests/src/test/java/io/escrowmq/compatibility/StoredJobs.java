@@ -79,6 +79,12 @@ record StoredJobs(ServerProcess server, ServerClients clients) implements Stored
         new JsonMapper().writeValueAsString(Map.of("script", job.path("script").asString())));
     assertThat(clients.get(JOB).path("version")).isEqualTo(job.path("version"));
     clients.ask("POST", JOB + "/start", "");
+    if (remembered.containsKey(RESTORED)) {
+      assertThat(clients.get("/api/v1/streams/report").toString())
+          .as("neither a script nor a start lets a restored job repeat its results")
+          .contains("./mq streams resume report");
+      clients.ask("POST", "/api/v1/streams/report/resume", "{}");
+    }
     send(row("sales", 4, 20), row("sales", 0, 9_000), row("rates", 0, 9_000));
     RESULTS.forEach(this::awaitResults);
     verifyChange(job.path("script").asString());

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Properties;
 import tools.jackson.databind.JsonNode;
 
@@ -58,6 +57,9 @@ record StoredSagas(ServerClients clients) implements StoredFeature {
     // The server handles both messages in order, and must ignore the repeated start.
     send(START.formatted("complete"));
     answer(remembered.getProperty("saga.token"), "\"done\":{\"receipt\":2}");
+    if (remembered.containsKey(RESTORED)) {
+      answer(recheckToken(), "\"done\":{\"room\":7}");
+    }
     awaitStatus("running", "COMPLETE");
     assertThat(details("complete").at("/saga/status").asString()).isEqualTo("COMPLETE");
     assertThat(details("running").at("/saga/steps").findValuesAsString("answer"))
@@ -79,18 +81,28 @@ record StoredSagas(ServerClients clients) implements StoredFeature {
   private String token(String step, String key, String action) {
     return await(action + " " + step + " of " + key)
         .atMost(TIMEOUT)
-        .until(() -> command(step, key, action), Optional::isPresent)
-        .orElseThrow()
+        .until(() -> commands(step, key, action), it -> !it.isEmpty())
+        .getFirst()
         .path("token")
         .asString();
   }
 
-  private Optional<JsonNode> command(String step, String key, String action) throws Exception {
+  /** A restored saga repeats the command of its done step before it completes. */
+  private String recheckToken() {
+    return await("the recheck")
+        .atMost(TIMEOUT)
+        .until(() -> commands(BOOK, "running", "do"), it -> it.size() == 2)
+        .getLast()
+        .path("token")
+        .asString();
+  }
+
+  private List<JsonNode> commands(String step, String key, String action) throws Exception {
     return clients.bodies(step).stream()
         .map(ServerClients::parse)
         .filter(command -> command.path("key").asString().equals(key))
         .filter(command -> command.path("action").asString().equals(action))
-        .findFirst();
+        .toList();
   }
 
   private void awaitStatus(String key, String status) {

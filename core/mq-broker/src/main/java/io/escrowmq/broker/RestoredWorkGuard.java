@@ -1,0 +1,141 @@
+package io.escrowmq.broker;
+
+import io.escrowmq.broker.incarnations.ShardHistory;
+import io.escrowmq.broker.recovery.RecoveryEvent;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.RecoveryReport;
+import io.escrowmq.broker.recovery.UnrepairedPeriod;
+import io.escrowmq.broker.runtime.StoreWrites;
+import io.escrowmq.broker.sagas.SagaEngine;
+import io.escrowmq.broker.streams.RestoredTaskParker;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.tx.RestoredTransactions;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps the work that the broker drives itself from changing the books after a rewind: sagas,
+ * undecided transactions and stream applications. The guard acts once for each rewind, and lists
+ * the parked transactions and applications in the recovery event. One thread at a time; blocks.
+ */
+final class RestoredWorkGuard {
+  private static final long UPDATE_INTERVAL_MS = 1_000;
+  private static final Bytes KEY = Bytes.utf8("rewound-at");
+  private static final String PARKED_TRANSACTION =
+      "The transaction is parked, and an operator may have decided it in this period. Repeat that"
+          + " decision, or run './mq tx rearm' if there was none.";
+
+  private final Storage storage;
+  private final TimeSource time;
+  private final RecoveryLog recovery;
+  private final RewindWatcher watcher;
+  private final RestoredTransactions transactions;
+  private final SagaEngine sagas;
+  private final RestoredTaskParker streams;
+
+  /** The time at which the last rewind became known. All earlier work counts as restored. */
+  private long rewoundAtMs;
+
+  /** The value of {@link #rewoundAtMs} in the store, which is written once the tasks are parked. */
+  private long storedMs;
+
+  private long listedRevision = -1;
+  private boolean mustRepeatCommands;
+  private boolean started;
+
+  /** Applies the recorded rewinds, and must therefore precede all sagas and check-backs. */
+  RestoredWorkGuard(BrokerCore core, SagaEngine sagas, RestoredTaskParker streams) {
+    this.storage = core.storage();
+    this.time = core.runtime().time();
+    this.recovery = core.recovery();
+    this.watcher = new RewindWatcher(recovery, core.runtime());
+    this.transactions = core.coordinator().restored();
+    this.sagas = sagas;
+    this.streams = streams;
+    storedMs =
+        storage
+            .tables()
+            .get(ShardHistory.TABLE, KEY)
+            .map(row -> Long.parseLong(row.value().asUtf8()))
+            .orElse(0L);
+    setRewoundAtMs(storedMs);
+    core.rewinds().guard().rewinds().forEach(rewind -> onRewind(rewind.atMs()));
+  }
+
+  void start(PeriodicTaskRunner runner) {
+    runner.nowAndEvery(UPDATE_INTERVAL_MS, "guarding the restored work", this::update);
+  }
+
+  private void setRewoundAtMs(long atMs) {
+    rewoundAtMs = atMs;
+    transactions.setRewoundAtMs(atMs);
+    sagas.setRewoundAtMs(atMs);
+  }
+
+  private void onRewind(long atMs) {
+    if (atMs > rewoundAtMs) {
+      setRewoundAtMs(Math.max(atMs, time.nowMs()));
+      watcher.stop();
+    }
+  }
+
+  /** The first call is part of the opening, which must not depend on other shards. */
+  private void update() {
+    boolean opening = !started;
+    started = true;
+    if (!opening) {
+      watcher.poll().ifPresent(this::onRewind);
+    }
+    if (storedMs != rewoundAtMs) {
+      streams.parkWriters(rewoundAtMs);
+      StoreWrites.atomic(
+          storage,
+          new Mutation.Put(ShardHistory.TABLE, KEY, Bytes.utf8(Long.toString(rewoundAtMs))));
+      storedMs = rewoundAtMs;
+      listedRevision = -1;
+      mustRepeatCommands = true;
+    }
+    if (opening || rewoundAtMs == 0) {
+      return;
+    }
+    long revision = transactions.revision();
+    if (revision != listedRevision) {
+      listParkedWork();
+      listedRevision = revision;
+    }
+    if (mustRepeatCommands) {
+      sagas.repeatDeferredCommands();
+      mustRepeatCommands = false;
+    }
+  }
+
+  /** All shards use the event's first report, so that no work is listed twice. */
+  private void listParkedWork() {
+    Map<String, String> reasons = new LinkedHashMap<>();
+    streams
+        .parked()
+        .forEach(
+            it -> reasons.put("stream application " + it, RestoredTaskParker.causeFor(it) + "."));
+    transactions.parked().forEach(it -> reasons.put("transaction " + it, PARKED_TRANSACTION));
+    if (!reasons.isEmpty()) {
+      recovery.events().list().stream()
+          .filter(it -> it.kind() == RecoveryKind.BROKER_REWOUND)
+          .findFirst()
+          .ifPresent(event -> recovery.write(rowsOf(event, reasons)));
+    }
+  }
+
+  private List<Mutation> rowsOf(RecoveryEvent event, Map<String, String> reasons) {
+    RecoveryReport report = event.reports().getFirst();
+    return reasons.entrySet().stream()
+        .map(it -> new UnrepairedPeriod(it.getKey(), report.fromMs(), report.toMs(), it.getValue()))
+        .flatMap(period -> recovery.unrepaired(report.id(), period).stream())
+        .distinct()
+        .toList();
+  }
+}

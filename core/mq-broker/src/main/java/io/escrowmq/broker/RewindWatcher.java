@@ -1,0 +1,83 @@
+package io.escrowmq.broker;
+
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.RecoveryReport;
+import io.escrowmq.broker.runtime.BrokerRuntime;
+import io.escrowmq.spi.protocol.BrokerException;
+import java.util.List;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the rewinds that clients prove after an opening, to this shard or to any other. Other
+ * shards are polled for a day after the opening. One thread at a time.
+ */
+final class RewindWatcher {
+  private static final Logger LOG = LoggerFactory.getLogger(RewindWatcher.class);
+  private static final long PEER_INTERVAL_MS = 10_000;
+  private static final long WATCH_MS = StoreRewinds.RETENTION.toMillis();
+
+  private final RecoveryLog recovery;
+  private final BrokerRuntime runtime;
+  private final long openedSteadyMs;
+  private final List<RecoveryReport> reportsAtOpening;
+  private List<RecoveryReport> seenReports = List.of();
+  private long nextPeerPollMs;
+  private boolean stopped;
+
+  RewindWatcher(RecoveryLog recovery, BrokerRuntime runtime) {
+    this.recovery = recovery;
+    this.runtime = runtime;
+    this.openedSteadyMs = runtime.time().steadyMs();
+    this.nextPeerPollMs = openedSteadyMs;
+    this.reportsAtOpening = ownReports();
+  }
+
+  /** A store goes back only before an opening, so later reports concern the same rewind. */
+  void stop() {
+    stopped = true;
+  }
+
+  /** Returns the time of the last rewind with a recent open event, if a poll is due. May block. */
+  OptionalLong poll() {
+    if (stopped) {
+      return OptionalLong.empty();
+    }
+    long steadyMs = runtime.time().steadyMs();
+    List<RecoveryReport> own = ownReports();
+    boolean peersAreDue =
+        runtime.peers().count() > 1
+            && steadyMs >= nextPeerPollMs
+            && steadyMs - openedSteadyMs < WATCH_MS;
+    if (!peersAreDue && seenReports.containsAll(own)) {
+      return OptionalLong.empty();
+    }
+    nextPeerPollMs = steadyMs + PEER_INTERVAL_MS;
+    seenReports = own;
+    long recentMs = runtime.time().nowMs() - WATCH_MS;
+    try {
+      return recovery.events().list().stream()
+          .filter(it -> it.kind() == RecoveryKind.BROKER_REWOUND)
+          .filter(it -> it.closure().isEmpty() && it.noticedAtMs() > recentMs)
+          .mapToLong(it -> firstEndMs(it.reports()).orElseThrow())
+          .max();
+    } catch (BrokerException e) {
+      // An unreadable shard has its own finding, and must not hide this shard's new reports.
+      LOG.debug("the recovery events of the other shards cannot be read", e);
+      return firstEndMs(own.stream().filter(it -> !reportsAtOpening.contains(it)).toList());
+    }
+  }
+
+  /** A relay's report ends at its arrival, so the earliest end is the closest to the rewind. */
+  private static OptionalLong firstEndMs(List<RecoveryReport> reports) {
+    return reports.stream().mapToLong(RecoveryReport::toMs).min();
+  }
+
+  private List<RecoveryReport> ownReports() {
+    return recovery.reports().stream()
+        .filter(it -> it.kind() == RecoveryKind.BROKER_REWOUND)
+        .toList();
+  }
+}

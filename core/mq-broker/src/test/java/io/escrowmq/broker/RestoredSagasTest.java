@@ -1,0 +1,280 @@
+package io.escrowmq.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.settings.BrokerSettings;
+import io.escrowmq.spi.protocol.SendRequestBuilder;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.sagas.SagaEntry;
+import io.escrowmq.spi.protocol.sagas.SagaStatus;
+import io.escrowmq.spi.protocol.sagas.SagaWish;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Sagas after a rewind of the store. The test plays services whose databases stay intact. */
+final class RestoredSagasTest {
+  private static final String DEBIT = "{\"name\":\"debit\",\"command\":1}";
+  private static final String FEE = "{\"name\":\"fee\",\"command\":1}";
+  private static final String PARALLEL_FEE = "{\"name\":\"fee\",\"command\":1,\"together\":true}";
+  private static final String CREDIT = "{\"name\":\"credit\",\"command\":1,\"pivot\":true}";
+  private static final Pattern TOKEN = Pattern.compile("\"token\":(\"[^\"]+\")");
+  private static final String[] ALL = {"debit", "fee", "credit"};
+
+  private final RestorableBroker site =
+      new RestorableBroker("site", BrokerSettings.DEFAULT, "debit", "fee", "credit", "pay-ended");
+  private long bornMs = site.time.nowMs();
+
+  /** Each service's row: true if the step is done, and false if it is closed. */
+  private final Map<String, Boolean> rows = new HashMap<>();
+
+  private final Map<String, Integer> offsets = new HashMap<>();
+
+  private record Backup(Storage store, Map<String, Integer> offsets) {}
+
+  @AfterEach
+  void close() {
+    site.close();
+  }
+
+  private void start(String... steps) {
+    String body = "{\"saga\":\"pay\",\"key\":\"k\",\"steps\":[" + String.join(",", steps) + "]}";
+    BrokerFixture.get(
+        site.broker
+            .sending()
+            .send(
+                new SendRequestBuilder(SagaDesk.TOPIC)
+                    .sender("bank", "", BrokerFixture.ADDRESS, bornMs)
+                    .contents(
+                        MessageProperties.set("", MessageProperties.UNIQUE_KEY, "START"),
+                        ByteBuffer.wrap(body.getBytes(StandardCharsets.UTF_8)))
+                    .build()));
+  }
+
+  /** Runs the services until they have answered all commands. */
+  private void serve(String... steps) {
+    for (String step : steps) {
+      List<Message> commands = site.messages(step);
+      int offset = offsets.getOrDefault(step, 0);
+      if (offset < commands.size()) {
+        offsets.put(step, offset + 1);
+        reply(commands.get(offset), execute(step, commands.get(offset).tags().orElseThrow()));
+        serve(steps);
+      }
+    }
+  }
+
+  private String execute(String step, String action) {
+    if (action.equals("undo")) {
+      rows.put(step, false);
+      return "\"done\":null";
+    }
+    return rows.computeIfAbsent(step, _ -> action.equals("do"))
+        ? "\"done\":1"
+        : "\"refused\":\"closed\"";
+  }
+
+  private void reply(Message command, String members) {
+    String token =
+        TOKEN.matcher(SampleMessages.textOf(command)).results().findFirst().orElseThrow().group(1);
+    site.send(SagaDesk.TOPIC, "{\"token\":" + token + "," + members + "}");
+  }
+
+  private List<String> booked() {
+    return rows.keySet().stream().filter(rows::get).sorted().toList();
+  }
+
+  private Backup backUp() {
+    return new Backup(site.backup(), Map.copyOf(offsets));
+  }
+
+  private void restore(Backup backup) {
+    site.restore(backup.store());
+    offsets.clear();
+    offsets.putAll(backup.offsets());
+  }
+
+  private void pass(Duration time) {
+    site.time.advance(time);
+    site.scheduler.advance(Duration.ofSeconds(2));
+  }
+
+  private SagaDesk desk() {
+    return site.broker.operations().sagaAdmin();
+  }
+
+  private SagaEntry saga() {
+    return desk()
+        .list(new SagaDesk.Query(Set.of(SagaStatus.values()), "pay", "k", 1, Optional.empty()))
+        .entries()
+        .getFirst();
+  }
+
+  private SagaDesk.Verdict steer(SagaWish wish) {
+    return desk().steer(saga().id(), wish, "ann", "test");
+  }
+
+  private Backup refundDuringTheFeesOutage() {
+    start(DEBIT, PARALLEL_FEE, CREDIT);
+    serve("debit");
+    Backup backup = backUp();
+    pass(Duration.ofHours(2));
+    serve("debit");
+    assertThat(booked()).isEmpty();
+    return backup;
+  }
+
+  @Test
+  void aSagaThatWasRefundedAfterATimeoutIsNotCredited() {
+    restore(refundDuringTheFeesOutage());
+    serve(ALL);
+
+    assertThat(booked()).isEmpty();
+    assertThat(saga().status()).isEqualTo(SagaStatus.UNDONE);
+  }
+
+  @Test
+  void aRewindThatAClientProvesCountsTooAndSurvivesARestart() {
+    Backup backup = refundDuringTheFeesOutage();
+    site.startOn(backup.store());
+    offsets.putAll(backup.offsets());
+    var _ =
+        site.broker
+            .recovery()
+            .open(RecoveryKind.BROKER_REWOUND, "", "relay", bornMs, site.time.nowMs());
+    pass(Duration.ZERO);
+    site.restart();
+    serve(ALL);
+
+    assertThat(booked()).isEmpty();
+  }
+
+  @Test
+  void anOldReplyDoesNotPassForTheRecheck() {
+    start(DEBIT, FEE, CREDIT);
+    serve("debit");
+    Backup backup = backUp();
+    Message fee = site.messages("fee").getFirst();
+    var _ = execute("fee", "do");
+    var _ = steer(SagaWish.of(SagaWish.Kind.TURN_BACK));
+    serve(ALL);
+    restore(backup);
+
+    reply(fee, "\"done\":1");
+    reply(fee, "\"done\":1");
+    assertThat(site.messages("debit")).hasSize(1);
+    serve(ALL);
+
+    assertThat(booked()).isEmpty();
+    assertThat(site.messages("pay-ended"))
+        .singleElement()
+        .satisfies(it -> assertThat(it.tags()).contains("undone"));
+  }
+
+  private void assertWaitsForTheFeesService() {
+    pass(Duration.ofHours(2));
+    serve("debit", "credit");
+    assertThat(saga().status()).isEqualTo(SagaStatus.PARKED);
+    assertThat(desk().cancel("pay", "k", "too slow")).isEqualTo(SagaDesk.Cancellation.UNDECIDED);
+    serve(ALL);
+    assertThat(booked()).containsExactly("credit", "debit", "fee");
+    assertThat(saga().status()).isEqualTo(SagaStatus.COMPLETE);
+  }
+
+  @Test
+  void aCompletedSagaIsNotUndoneByATimeout() {
+    start(DEBIT, FEE, CREDIT);
+    serve("debit");
+    Backup backup = backUp();
+    serve(ALL);
+    restore(backup);
+
+    assertWaitsForTheFeesService();
+  }
+
+  @Test
+  void aCompletedSagaWhoseStartIsResentIsNotUndoneByATimeout() {
+    Backup backup = backUp();
+    start(DEBIT, FEE, CREDIT);
+    serve(ALL);
+    restore(backup);
+    pass(Duration.ofMinutes(1));
+    start(DEBIT, FEE, CREDIT);
+    serve("debit");
+
+    assertWaitsForTheFeesService();
+  }
+
+  @Test
+  void anOperatorCanTurnBackAParkedSaga() {
+    start(DEBIT, FEE, CREDIT);
+    serve("debit");
+    restore(backUp());
+    assertThat(desk().cancel("pay", "k", "too slow")).isEqualTo(SagaDesk.Cancellation.UNDECIDED);
+    assertThat(saga().status()).isEqualTo(SagaStatus.PARKED);
+
+    var _ = steer(SagaWish.of(SagaWish.Kind.TURN_BACK));
+    serve(ALL);
+
+    assertThat(booked()).isEmpty();
+  }
+
+  @Test
+  void aRefundBehindADonePivotWaitsForAnOperator() {
+    start(DEBIT, CREDIT);
+    serve("debit");
+    Backup backup = backUp();
+    pass(Duration.ofHours(2));
+    var _ = steer(new SagaWish(SagaWish.Kind.REFUSED, "credit", ""));
+    serve("debit");
+    restore(backup);
+    serve(ALL);
+
+    assertThat(saga().status()).isEqualTo(SagaStatus.PARKED);
+    assertThat(site.messages("pay-ended")).isEmpty();
+    assertThat(steer(new SagaWish(SagaWish.Kind.REFUSED, "debit", "")))
+        .isInstanceOf(SagaDesk.Verdict.Refused.class);
+    var _ = steer(new SagaWish(SagaWish.Kind.DONE, "debit", "1"));
+    assertThat(saga().status()).isEqualTo(SagaStatus.COMPLETE);
+  }
+
+  @Test
+  void aLostDeferredReplyIsRequestedAgain() {
+    start(DEBIT, CREDIT);
+    reply(site.messages("debit").getFirst(), "\"pending\":true");
+    offsets.put("debit", 1);
+    restore(backUp());
+    rows.put("debit", true);
+
+    pass(Duration.ZERO);
+    serve(ALL);
+
+    assertThat(saga().status()).isEqualTo(SagaStatus.COMPLETE);
+  }
+
+  @Test
+  void aSagaThatStartsAfterTheRewindTimesOutAsUsual() {
+    restore(backUp());
+    pass(Duration.ZERO);
+    bornMs = site.time.nowMs();
+    start(DEBIT, FEE);
+    serve("debit");
+    pass(Duration.ofHours(2));
+
+    assertThat(site.messages("debit")).hasSize(1);
+    assertThat(saga().status()).isEqualTo(SagaStatus.TURNING_BACK);
+  }
+}
