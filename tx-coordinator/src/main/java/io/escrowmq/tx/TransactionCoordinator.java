@@ -28,6 +28,7 @@ import io.escrowmq.tx.requests.TransactionEvent;
 import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import io.escrowmq.tx.rules.CheckRuleRegistry;
+import io.escrowmq.tx.scans.OldestTransactionGauge;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

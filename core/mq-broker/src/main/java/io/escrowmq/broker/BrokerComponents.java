@@ -369,7 +369,7 @@ final class BrokerComponents {
 
   void start() {
     features.forEach(BrokerFeature::loadState);
-    new RestoredWorkGuard(core, sagas, streams.parker).start(periodicTaskRunner);
+    core.newRestoredWorkGuard(sagas, streams.parker).start(periodicTaskRunner);
     var addedQueues =
         new AddedQueueInitializer(core.runtime().peers(), core.storage().log(), core.offsets());
     core.catalog().beforeTopicsArrive(addedQueues::onArrival);

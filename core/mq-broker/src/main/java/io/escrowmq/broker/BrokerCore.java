@@ -38,6 +38,7 @@ import io.escrowmq.broker.sending.CancelledRetries;
 import io.escrowmq.broker.sending.SagaChecks;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TransactionRules;
+import io.escrowmq.broker.streams.RestoredTaskParker;
 import io.escrowmq.broker.streams.StreamTables;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.broker.topics.TopicManager;
@@ -340,5 +341,17 @@ public record BrokerCore(
         groups::contains,
         audit,
         queue -> storage.archivedBelow(queue) > 0);
+  }
+
+  /** Call after the recorded rewinds are loaded. Blocks. */
+  RestoredWorkGuard newRestoredWorkGuard(SagaEngine sagas, RestoredTaskParker streams) {
+    return new RestoredWorkGuard(
+        storage,
+        runtime,
+        recovery,
+        rewinds.guard().rewinds(),
+        coordinator.restored(),
+        sagas,
+        streams);
   }
 }

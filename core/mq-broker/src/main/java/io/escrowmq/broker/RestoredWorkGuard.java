@@ -6,6 +6,7 @@ import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.recovery.RecoveryReport;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.streams.RestoredTaskParker;
@@ -13,6 +14,7 @@ import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.rewind.StoreRewind;
 import io.escrowmq.tx.RestoredTransactions;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,12 +51,19 @@ final class RestoredWorkGuard {
   private boolean started;
 
   /** Applies the recorded rewinds, and must therefore precede all sagas and check-backs. */
-  RestoredWorkGuard(BrokerCore core, SagaEngine sagas, RestoredTaskParker streams) {
-    this.storage = core.storage();
-    this.time = core.runtime().time();
-    this.recovery = core.recovery();
-    this.watcher = new RewindWatcher(recovery, core.runtime());
-    this.transactions = core.coordinator().restored();
+  RestoredWorkGuard(
+      Storage storage,
+      BrokerRuntime runtime,
+      RecoveryLog recovery,
+      List<StoreRewind> recorded,
+      RestoredTransactions transactions,
+      SagaEngine sagas,
+      RestoredTaskParker streams) {
+    this.storage = storage;
+    this.time = runtime.time();
+    this.recovery = recovery;
+    this.watcher = new RewindWatcher(recovery, runtime);
+    this.transactions = transactions;
     this.sagas = sagas;
     this.streams = streams;
     storedMs =
@@ -64,7 +73,7 @@ final class RestoredWorkGuard {
             .map(row -> Long.parseLong(row.value().asUtf8()))
             .orElse(0L);
     setRewoundAtMs(storedMs);
-    core.rewinds().guard().rewinds().forEach(rewind -> onRewind(rewind.atMs()));
+    recorded.forEach(rewind -> onRewind(rewind.atMs()));
   }
 
   void start(PeriodicTaskRunner runner) {

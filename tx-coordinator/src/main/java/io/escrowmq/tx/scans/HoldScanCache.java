@@ -1,4 +1,4 @@
-package io.escrowmq.tx;
+package io.escrowmq.tx.scans;
 
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.Storage;

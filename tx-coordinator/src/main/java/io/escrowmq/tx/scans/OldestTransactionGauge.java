@@ -1,4 +1,4 @@
-package io.escrowmq.tx;
+package io.escrowmq.tx.scans;
 
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
@@ -9,21 +9,21 @@ import java.util.List;
 import java.util.Optional;
 
 /** Measures the age of the oldest open transaction. Thread-safe; blocks. */
-final class OldestTransactionGauge {
+public final class OldestTransactionGauge {
   private static final int SCAN_LIMIT = 10_000;
 
   private final Storage storage;
   private final TimeSource time;
   private final HoldScanCache<Long> cache;
 
-  OldestTransactionGauge(Storage storage, TimeSource time) {
+  public OldestTransactionGauge(Storage storage, TimeSource time) {
     this.storage = storage;
     this.time = time;
     this.cache = new HoldScanCache<>(storage, HoldKind.TRANSACTION, time);
   }
 
   /** Scans only about {@link #SCAN_LIMIT} holds in id order. Returns 0 if none is open. */
-  long ageMs() {
+  public long ageMs() {
     return cache.get(this::scan).value();
   }
 
