@@ -58,6 +58,8 @@ record Build(Path tree) {
                 "-proc:none",
                 "-cp",
                 classPath(),
+                "-sourcepath",
+                program.toString(),
                 "-d",
                 classes.toString(),
                 program.resolve("Bank.java").toString());

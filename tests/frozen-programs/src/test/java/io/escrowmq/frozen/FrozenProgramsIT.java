@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the programs that were written for earlier releases. If one fails, correct the product,
- * never the program. The output of each program is in {@code target/runs}.
+ * never the program. A program's folder is named {@code COMMIT}, or {@code COMMIT_2} for a
+ * release's second program. The output of each program is in {@code target/runs}.
  */
 final class FrozenProgramsIT {
 
@@ -72,7 +73,7 @@ final class FrozenProgramsIT {
   @ParameterizedTest
   @MethodSource("releases")
   void theProgramsRunOnTheirReleaseAndThroughAnUpgrade(String release) throws Exception {
-    Build old = Build.ofRelease(release);
+    Build old = Build.ofRelease(release.replaceFirst("_\\d+$", ""));
     Path program = RELEASES.resolve(release);
     String compiled = old.compile(program);
     String database = postgres.url("upgraded_" + release);
@@ -92,6 +93,24 @@ final class FrozenProgramsIT {
       Build.CURRENT.runScript(program, upgraded, 3);
       for (Build library : List.of(old, Build.CURRENT, old)) {
         library.runApplication(compiled, database, connectTo(upgraded));
+      }
+    }
+  }
+
+  /** The application keeps its database, while its first broker continues to run. */
+  @Tag("campaign")
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  @Test
+  void anApplicationWithoutRecoverySettingsFollowsTheAddressOfAnotherBroker() throws Exception {
+    Build old = Build.ofRelease("ab151b06");
+    String compiled = old.compile(RELEASES.resolve("ab151b06_2"));
+    String database = postgres.url("moved");
+    try (ServerProcess other =
+        ServerProcess.startQuickly(
+            ServerProcess.jar(), ServerProcess.newFolder("other"), SETTINGS)) {
+      for (Build library : List.of(old, Build.CURRENT)) {
+        library.runApplication(compiled, database, connectTo(server));
+        library.runApplication(compiled, database, connectTo(other));
       }
     }
   }
