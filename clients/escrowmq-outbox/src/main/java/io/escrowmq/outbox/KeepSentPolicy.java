@@ -171,6 +171,11 @@ final class KeepSentPolicy {
     return failure.isEmpty();
   }
 
+  /** Whether batches are kept, also by a relay of 1.1.0, which does not record its time. */
+  boolean isInUse() {
+    return nextKeepMs() > 0 || (!isTurnedOff() && wasKeeping());
+  }
+
   /** Only relays that keep batches write the row of the database, which a move replaces. */
   private boolean wasKeeping() {
     return lease.hasRow(OwnerRows.DATABASE)

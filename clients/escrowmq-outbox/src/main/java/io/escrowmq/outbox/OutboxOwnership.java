@@ -75,6 +75,7 @@ final class OutboxOwnership {
   private final class Comparison {
     final TableOwner recorded;
     long sinceMs;
+    long firstHeartbeat;
     long heartbeat;
     @Nullable CompletableFuture<String> lookup;
     @Nullable String cluster;
@@ -127,21 +128,25 @@ final class OutboxOwnership {
     return () -> table.guard().detach(this);
   }
 
-  /** Returns whether this relay may take the lease, which has just been read. */
+  /**
+   * Returns whether this relay may take the lease, which has just been read. The owner's address
+   * admits sends, but not the relay, whose first epoch would record another cluster's broker.
+   */
   boolean admits() throws SQLException {
     readOwner();
     lookUp();
     String cluster = comparison.cluster;
     boolean admitted =
         cluster == null ? !self.needsIdFor(comparison.recorded) : decide(self.withCluster(cluster));
+    boolean awaitsId = cluster == null && !comparison.recorded.cluster().isEmpty();
     if (admitted) {
       refusal = null;
-      comparison.problem = null;
+      comparison.problem = awaitsId ? comparison.problem : null;
     } else if (location == null) {
       location = connection.inspect(table::location);
     }
     table.guard().update(this, admitted && takeover != Takeover.RUNNING, lease.attribute(USER));
-    return admitted;
+    return admitted && !awaitsId;
   }
 
   private void readOwner() {
@@ -149,6 +154,7 @@ final class OutboxOwnership {
     if (!recorded.equals(comparison.recorded)) {
       boolean own = recorded.cluster().equals(comparison.cluster);
       comparison = new Comparison(recorded);
+      comparison.firstHeartbeat = lease.observedHeartbeat();
       refusal = null;
       if (own) {
         comparison.setCluster(recorded.cluster());
@@ -203,10 +209,13 @@ final class OutboxOwnership {
   }
 
   private boolean takeIfIdle(TableOwner own) throws SQLException {
-    // This process's own rows count too if it may have written them for a cluster of the other
-    // kind.
+    // Rows since this process's start count too if they may be meant for a cluster of the other
+    // kind, or the owner has run since then.
     boolean sameKind = own.isTest() || own.isDisposable() == comparison.recorded.isDisposable();
-    return !comparison.sawOwner && !hasRowsBefore(sameKind ? startedAtMs : Long.MAX_VALUE)
+    boolean ownerHasRun =
+        lease.observedHeartbeat() - comparison.firstHeartbeat >= MIN_OWNER_HEARTBEATS;
+    return !comparison.sawOwner
+            && !hasRowsBefore(sameKind && !ownerHasRun ? startedAtMs : Long.MAX_VALUE)
         ? hasOwnerStopped(own)
         : refuse(own);
   }
@@ -216,7 +225,7 @@ final class OutboxOwnership {
     return !comparison.sawOwner
         && brokers.isInApplication()
         && own.mayBeFollowedFrom(comparison.recorded)
-        && keepSent.nextKeepMs() == 0
+        && !keepSent.isInUse()
         && !connection.inspect(it -> InboxOwnerRow.isClaimed(table.schema(), it));
   }
 

@@ -126,7 +126,9 @@ final class FakeBrokers implements OutboxBrokers {
 
   @Override
   public CompletableFuture<String> clusterId() {
-    return request(names.get(0), () -> cluster);
+    return request(
+        names.stream().filter(it -> !down.contains(it)).findFirst().orElse(names.get(0)),
+        () -> cluster);
   }
 
   @Override

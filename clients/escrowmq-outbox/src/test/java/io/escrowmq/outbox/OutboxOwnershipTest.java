@@ -10,6 +10,7 @@ import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.InboxOwnerRow;
+import io.escrowmq.tables.internal.KeepSentRow;
 import io.escrowmq.tables.internal.TableOwner;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -160,12 +161,24 @@ class OutboxOwnershipTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"keep-sent", "checkpoints", "an operator's move", "a server's relay"})
+  @ValueSource(
+      strings = {
+        "keep-sent",
+        "keep-sent of 1.1.0",
+        "checkpoints",
+        "an operator's move",
+        "a server's relay"
+      })
   void anIdleTableStaysWithItsClusterBecauseOf(String reason) throws Exception {
     FakeBrokers next = cluster("second", "next:9876");
     useAndStop(production);
     switch (reason) {
       case "keep-sent" -> useAndStop(keepingTable(), production);
+      case "keep-sent of 1.1.0" -> {
+        database.send(message("kept"));
+        useAndStop(keepingTable(), production);
+        database.execute("delete from escrow_outbox_relay where name = '" + KeepSentRow.NAME + "'");
+      }
       case "checkpoints" -> claimInbox();
       case "a server's relay" -> next.inApplication = false;
       default ->
@@ -174,6 +187,7 @@ class OutboxOwnershipTest {
     }
     guarding(next).run(8_000);
 
+    assertThat(next.bodies()).isEmpty();
     assertThatThrownBy(() -> send("refused")).hasMessageContaining("belongs to the cluster first");
   }
 
@@ -222,6 +236,44 @@ class OutboxOwnershipTest {
     relay.run(8_000);
 
     assertThat(relay.machine.isLeader()).isEqualTo(follows);
+  }
+
+  @Test
+  void rowsThatTheOwnerLeftAfterTheStartOfAnotherProcessStayWithIt() throws Exception {
+    SteppedRelay service = new SteppedRelay(database, production);
+    service.run(100);
+    FakeBrokers staging = cluster("second", "staging:9876");
+    staging.down.add("a");
+    SteppedRelay other = guarding(staging);
+    runBoth(service, other);
+    service.machine.resign();
+    database.send(message("payment"));
+    staging.down.clear();
+    other.run(10_000);
+    service.run(5_000);
+
+    assertThat(staging.bodies()).isEmpty();
+    assertThat(production.bodies()).containsExactly("payment");
+  }
+
+  @Test
+  void aDisposableClusterAtTheOwnersAddressChangesNothingBeforeItAnswers() throws Exception {
+    useAndStop(production);
+    String rows = "select concat(name, epoch, sole_broker) from escrow_outbox_relay order by name";
+    List<String> before = database.column(rows);
+    FakeBrokers laptop = cluster(DISPOSABLE + "000001", "production:9876");
+    laptop.rename("dev");
+    laptop.down.add("dev");
+    SteppedRelay stray = new SteppedRelay(database.pool(Callable::call), keepingTable(), laptop);
+    stray.run(2_000);
+    laptop.down.clear();
+    stray.run(8_000);
+    List<String> after = database.column(rows);
+    database.send(message("payment"));
+    new SteppedRelay(database, production).run(8_000);
+
+    assertThat(production.bodies()).containsExactly("payment");
+    assertThat(after).isEqualTo(before);
   }
 
   @Test

@@ -53,7 +53,24 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
 
   @Override
   public CompletableFuture<String> clusterId() {
-    return wire.storeIdentity().thenApply(it -> it.map(StoreIdentity::clusterId).orElse(""));
+    return wire.allBrokers().thenCompose(this::firstClusterId);
+  }
+
+  /** Asks all brokers, so that one that hangs does not keep a relay from the others. */
+  private CompletableFuture<String> firstClusterId(List<String> brokers) {
+    CompletableFuture<String> first = new CompletableFuture<>();
+    CompletableFuture<?>[] requests =
+        brokers.stream()
+            .map(wire::storeIdentity)
+            .map(request ->
+                request.thenAccept(
+                    it -> first.complete(it.map(StoreIdentity::clusterId).orElse(""))))
+            .toArray(CompletableFuture<?>[]::new);
+    CompletableFuture<?> unused =
+        CompletableFuture.allOf(requests)
+            .handle((done, failure) ->
+                failure == null ? first.complete("") : first.completeExceptionally(failure));
+    return first;
   }
 
   @Override
