@@ -146,7 +146,9 @@ public final class InboxCleaner implements SmartLifecycle {
       Horizon horizon,
       Supplier<String> cluster) {
     try {
-      requireOwner(tenant, cluster);
+      if (!mayClean(tenant, cluster)) {
+        return;
+      }
       DataSource source = tenant.access().source();
       Duration age = horizon.currentAge().plus(margin);
       Horizon done = cleaned.get(List.of(group, tenantName));
@@ -162,9 +164,11 @@ public final class InboxCleaner implements SmartLifecycle {
     }
   }
 
-  /** Only the brokers of the inbox's owner know which messages can arrive again. */
-  private static void requireOwner(BusinessDatabase tenant, Supplier<String> cluster)
-      throws SQLException {
+  /**
+   * Only the brokers of the inbox's owner know which messages can arrive again. An inbox without an
+   * owner may be that of production, so a server with {@code --dev} leaves it alone.
+   */
+  private boolean mayClean(BusinessDatabase tenant, Supplier<String> cluster) throws SQLException {
     TableSchema schema = tenant.access().schema();
     TableOwner owner =
         tenant
@@ -173,12 +177,14 @@ public final class InboxCleaner implements SmartLifecycle {
                 new TableLocator(schema, InboxOwnerRow.TABLE).exists(it)
                     ? InboxOwnerRow.read(schema, it).owner()
                     : TableOwner.NONE);
-    if (!owner.cluster().isEmpty()) {
-      String own = cluster.get();
-      if (!own.equals(owner.cluster())) {
-        throw new IllegalStateException(owner.withCluster(own).refusal("inbox", owner));
-      }
+    TableOwner own = TableOwner.reachedAt(List.of(address.servers())).withCluster(cluster.get());
+    if (owner.cluster().isEmpty()) {
+      return own.isTest() || !own.isDisposable();
     }
+    if (!own.cluster().equals(owner.cluster())) {
+      throw new IllegalStateException(own.refusal("inbox", owner));
+    }
+    return true;
   }
 
   private void onFailure(String subject, Exception failure) {

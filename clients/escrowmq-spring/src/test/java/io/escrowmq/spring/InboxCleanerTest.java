@@ -15,7 +15,12 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 class InboxCleanerTest {
 
   @ParameterizedTest
-  @CsvSource({"true, production, 1", "true, staging, 0", "false, staging, 1"})
+  @CsvSource({
+    "true, production, 1",
+    "true, staging, 0",
+    "false, staging, 1",
+    "false, dedededede000001, 0"
+  })
   void onlyTheOwnersBrokersMakeRowsObsolete(boolean checkpoints, String cluster, long deleted)
       throws SQLException {
     var source =

@@ -57,7 +57,6 @@ final class HalfProducer {
         client.get().transactions(group, journals::outcome).timeout(timeout).ordered().uniqueKeys();
     this.journals = journals;
     this.keys = new JournalKeys(group, client.address().servers(), journals.hasSinglePool());
-    this.cleaner = new JournalCleaner(journals, keys, this::undecidedKeys);
     this.registrar =
         new JournalRegistrar(
             journals,
@@ -65,6 +64,7 @@ final class HalfProducer {
             TableOwner.reachedAt(ClientLogin.of(client.get()).nameServers()),
             () ->
                 wire.storeIdentity().thenApply(it -> it.map(StoreIdentity::clusterId).orElse("")));
+    this.cleaner = new JournalCleaner(journals, keys, this::undecidedKeys, registrar::isOwn);
   }
 
   long nowMs() {

@@ -2,12 +2,15 @@ package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.internal.JournalKeys;
+import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.TableOwner;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +32,7 @@ final class JournalCleaner {
   private final JournalDirectory journals;
   private final JournalKeys keys;
   private final Supplier<Optional<Set<String>>> undecidedKeys;
+  private final Predicate<TableOwner> isOwnCluster;
 
   /** This instance's transactions whose decision no broker has confirmed. */
   private final Set<String> unconfirmed = ConcurrentHashMap.newKeySet();
@@ -38,12 +42,18 @@ final class JournalCleaner {
    *
    * @param undecidedKeys returns the group's undecided transactions on all brokers, or empty if a
    *     broker cannot list them. Then only this instance's confirmed transactions are deleted
+   * @param isOwnCluster tests a journal's owner. Clusters with equal addresses, such as {@code
+   *     localhost}, share a prefix of keys, and only the owner's brokers know the undecided ones
    */
   JournalCleaner(
-      JournalDirectory journals, JournalKeys keys, Supplier<Optional<Set<String>>> undecidedKeys) {
+      JournalDirectory journals,
+      JournalKeys keys,
+      Supplier<Optional<Set<String>>> undecidedKeys,
+      Predicate<TableOwner> isOwnCluster) {
     this.journals = journals;
     this.keys = keys;
     this.undecidedKeys = undecidedKeys;
+    this.isOwnCluster = isOwnCluster;
   }
 
   /** Called before the database commits the row of a held transaction. */
@@ -74,11 +84,12 @@ final class JournalCleaner {
           }
         });
     List<String> old = unconfirmed.stream().filter(key -> keys.isOlder(key, cutoffMs)).toList();
-    decided(old).forEach(unconfirmed::remove);
+    decided(old, undecidedKeys).forEach(unconfirmed::remove);
   }
 
   private void clean(DatabaseAccess database, long cutoffMs) throws SQLException {
     Set<String> ids = database.withJournal(journals::ids);
+    TableOwner owner = database.withJournal(JournalTable::owner);
     List<String> page = List.of(keys.boundAt(0));
     do {
       String after = page.get(page.size() - 1);
@@ -90,16 +101,18 @@ final class JournalCleaner {
                   .filter(key ->
                       keys.isOlder(key, cutoffMs)
                           && ids.contains(JournalKeys.journalId(key).orElseThrow()))
-                  .toList());
+                  .toList(),
+              () -> isOwnCluster.test(owner) ? undecidedKeys.get() : Optional.empty());
       database.withJournal(it -> it.deleteObsolete(obsolete));
     } while (page.size() == PAGE_ROWS);
   }
 
-  private List<String> decided(List<String> candidates) {
+  private List<String> decided(
+      List<String> candidates, Supplier<Optional<Set<String>>> brokersList) {
     if (candidates.isEmpty()) {
       return candidates;
     }
-    Optional<Set<String>> undecided = undecidedKeys.get();
+    Optional<Set<String>> undecided = brokersList.get();
     return candidates.stream()
         .filter(key ->
             undecided.isPresent()

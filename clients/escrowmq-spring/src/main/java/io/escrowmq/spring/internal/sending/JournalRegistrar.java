@@ -118,6 +118,12 @@ final class JournalRegistrar {
         && lookUp().filter(it -> it.judge(recorded) == Verdict.FOREIGN).isPresent();
   }
 
+  /** Whether a journal with this owner is unclaimed, or known to be of this process's cluster. */
+  boolean isOwn(TableOwner recorded) {
+    return recorded.cluster().isEmpty()
+        || lookUp().filter(it -> it.judge(recorded) == Verdict.OWN).isPresent();
+  }
+
   private boolean needsIdFor(TableOwner recorded) {
     return !trustsAddress || self.needsIdFor(recorded);
   }

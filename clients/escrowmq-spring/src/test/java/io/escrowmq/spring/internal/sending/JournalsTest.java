@@ -188,7 +188,10 @@ class JournalsTest {
                 .toList());
 
     new JournalCleaner(
-            new JournalDirectory(application.access()), keys, () -> Optional.of(Set.of(undecided)))
+            new JournalDirectory(application.access()),
+            keys,
+            () -> Optional.of(Set.of(undecided)),
+            it -> true)
         .clean(NOW_MS);
 
     assertThat(rows(south)).containsExactlyInAnyOrderElementsOf(kept);
@@ -199,7 +202,8 @@ class JournalsTest {
     BusinessDatabase database = cloned("north");
     String id = id(database, database);
     JournalCleaner cleaner =
-        new JournalCleaner(new JournalDirectory(database.access()), keys, Optional::empty);
+        new JournalCleaner(
+            new JournalDirectory(database.access()), keys, Optional::empty, it -> true);
     String foreign =
         row(database, new JournalKeys("bank", CLUSTER, false).next(id, "", LOGIN, OLD_MS), "C");
     String unconfirmed = row(database, keys.next(id, "", LOGIN, OLD_MS), "C");
@@ -212,6 +216,26 @@ class JournalsTest {
     cleaner.clean(NOW_MS);
 
     assertThat(rows(database)).containsExactlyInAnyOrder(foreign, unconfirmed);
+  }
+
+  /** Both clusters are {@code localhost:9876} on their hosts, so their keys have one prefix. */
+  @Test
+  void onlyTheOwnersBrokersMakeTheRowsOfOtherInstancesObsolete() throws SQLException {
+    BusinessDatabase database = cloned("north");
+    JournalDirectory journals = new JournalDirectory(database.access());
+    JournalRegistrar production = registrar(journals, "a@prod");
+    String parked = row(database, newKey(production, database, journals, OLD_MS), "C");
+    production.refresh(OLD_MS);
+
+    cleaner(journals, registrar(journals, "dedededede000001@laptop")).clean(NOW_MS);
+    assertThat(journals.outcome(parked)).isEqualTo(Outcome.COMMIT);
+
+    cleaner(journals, production).clean(NOW_MS);
+    assertThat(rows(database)).doesNotContain(parked);
+  }
+
+  private JournalCleaner cleaner(JournalDirectory journals, JournalRegistrar registrar) {
+    return new JournalCleaner(journals, keys, () -> Optional.of(Set.of()), registrar::isOwn);
   }
 
   @Test
