@@ -3,6 +3,7 @@ package io.escrowmq.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -14,6 +15,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import java.math.BigDecimal;
 import java.net.URI;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
@@ -266,6 +268,106 @@ class CompletePayloadsTest {
 
     assertThat(payloads)
         .allSatisfy(payload -> assertThat(strict.sent(payload).body()).isNotEmpty());
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+  record Note(String text, Integer copies, byte[] scan) {}
+
+  @Test
+  void anObjectWhoseEmptyValuesAreOmittedIsNotRefused() {
+    assertThat(body(strict.sent(new Note("", 0, new byte[0])))).isEqualTo("{}");
+    assertThat(body(strict.sent(new Note("rent", 2, new byte[1])))).contains("rent");
+  }
+
+  static final class Statement {
+    private final UUID trace = UUID.randomUUID();
+    public final List<String> lines = new ArrayList<>();
+  }
+
+  @Test
+  void aPartialLossStaysPartialIfTheWrittenFieldsAreEmpty() {
+    assertThat(body(lenient.sent(new Statement()))).isEqualTo("{\"lines\":[]}");
+    assertThatThrownBy(() -> strict.sent(new Statement())).hasMessageContaining("[trace]");
+  }
+
+  static final class WithViews {
+    private final Transfer first = of(new Transfer(), 1);
+    private final List<Transfer> rest = List.of(of(new Transfer(), 2));
+
+    public Debit getFirst() {
+      return new Debit(first.cents());
+    }
+
+    public List<Map<String, Long>> getRest() {
+      return rest.stream().map(it -> Map.of("cents", it.cents())).toList();
+    }
+  }
+
+  static final class Invoice {
+    public String id = "a";
+    private final Transfer total = new Transfer();
+  }
+
+  @Test
+  void anUnwrittenObjectIsALossOnceItDiffersFromANewOne() {
+    strict.sent(new Invoice());
+    strict.sent(new Invoice());
+    Invoice invoice = new Invoice();
+    invoice.total.setCents(100);
+
+    assertThatThrownBy(() -> strict.sent(invoice)).hasMessageContaining("[total]");
+  }
+
+  record Box<T>(T content) {}
+
+  @Test
+  void anObjectThatAGetterReplacesIsNotExamined() {
+    assertThat(body(strict.sent(new WithViews()))).contains("\"cents\":1", "\"cents\":2");
+    strict.sent(new Box<>(new Debit(1)));
+    assertThatThrownBy(() -> strict.sent(new Box<>(of(new WithATest(), 1))))
+        .hasMessageContaining("would arrive empty");
+  }
+
+  static final class Tree<T> {
+    private final Tree<T> parent;
+    public final T value;
+    public final List<Tree<T>> children = new ArrayList<>();
+
+    Tree(Tree<T> parent, T value) {
+      this.parent = parent;
+      this.value = value;
+    }
+  }
+
+  @Test
+  void aGenericTreeWithReferencesToParentsIsSentAtOnce() {
+    Tree<Nothing> root = new Tree<>(null, new Nothing());
+    for (int i = 0; i < 3_000; i++) {
+      root.children.add(new Tree<>(root, new Nothing()));
+    }
+
+    IncomingMessage sent = assertTimeoutPreemptively(Duration.ofSeconds(20), () -> strict.sent(root));
+
+    assertThat(sent.header("ESCROW_TYPE_ARGUMENTS").orElseThrow()).contains("Nothing");
+  }
+
+  record AccountId(String value) {}
+
+  record Code(String value) {
+    @Override
+    public String toString() {
+      return value;
+    }
+  }
+
+  @Test
+  void aMapKeyWithoutATextFormIsALoss() {
+    assertThat(body(strict.sent(Map.of(new Iban("DE", "1"), 5)))).isEqualTo("{\"DE1\":5}");
+    assertThat(body(strict.sent(Map.of(new Code("a"), 5)))).isEqualTo("{\"a\":5}");
+    for (Object key : List.of(new AccountId("a"), new WithGetters())) {
+      assertThatThrownBy(() -> strict.sent(new Box<>(Map.of(key, 5))))
+          .hasMessageContaining("as the key of a map");
+    }
   }
 
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind", defaultImpl = Credit.class)

@@ -78,6 +78,14 @@ public final class PayloadFixture {
     return sent(text.replace('\'', '"'), headers);
   }
 
+  /** Returns the JSON as a tree of the Jackson version in use. */
+  public Object tree(String text) {
+    String jackson3 = "tools.jackson.databind.JsonNode";
+    String name =
+        ClassUtils.isPresent(jackson3, null) ? jackson3 : "com.fasterxml.jackson.databind.JsonNode";
+    return read(json(text), ClassUtils.resolveClassName(name, null));
+  }
+
   /** Calls a method, which is a batch listener if its name starts with "batch". */
   Object call(Object bean, String name, IncomingMessage message) throws Exception {
     return binder.bind(bean, method(bean, name), name.startsWith("batch")).call(List.of(message));

@@ -5,6 +5,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -51,7 +52,9 @@ final class FieldProbe {
     }
     Optional<String> member = DeclaredMembers.of(owner).memberOf(field, members.keySet());
     if (member.isPresent()) {
-      return declared.excluded() || declared.customized() || isReshaped(value, member.get())
+      return declared.excluded()
+              || declared.customized()
+              || isReshaped(value, member.get(), declared)
           ? Verdict.CONVERTED
           : Verdict.WRITTEN;
     }
@@ -59,12 +62,31 @@ final class FieldProbe {
   }
 
   /** Whether a getter or serializer writes something else for an object, such as its id. */
-  private boolean isReshaped(Object value, String member) {
+  private boolean isReshaped(Object value, String member, WriteDeclaration declared) {
     Object part =
         PayloadParts.isContainer(value) ? PayloadParts.elements(value).iterator().next() : value;
-    return part != null
-        && members.getOrDefault(member, "").indexOf('{') < 0
-        && samples.writeWithoutType(part).orElse("").startsWith("{");
+    if (part == null || !samples.writeWithoutType(part).orElse("").startsWith("{")) {
+      return false;
+    }
+    String written = members.getOrDefault(member, "");
+    return written.indexOf('{') < 0
+        || (!declared.typed() && hasOtherMembers(part, firstPart(value, written)));
+  }
+
+  /** Returns the JSON of a container's first element, or of a value that is no container. */
+  private static String firstPart(Object value, String written) {
+    if (value instanceof Map<?, ?> map) {
+      return JsonSamples.members(written)
+          .getOrDefault(String.valueOf(map.keySet().iterator().next()), "");
+    }
+    return JsonSamples.items(written).stream().findFirst().orElse(written);
+  }
+
+  /** Whether the JSON has a member, other than an id, that the object does not have on its own. */
+  private boolean hasOtherMembers(Object part, String written) {
+    Map<String, String> own = JsonSamples.members(samples.write(part).orElse(""));
+    return JsonSamples.members(written).keySet().stream()
+        .anyMatch(name -> !name.startsWith("@") && !own.containsKey(name));
   }
 
   private Verdict judgeWithoutMember(Field field, Object value, WriteDeclaration declared) {
@@ -97,12 +119,22 @@ final class FieldProbe {
   private Verdict judgeUnwritten(Field field, Object value) {
     boolean hidden =
         FieldRoles.isVisible(field, owner.getClass())
-            ? !members.isEmpty() || value.equals(initialValue(field))
+            ? !members.isEmpty() || isBlank(value)
             : !members.isEmpty() && FieldRoles.isWorkingField(field);
     if (hidden || isCache(field)) {
       return Verdict.IGNORED;
     }
     return isRestored(field, value) ? Verdict.RESTORED : Verdict.LOST;
+  }
+
+  /** Whether a library can be told to omit the value as empty or as a default. */
+  private static boolean isBlank(Object value) {
+    if (value instanceof Number number) {
+      return number.doubleValue() == 0;
+    }
+    return value.getClass().isArray()
+        ? Array.getLength(value) == 0
+        : List.of("", false, '\0').contains(value);
   }
 
   /** Whether the JSON depends on the field. A test such as {@code isValid} does not carry it. */
@@ -169,6 +201,8 @@ final class FieldProbe {
   }
 
   private boolean haveEqualJson(Object one, Object other) {
-    return one.getClass() == other.getClass() && samples.write(one).equals(samples.write(other));
+    return one.getClass() == other.getClass()
+        && samples.write(one).equals(samples.write(other))
+        && (!PayloadParts.isObject(one.getClass()) || ObjectCopies.haveSameData(one, other));
   }
 }

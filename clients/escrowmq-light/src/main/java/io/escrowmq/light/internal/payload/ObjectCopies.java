@@ -5,6 +5,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates shallow copies of a payload's object that differ in one field, so that the application's
- * own object is never modified.
+ * own object is never modified, and compares objects with their copies.
  */
 final class ObjectCopies {
   private static final Logger log = LoggerFactory.getLogger(ObjectCopies.class);
@@ -31,7 +32,32 @@ final class ObjectCopies {
           Double.class, it -> (Double) it * 2 + 1_003,
           BigDecimal.class, it -> ((BigDecimal) it).add(BigDecimal.valueOf(1_003)));
 
+  private static final int MAX_COMPARED_DEPTH = 4;
+
   private ObjectCopies() {}
+
+  /** Whether two values are equal, or are objects without {@code equals} whose data is equal. */
+  static boolean haveSameData(@Nullable Object one, @Nullable Object other) {
+    return haveSameData(one, other, 0);
+  }
+
+  private static boolean haveSameData(@Nullable Object one, @Nullable Object other, int depth) {
+    if (depth > MAX_COMPARED_DEPTH || Objects.deepEquals(one, other)) {
+      return true;
+    }
+    if (one == null || other == null || one.getClass() != other.getClass()) {
+      return false;
+    }
+    if (!PayloadParts.isObject(one.getClass())) {
+      return one instanceof Number && one.toString().equals(other.toString()); // atomic numbers
+    }
+    return PayloadFields.of(one).values().stream()
+        .allMatch(field -> {
+          Object value = PayloadFields.read(field, other);
+          return (value != null && !FieldRoles.holdsData(field, value))
+              || haveSameData(PayloadFields.read(field, one), value, depth + 1);
+        });
+  }
 
   /** Returns another value for the same field; null unless the value is a text or a number. */
   static @Nullable Object changed(Object value) {

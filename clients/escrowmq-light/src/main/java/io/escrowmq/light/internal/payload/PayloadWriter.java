@@ -8,7 +8,6 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,12 +28,17 @@ public final class PayloadWriter {
 
   private final Map<Class<?>, List<FieldState>> classes = new ConcurrentHashMap<>();
   private final TypeIds typeIds = new TypeIds();
+  private final MapKeys mapKeys = new MapKeys();
   private final Subtypes subtypes = new Subtypes(typeIds);
 
   /** The knowledge about one field. Threads that race reach the same verdict. */
   private static final class FieldState {
     final Field field;
     final Class<?> declared;
+
+    /** Whether the field arrives as it is while it has no content. */
+    final boolean visible;
+
     volatile @Nullable Verdict verdict;
 
     /** The value for which the verdict is RESTORED. It may be a default that others replace. */
@@ -42,6 +46,8 @@ public final class PayloadWriter {
 
     FieldState(Field field, Class<?> owner) {
       this.field = field;
+      this.visible =
+          FieldRoles.isVisible(field, owner) && !WriteDeclaration.of(field, owner).excluded();
       this.declared =
           WriteDeclaration.of(field, owner).typed()
               ? Object.class
@@ -50,7 +56,8 @@ public final class PayloadWriter {
 
     Verdict verdictFor(Object value, Supplier<FieldProbe> probe) {
       Verdict known = verdict;
-      if (known != null && (known != Verdict.RESTORED || Objects.deepEquals(restored, value))) {
+      if (known != null
+          && (known != Verdict.RESTORED || ObjectCopies.haveSameData(restored, value))) {
         return known;
       }
       Verdict found = probe.get().judge(field, value);
@@ -109,6 +116,9 @@ public final class PayloadWriter {
       if (value == null || depth > PayloadParts.MAX_DEPTH) {
         return;
       }
+      if (value instanceof Map<?, ?> map) {
+        map.keySet().forEach(this::visitKey);
+      }
       if (PayloadParts.isContainer(value)) {
         var elements = PayloadParts.elements(value);
         Class<?> common = declared == Object.class ? Subtypes.sealedSupertype(elements) : declared;
@@ -123,12 +133,20 @@ public final class PayloadWriter {
       }
     }
 
+    private void visitKey(@Nullable Object key) {
+      if (key != null) {
+        mapKeys.lossOf(key, samples).ifPresent(it -> problems.putIfAbsent(key.getClass(), it));
+      }
+    }
+
     private void visitFields(Object owner, int depth) {
       List<String> lost = new ArrayList<>(0);
       boolean written = false;
       for (FieldState state : classes.computeIfAbsent(owner.getClass(), PayloadWriter::statesOf)) {
         Object value = state.verdict == Verdict.IGNORED ? null : content(state.field, owner);
-        if (value != null) {
+        if (value == null) {
+          written |= state.visible && state.verdict != Verdict.IGNORED;
+        } else {
           Verdict verdict = state.verdictFor(value, () -> new FieldProbe(owner, samples));
           written |= verdict == Verdict.WRITTEN || verdict == Verdict.CONVERTED;
           if (verdict == Verdict.WRITTEN) {

@@ -4,11 +4,14 @@ import static io.escrowmq.light.internal.payload.JsonValues.objectOf;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -42,13 +45,15 @@ final class TypeIds {
 
   /** Whether the JSON of a root value lacks a type id. */
   boolean areMissing(Object root, JsonSamples samples) {
-    return hasIdWithin(root, samples, 0);
+    return hasIdWithin(root, samples, 0, Collections.newSetFromMap(new IdentityHashMap<>(4)));
   }
 
-  private boolean hasIdWithin(Object value, JsonSamples samples, int depth) {
-    if (depth < PayloadParts.MAX_DEPTH) {
-      for (Object part : erasedParts(value)) {
-        if (part != null && (isTyped(part, samples) || hasIdWithin(part, samples, depth + 1))) {
+  private boolean hasIdWithin(Object value, JsonSamples samples, int depth, Set<Object> visited) {
+    Collection<? extends @Nullable Object> parts = erasedParts(value);
+    if (depth < PayloadParts.MAX_DEPTH && !parts.isEmpty() && visited.add(value)) {
+      for (Object part : parts) {
+        if (part != null
+            && (isTyped(part, samples) || hasIdWithin(part, samples, depth + 1, visited))) {
           return true;
         }
       }
@@ -60,7 +65,7 @@ final class TypeIds {
     return !PayloadParts.isContainer(value) && hasId(value, samples);
   }
 
-  private static Iterable<? extends @Nullable Object> erasedParts(Object value) {
+  private static Collection<? extends @Nullable Object> erasedParts(Object value) {
     if (PayloadParts.isContainer(value)) {
       return PayloadParts.elements(value);
     }
@@ -91,7 +96,7 @@ final class TypeIds {
     }
 
     String within(Object value, String json) {
-      if (!hasIdWithin(value, samples, 0)) {
+      if (!areMissing(value, samples)) {
         return json;
       }
       if (value instanceof Optional<?> optional) {

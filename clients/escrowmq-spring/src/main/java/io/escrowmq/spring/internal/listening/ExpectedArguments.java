@@ -34,15 +34,10 @@ record ExpectedArguments(Map<String, Class<?>> classes, Set<String> inferred) {
 
   static ExpectedArguments of(ResolvableType payload) {
     ExpectedArguments expected = new ExpectedArguments(new HashMap<>(), new HashSet<>());
-    if (isNamed(payload.toClass())) {
+    if (TypeArguments.isNamed(payload.toClass())) {
       expected.addArguments("", payload, true, 1);
     }
     return expected;
-  }
-
-  /** A JSON tree, like a class of the JDK, can hold a value of any class. */
-  private static boolean isNamed(Class<?> type) {
-    return TypeArguments.nameOf(type).isPresent() && !type.getName().contains(".jackson.databind.");
   }
 
   private void addArguments(String prefix, ResolvableType type, boolean known, int depth) {
@@ -59,7 +54,7 @@ record ExpectedArguments(Map<String, Class<?>> classes, Set<String> inferred) {
     ResolvableType element = elementOf(type);
     if (element.resolve() != null) {
       add(path + "." + TypeArguments.ELEMENTS, element, known, depth + 1);
-    } else if (isNamed(type.toClass())) {
+    } else if (TypeArguments.isNamed(type.toClass())) {
       classes.put(path, type.toClass());
       if (known) {
         inferred.add(path);

@@ -107,6 +107,13 @@ public final class TypeArguments {
         headers.getOrDefault(PayloadType.CLASS_HEADER, headers.get(PayloadType.HEADER)));
   }
 
+  /**
+   * Whether a class is a type argument. A JSON tree, like a class of the JDK, can hold any data.
+   */
+  public static boolean isNamed(Class<?> type) {
+    return nameOf(type).isPresent() && !type.getName().contains(".jackson.databind.");
+  }
+
   /** Whether a sender can infer a type argument of the class, because a field holds its values. */
   public static boolean isInferred(Class<?> type, int index) {
     return PayloadParts.genericFields(type).stream()
@@ -149,6 +156,9 @@ public final class TypeArguments {
   }
 
   private static Stream<String> namesOf(Class<?> type) {
+    if (!isNamed(type)) {
+      return Stream.empty();
+    }
     List<Class<?>> all = new ArrayList<>();
     for (Class<?> level = type; level != null; level = level.getSuperclass()) {
       all.add(level);
@@ -161,7 +171,9 @@ public final class TypeArguments {
 
   private static void addArguments(
       String prefix, Object owner, int depth, Map<String, Set<Class<?>>> found) {
-    forEachArgument(owner, 0, (index, value) -> add(prefix + index, value, depth, found));
+    if (!PayloadParts.genericFields(owner.getClass()).isEmpty()) {
+      forEachArgument(owner, List.of(), (index, value) -> add(prefix + index, value, depth, found));
+    }
   }
 
   private static void add(
@@ -177,15 +189,25 @@ public final class TypeArguments {
     PayloadParts.elements(value).forEach(it -> add(path + "." + ELEMENTS, it, depth + 1, found));
   }
 
-  /** Passes each value whose declared type is a type parameter of the owner, with its index. */
-  private static void forEachArgument(Object owner, int depth, BiConsumer<Integer, Object> action) {
+  /**
+   * Passes each value whose declared type is a type parameter of the owner, with its index.
+   *
+   * @param outer the objects that lead to the owner; a reference back to them is not followed
+   */
+  @SuppressWarnings("ReferenceEquality") // the equals of a cyclic object may not end
+  private static void forEachArgument(
+      Object owner, List<Object> outer, BiConsumer<Integer, Object> action) {
+    if (outer.size() > MAX_DEPTH / 2 || outer.stream().anyMatch(it -> it == owner)) {
+      return;
+    }
+    List<Object> owners = Stream.concat(outer.stream(), Stream.of(owner)).toList();
     Class<?> actual = owner.getClass();
     Class<?> type = actual.isAnonymousClass() ? actual.getSuperclass() : actual;
     for (Field field : PayloadParts.genericFields(type)) {
       match(
           field.getGenericType(),
           PayloadParts.read(field, owner),
-          depth,
+          owners,
           (variable, value) -> {
             int index = indexOf(variable, field, type);
             if (index >= 0) {
@@ -197,21 +219,24 @@ public final class TypeArguments {
 
   /** Follows a declared type and its value to the values of the type's variables. */
   private static void match(
-      Type type, @Nullable Object value, int depth, BiConsumer<TypeVariable<?>, Object> action) {
+      Type type,
+      @Nullable Object value,
+      List<Object> owners,
+      BiConsumer<TypeVariable<?>, Object> action) {
     List<Type> parts = partsOf(type);
-    if (value == null || depth > MAX_DEPTH) {
+    if (value == null) {
       return;
     }
     if (type instanceof TypeVariable<?> variable) {
       action.accept(variable, value);
     } else if (type instanceof WildcardType) {
-      match(parts.get(0), value, depth, action);
+      match(parts.get(0), value, owners, action);
     } else if (!parts.isEmpty() && PayloadParts.isContainer(value)) {
       PayloadParts.elements(value)
-          .forEach(it -> match(parts.get(parts.size() - 1), it, depth + 1, action));
+          .forEach(it -> match(parts.get(parts.size() - 1), it, owners, action));
     } else if (type instanceof ParameterizedType it && it.getRawType() == value.getClass()) {
       forEachArgument(
-          value, depth + 1, (index, inner) -> match(parts.get(index), inner, depth + 1, action));
+          value, owners, (index, inner) -> match(parts.get(index), inner, owners, action));
     }
   }
 }

@@ -292,6 +292,13 @@ class TypeDispatcherTest {
   }
 
   @Test
+  void aJsonTreeIsAnUnknownTypeArgument() throws Exception {
+    Object tree = fixture.tree("{'cents':100}");
+
+    assertThat(call(new Deposits(), fixture.sent(new Envelope<>("a", tree)))).isEqualTo(100L);
+  }
+
+  @Test
   void methodsThatDifferOnlyInUnknowableArgumentsAreRefused() {
     assertThatThrownBy(() -> call(new References(), fixture.sent("{}")))
         .isInstanceOf(SetupException.class)
