@@ -271,6 +271,7 @@ class CompletePayloadsTest {
   }
 
   @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+  @SuppressWarnings("ArrayRecordComponent") // payloads have such components
   record Note(String text, Integer copies, byte[] scan) {}
 
   @Test
