@@ -79,6 +79,8 @@ public interface Implementation {
 
     boolean failsAllSends();
 
+    boolean hasSent();
+
     Optional<String> refusal(boolean hasSenders);
 
     Optional<BusinessDatabase> enqueueDatabase();

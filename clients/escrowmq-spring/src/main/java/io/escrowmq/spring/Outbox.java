@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.Implementation.Tables;
+import io.escrowmq.spring.internal.client.LoginCheck;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.ExternalizedEvents;
 import java.time.Duration;
@@ -21,12 +22,14 @@ public final class Outbox implements AutoCloseable {
   private final SharedClient client;
   private final Implementation.Sender sender;
   private final OutboxSettings settings;
+  private final LoginCheck login;
   final ExternalizedEvents events = new ExternalizedEvents();
 
   Outbox(SharedClient client, Implementation.Sender sender, OutboxSettings settings) {
     this.client = client;
     this.sender = sender;
     this.settings = settings;
+    this.login = new LoginCheck(client);
   }
 
   /** Returns the configured mode. */
@@ -62,13 +65,24 @@ public final class Outbox implements AutoCloseable {
   }
 
   /**
-   * Returns the reason why every send that needs the database throws: a result of the last {@link
-   * #problems}, or a table that belongs to another cluster. Does not check the brokers.
+   * Returns the reason why no message can be sent: a result of the last {@link #problems}, a
+   * read-only database, a table that belongs to another cluster, or a refused log-in. An
+   * unreachable broker is no such reason.
    *
    * @param hasSenders whether the application is known to send; if false, the result is empty until
    *     a send has needed the database
    */
   public Optional<String> refusal(boolean hasSenders) {
+    boolean relays = mode() == TransactionMode.OUTBOX && settings.relay() && sends(hasSenders);
+    return databaseRefusal(hasSenders)
+        .or(() -> relays || needsBroker(hasSenders) ? login.refusal() : Optional.empty());
+  }
+
+  private boolean sends(boolean hasSenders) {
+    return hasSenders || sender.tables().filter(Tables::hasSent).isPresent();
+  }
+
+  private Optional<String> databaseRefusal(boolean hasSenders) {
     if (sender.tables().isPresent()) {
       return sender.tables().get().refusal(hasSenders);
     }
@@ -81,8 +95,16 @@ public final class Outbox implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** Returns whether sends in transactions fail while no broker is reachable. Does not block. */
-  public boolean needsBroker() {
+  /**
+   * Returns whether the application sends, and fails to while no broker is reachable. Does not
+   * block.
+   *
+   * @param hasSenders see {@link #refusal}
+   */
+  public boolean needsBroker(boolean hasSenders) {
+    if (!sends(hasSenders)) {
+      return false;
+    }
     return sender.tables().isEmpty()
         || (mode() != TransactionMode.OUTBOX
             && mode() != TransactionMode.ENQUEUE

@@ -81,7 +81,7 @@ final class SendReadiness extends ApplicationAvailabilityBean {
     Outbox outbox = beans.getBean(Outbox.class);
     List<String> unused = outbox.problems(); // checks the tables for the refusal
     Optional<String> refusal = refusal(beans);
-    if (refusal.isPresent() || !outbox.needsBroker() || !hasSenders(beans)) {
+    if (refusal.isPresent() || !outbox.needsBroker(hasSenders(beans))) {
       return refusal;
     }
     ServerHealth server = ServerHealth.of(beans.getBean(ServerAddress.class), null);

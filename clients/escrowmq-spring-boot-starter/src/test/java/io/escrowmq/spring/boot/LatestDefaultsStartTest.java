@@ -10,12 +10,21 @@ import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.flywaydb.core.Flyway;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
@@ -24,6 +33,9 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests how each kind of application starts with the latest defaults. No server runs. */
 class LatestDefaultsStartTest {
@@ -96,17 +108,20 @@ class LatestDefaultsStartTest {
   }
 
   @Test
-  void theUsualFlywayLocationCreatesAllTables() {
+  void theUsualFlywayLocationCreatesAllTablesAndKeepsTheHistory() {
+    usualFlyway().migrate();
+    int applied = usualFlyway().info().applied().length;
     administered
-        .withBean(
-            Flyway.class,
-            () ->
-                Flyway.configure()
-                    .dataSource(source)
-                    .locations("classpath:escrowmq/flyway/h2")
-                    .load())
+        .withBean(Flyway.class, this::usualFlyway)
         .withUserConfiguration(Migration.class)
         .run(context -> assertThat(context).hasNotFailed());
+
+    usualFlyway().validate();
+    assertThat(usualFlyway().info().applied()).hasSize(applied);
+  }
+
+  private Flyway usualFlyway() {
+    return Flyway.configure().dataSource(source).locations("classpath:escrowmq/flyway/h2").load();
   }
 
   static class Migration {
@@ -169,6 +184,71 @@ class LatestDefaultsStartTest {
           source.setURL("jdbc:h2:mem:absent;IFEXISTS=TRUE");
           assertDown(context, "cannot be read");
         });
+  }
+
+  @Test
+  void aSenderWithoutItsFunctionIsDown() {
+    embedded
+        .withPropertyValues("escrowmq.client.transactions=enqueue")
+        .withUserConfiguration(Sender.class)
+        .run(context -> assertDown(context, "escrowmq_send is missing"));
+  }
+
+  @Test
+  void aReadOnlyDatabaseCountsOnlyForASenderAndUntilItIsWritable() {
+    AtomicBoolean readOnly = new AtomicBoolean();
+    DataSource switched =
+        new DelegatingDataSource(source) {
+          @Override
+          public Connection getConnection() throws SQLException {
+            ProxyFactory proxy = new ProxyFactory(super.getConnection());
+            proxy.setInterfaces(Connection.class);
+            proxy.addAdvice(
+                (MethodInterceptor)
+                    call ->
+                        call.getMethod().getName().equals("isReadOnly")
+                            ? (Object) readOnly.get()
+                            : call.proceed());
+            return (Connection) proxy.getProxy();
+          }
+        };
+    DataSourceTransactionManager manager = new DataSourceTransactionManager(switched);
+    withoutDatabase
+        .withBean(DataSource.class, () -> switched)
+        .withBean(DataSourceTransactionManager.class, () -> manager)
+        .withUserConfiguration(Sender.class)
+        .run(context -> {
+          context.getBean(ResumedTransactions.class).resume();
+          readOnly.set(true);
+          assertThat(ApplicationHealth.of(context).details()).doesNotContainKey("sends");
+
+          readOnly.set(false);
+          new TransactionTemplate(manager)
+              .executeWithoutResult(
+                  status -> context.getBean(EscrowTemplate.class).send("notes", "first"));
+          readOnly.set(true);
+          assertDown(context, "read-only");
+
+          readOnly.set(false);
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> readiness(context), ReadinessState.ACCEPTING_TRAFFIC::equals);
+        });
+  }
+
+  @Test
+  void theManualListsEachDefault() throws IOException {
+    String page = Files.readString(Path.of("../../docs/spring.md"));
+    String section = page.split("\n## Defaults\n", -1)[1].split("\n## ", -1)[0];
+    assertThat(
+            Pattern.compile("(?m)^\\| \\[`(.+?)`]\\S* \\| `(.+?)`")
+                .matcher(section)
+                .results()
+                .map(row -> row.group(1) + "=" + row.group(2)))
+        .containsExactlyInAnyOrderElementsOf(
+            DefaultsVersion.latest().defaults().stream()
+                .map(it -> it.setting() + "=" + it.value())
+                .toList());
   }
 
   private static void assertDown(ApplicationContext context, String cause) {

@@ -12,7 +12,9 @@ import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.ApplicationTable;
+import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.internal.JournalTable;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -45,6 +47,13 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
           + " or set escrowmq.client.create-tables=always. The recommended mode,"
           + " escrowmq.client.transactions=outbox, needs its own tables instead";
 
+  private static final String NO_FUNCTION =
+      "messages cannot join transactions: the function escrowmq_send is missing."
+          + " './mq ddl intake' prints its script";
+
+  /** Limits what one stray write costs an application that is meant to run on a replica. */
+  private static final Duration REFUSED_WRITE_MEMORY = Duration.ofSeconds(30);
+
   private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(10);
   private static final long CHECK_WAIT_MS = 1_000;
   private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(1);
@@ -62,6 +71,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   private final AtomicBoolean started = new AtomicBoolean();
   private final AtomicReference<@Nullable Selection> selection = new AtomicReference<>();
   private volatile boolean joined;
+  private volatile boolean wasWritable;
   private volatile Optional<String> missingTable = Optional.empty();
   private volatile Optional<String> databaseFailure = Optional.empty();
 
@@ -151,6 +161,11 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     return refusal(false).isPresent();
   }
 
+  @Override
+  public boolean hasSent() {
+    return joined;
+  }
+
   /** A missing table proves nothing while all sends may go directly to a broker. */
   @Override
   public Optional<String> refusal(boolean hasSenders) {
@@ -176,15 +191,35 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
               : switch (selected().mode()) {
                 case OUTBOX -> unlessFound(OutboxPath.TABLE, OutboxPath.NO_TABLE);
                 case HALF -> unlessFound(JournalTable.NAME, NO_JOURNAL);
-                // IntakeMonitor checks the table of enqueue.
-                case ENQUEUE, AFTER_COMMIT, AUTO -> Optional.empty();
+                case ENQUEUE ->
+                    database.access().canEnqueue() ? Optional.empty() : Optional.of(NO_FUNCTION);
+                case AFTER_COMMIT, AUTO -> Optional.empty();
               };
+      checkWritable();
       databaseFailure = Optional.empty();
     } catch (IllegalStateException e) {
       databaseFailure = Optional.empty();
       missingTable = Optional.ofNullable(e.getMessage());
     } catch (SQLException e) {
-      databaseFailure = Optional.of("the messaging tables cannot be read: " + e.getMessage());
+      databaseFailure =
+          Optional.of(
+              SqlErrors.isReadOnly(e)
+                  ? "messages cannot be written: " + e.getMessage()
+                  : "the messaging tables cannot be read: " + e.getMessage());
+    }
+  }
+
+  /** An application that has never been able to write may be meant to run on a replica. */
+  private void checkWritable() throws SQLException {
+    DatabaseAccess access = database.access();
+    if (mode == TransactionMode.AFTER_COMMIT || access.listsTenants() || access.needsTenant()) {
+      return;
+    }
+    if (joined && (wasWritable || access.hasRefusedWriteWithin(REFUSED_WRITE_MEMORY))) {
+      access.requireWritable();
+      wasWritable = true;
+    } else if (!wasWritable && !access.isReadOnly()) {
+      wasWritable = true;
     }
   }
 

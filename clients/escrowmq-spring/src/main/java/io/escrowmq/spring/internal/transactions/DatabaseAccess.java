@@ -11,6 +11,7 @@ import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.TableLocator;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -34,6 +35,7 @@ public final class DatabaseAccess {
   private final DataSource source;
   private final TableSchema schema;
   private final @Nullable Supplier<Map<String, DataSource>> listedTenants;
+  private volatile @Nullable Long refusedWriteNanos;
 
   public DatabaseAccess(
       DataSource source,
@@ -105,9 +107,51 @@ public final class DatabaseAccess {
    * Writes in the current transaction if it is open, and otherwise in an {@link OwnTransaction}.
    */
   public <T> T write(Action<T> action) throws SQLException {
-    return phase() == Phase.OPEN
-        ? inTransaction(action)
-        : new OwnTransaction<>(action).run(target(source));
+    if (phase() == Phase.OPEN) {
+      return inTransaction(action);
+    }
+    try {
+      return new OwnTransaction<>(action).run(target(source));
+    } catch (SQLException | RuntimeException e) {
+      recordIfReadOnly(e);
+      throw e;
+    }
+  }
+
+  private void recordIfReadOnly(Exception failure) {
+    if (SqlErrors.isReadOnly(failure)) {
+      refusedWriteNanos = System.nanoTime();
+    }
+  }
+
+  /** Returns whether a write has recently failed, because its transaction was read-only. */
+  public boolean hasRefusedWriteWithin(Duration time) {
+    Long atNanos = refusedWriteNanos;
+    return atNanos != null && System.nanoTime() - atNanos < time.toNanos();
+  }
+
+  /** Returns whether a connection of the pool is read-only. */
+  public boolean isReadOnly() throws SQLException {
+    return withAutoCommit(DatabaseAccess::refusesWrites);
+  }
+
+  /** Throws if the database is read-only. Evicts the pool's connections to a former primary. */
+  public void requireWritable() throws SQLException {
+    withAutoCommit(connection -> {
+      if (refusesWrites(connection)) {
+        throw SqlErrors.readOnly();
+      }
+      return true;
+    });
+  }
+
+  private static boolean refusesWrites(Connection connection) throws SQLException {
+    Dialect dialect = Dialect.of(connection);
+    return connection.isReadOnly()
+        || ((dialect == Dialect.POSTGRESQL || dialect == Dialect.MYSQL)
+            && Sql.on(connection)
+                .query("select " + dialect.isReplica(), row -> row.getInt(1))
+                .contains(1));
   }
 
   /**
@@ -130,6 +174,7 @@ public final class DatabaseAccess {
       }
       return action.apply(connection);
     } catch (SQLException | RuntimeException e) {
+      recordIfReadOnly(e);
       if (SqlErrors.isReadOnly(e) && TransactionSynchronizationManager.isSynchronizationActive()) {
         TransactionSynchronizationManager.registerSynchronization(new Eviction(connection, e));
       }

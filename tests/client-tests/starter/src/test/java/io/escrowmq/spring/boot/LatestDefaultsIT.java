@@ -1,9 +1,11 @@
 package io.escrowmq.spring.boot;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.server.process.TestCertificates;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
@@ -12,8 +14,13 @@ import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TestServer;
 import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.test.EscrowServer;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
@@ -144,6 +151,84 @@ class LatestDefaultsIT {
             messages.send("seed", "barley");
           });
     }
+  }
+
+  @Test
+  void theCertificateMustNameTheAdvertisedAddress(@TempDir Path directory) throws Exception {
+    TestCertificates certificates = new TestCertificates(directory);
+    // Fits the name server at localhost, but not the advertised 127.0.0.1.
+    certificates.installForAddress("named", "127.0.0.2,dns:localhost");
+    try (EscrowServer server =
+        EscrowServer.start(
+            "escrowmq.remoting.tls=enforced",
+            "escrowmq.remoting.tls-certificate=" + certificates.certificate(),
+            "escrowmq.remoting.tls-key=" + certificates.key())) {
+      application(server.address().replace("127.0.0.1", "localhost"), "latest-advertised")
+          .withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class))
+          .withPropertyValues(
+              "escrowmq.client.ssl.bundle=servers",
+              "spring.ssl.bundle.pem.servers.truststore.certificate=file:"
+                  + certificates.authority())
+          .withUserConfiguration(Sender.class)
+          .run(context -> {
+            awaitReadiness(context, ReadinessState.REFUSING_TRAFFIC);
+            assertThat(ApplicationHealth.of(context).details().get("sends"))
+                .asString()
+                .contains("cannot log in", "IP address 127.0.0.1");
+          });
+    }
+  }
+
+  @Test
+  void aWrongSecretStopsOnlyASenderAndAForbiddenTopicNobody() throws Exception {
+    try (ServerProcess server =
+        ServerProcess.start(
+            ServerProcess.newFolder("secret"),
+            "--escrowmq.security.enabled=true",
+            "--escrowmq.security.admin-user=admin",
+            "--escrowmq.security.admin-secret=a-test-secret")) {
+      ApplicationContextRunner application =
+          application(server.nameServer(), "latest-secret")
+              .withPropertyValues(
+                  "escrowmq.client.user=payer", "escrowmq.client.secret=the-new-secret");
+      setSecretOfPayer(server, "the-old-secret");
+      application.run(receiver ->
+          assertThat(ApplicationHealth.of(receiver).details()).doesNotContainKey("sends"));
+      application
+          .withUserConfiguration(Sender.class)
+          .run(context -> {
+            awaitReadiness(context, ReadinessState.REFUSING_TRAFFIC);
+            assertThat(ApplicationHealth.of(context).toString()).contains("DOWN", "cannot log in");
+
+            setSecretOfPayer(server, "the-new-secret");
+            awaitReadiness(context, ReadinessState.ACCEPTING_TRAFFIC);
+
+            send(context, "forbidden");
+            assertThat(context.getBean(Outbox.class).flush(Duration.ofSeconds(2))).isOne();
+            assertThat(ApplicationHealth.of(context).status()).isNotEqualTo("DOWN");
+          });
+    }
+  }
+
+  private static void setSecretOfPayer(ServerProcess server, String secret) throws Exception {
+    String admin = Base64.getEncoder().encodeToString("admin:a-test-secret".getBytes(UTF_8));
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(server.http() + "/api/v1/users/payer"))
+            .header("Content-Type", "application/json")
+            .header("Authorization", "Basic " + admin)
+            .PUT(HttpRequest.BodyPublishers.ofString("{\"secret\":\"" + secret + "\"}"))
+            .build();
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
+    }
+  }
+
+  private static void awaitReadiness(ApplicationContext context, ReadinessState expected) {
+    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+    await()
+        .atMost(AWAIT_TIMEOUT)
+        .until(context.getBean(ApplicationAvailability.class)::getReadinessState, expected::equals);
   }
 
   private static ApplicationContextRunner application(String servers, String database) {
