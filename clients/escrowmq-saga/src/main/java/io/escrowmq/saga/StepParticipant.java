@@ -55,6 +55,9 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
 
   private StepReply execute(StepAttempt attempt) throws Exception {
     JsonMembers command = attempt.command();
+    if (command.has("answer") && database.isPresent()) {
+      update(attempt, row -> requireRowIfAnswered(command, row));
+    }
     boolean mayRefuse = !command.text("place").equals("after-pivot");
     if (mayRefuse && StepReply.attemptOf(command) > maxAttempts(command)) {
       // The attempts are used up, so refuse the step without running it. This happens if the last
@@ -91,12 +94,13 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
   /**
    * Returns the number of failed attempts after which the step is refused. There is no limit for a
    * pivot whose effect is outside the database and cannot be undone, because any failed attempt may
-   * have had that effect.
+   * have had that effect. Nor is there one for the recheck of a done step, whose saga may have
+   * completed before the broker's store went back.
    */
   private int maxAttempts(JsonMembers command) {
     boolean irrevocable =
         command.text("place").equals("pivot") && step().isOutside() && !step().undoRemovesEffect();
-    return irrevocable ? Integer.MAX_VALUE : step().retryPolicy().maxAttempts();
+    return irrevocable || command.has("answer") ? Integer.MAX_VALUE : step().retryPolicy().maxAttempts();
   }
 
   private String exhausted() {
@@ -333,17 +337,9 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
    * each other.
    */
   private boolean needsCall(JsonMembers command, Fence.Row row, boolean undoing) {
-    Fence.State state = row.state();
+    Fence.State state = requireRowIfAnswered(command, row).state();
     if (state == (undoing ? Fence.State.CLOSED : Fence.State.CONFIRMED)) {
       return false;
-    }
-    if (state == Fence.State.NEW && command.has("answer")) {
-      throw new IllegalStateException(
-          "step "
-              + step().name()
-              + " was done, but this database has no row for it: either a service with"
-              + " another database also serves the step, or escrow_step was cleaned up too"
-              + " early");
     }
     if (undoing ? state == Fence.State.CONFIRMED : state != Fence.State.DONE) {
       throw new IllegalStateException(
@@ -355,6 +351,19 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
               + command.text("action"));
     }
     return undoing ? state != Fence.State.NEW : row.confirmation() != Fence.Confirmation.NOT_WANTED;
+  }
+
+  /** Returns the row. Throws if the command proves that the step was done, and the row is gone. */
+  private Fence.Row requireRowIfAnswered(JsonMembers command, Fence.Row row) {
+    if (row.state() == Fence.State.NEW && command.has("answer")) {
+      throw new IllegalStateException(
+          "step "
+              + step().name()
+              + " was done, but this database has no row for it: either a service with"
+              + " another database also serves the step, or escrow_step was cleaned up too"
+              + " early");
+    }
+    return row;
   }
 
   /** Changes the step's row in a transaction of its own, and returns the resulting row. */

@@ -22,6 +22,10 @@ final class StepDatabase implements AutoCloseable, LocalTransactions {
   String place = "before-pivot";
   String command = "100";
   int attempt = 1;
+
+  /** Whether the commands carry the step's answer, as a recheck does. */
+  boolean answered;
+
   int openTransactions;
 
   final JdbcDataSource source = new JdbcDataSource();
@@ -49,9 +53,9 @@ final class StepDatabase implements AutoCloseable, LocalTransactions {
     return JsonMembers.of(
         """
         {"saga":"transfer","key":"t-1","step":"debit","id":"%s","action":"%s","place":"%s",\
-        "token":"secret-%2$s","attempt":%s,"command":%s}\
+        "token":"secret-%2$s","attempt":%s,"command":%s%s}\
         """
-            .formatted(ID, action, place, attempt, command));
+            .formatted(ID, action, place, attempt, command, answered ? ",\"answer\":\"booked\"" : ""));
   }
 
   /** Delivers a command to an instance with this version of the step, and returns its reply. */

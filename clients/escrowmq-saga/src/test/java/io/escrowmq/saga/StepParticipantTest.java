@@ -98,6 +98,33 @@ final class StepParticipantTest {
   }
 
   @Test
+  void aRecheckWhoseRowWasCleanedDoesNotDebitAgain() throws Exception {
+    String reply = database.deliver(plain, "do");
+    database.answered = true;
+    assertThat(database.deliver(plain, "do")).isEqualTo(reply);
+    database.sql("delete from escrow_step");
+
+    assertThatThrownBy(() -> database.deliver(plain, "do")).hasMessageContaining("has no row");
+    assertThat(database.cents()).isEqualTo(900);
+    assertThat(database.query("select count(*) from escrow_step")).isEqualTo("0");
+  }
+
+  @Test
+  void aRecheckWithoutADatabaseIsNotRefusedForItsFailures() {
+    Step<Long, String> unreachable =
+        step((_, _) -> {
+              throw new IOException("the provider is down");
+            })
+            .undo((_, _, _) -> calls.add("undo"))
+            .retry(StepRetryPolicy.DEFAULT.attempts(1))
+            .outside();
+    database.answered = true;
+
+    assertThatThrownBy(() -> database.deliver(unreachable, "do", Optional.empty()))
+        .hasMessageContaining("the provider is down");
+  }
+
+  @Test
   void theEarlierReleaseFindsAKnownStateAndValidJson() throws Exception {
     database.deliver(reserving, "do");
 

@@ -58,8 +58,9 @@ public final class SagaMessages {
 
   static OutgoingMessage command(
       SagaInstance saga, StepProgress step, StepAction action, PayloadStore payloads) {
-    // A recheck repeats "do", because a step without a database refuses every "settle". Only the
-    // token differs, which separates the recheck's reply from duplicates of the first reply.
+    // A recheck repeats "do", because a step without a database refuses every "settle". Its
+    // token separates the recheck's reply from duplicates of the first reply, and its answer keeps
+    // a service that lacks the step's row from running the step again.
     String name = (step.isRechecking() ? StepAction.DO : action).wireName();
     StringBuilder body = begin(saga);
     add(body, "step", SagaJson.quote(step.name()));
@@ -77,7 +78,7 @@ public final class SagaMessages {
       return message(saga, composeTopic(saga.origin.name()), name, body, payloads);
     }
     add(body, "command", required(payloads, PayloadStore.command(saga.id(), step.number)));
-    if (step.has(StepProgress.Mark.ANSWERED) && !step.isRechecking()) {
+    if (step.has(StepProgress.Mark.ANSWERED)) {
       add(body, "answer", required(payloads, PayloadStore.answer(saga.id(), step.number)));
     }
     return message(saga, step.name(), name, body, payloads);

@@ -88,6 +88,22 @@ final class SagaRowCodecTest {
   }
 
   @Test
+  void theFieldsOfARewindFollowThoseOfRelease110() {
+    SagaInstance restored = proposed();
+    restored.rewoundAtMs = 4_096;
+    restored.steps.getFirst().rechecked = true;
+    byte[] row = SagaRowCodec.write(restored);
+
+    assertThat(HexFormat.of().formatHex(row))
+        .isEqualTo(
+            HexFormat.of().formatHex(Base64.getDecoder().decode(FORMAT_1))
+                + "00000000000000000000"
+                + "0000000000001000"
+                + "0000000000000001");
+    assertThat(SagaRowCodec.read(row)).usingRecursiveComparison().isEqualTo(restored);
+  }
+
+  @Test
   void aNewerFormatIsRefused() {
     assertThatThrownBy(() -> SagaRowCodec.read(new byte[] {2}))
         .hasMessageContaining("newer server");
