@@ -98,7 +98,7 @@ final class RestoredWorkGuard {
     boolean opening = !started;
     started = true;
     if (!opening) {
-      watcher.poll().ifPresent(this::onRewind);
+      watcher.poll(rewoundAtMs).ifPresent(this::onRewind);
     }
     if (storedMs != rewoundAtMs) {
       streams.parkWriters(rewoundAtMs);

@@ -40,8 +40,12 @@ final class RewindWatcher {
     stopped = true;
   }
 
-  /** Returns the time of the last rewind with a recent open event, if a poll is due. May block. */
-  OptionalLong poll() {
+  /**
+   * Returns the time of the last rewind with a recent open event, if a poll is due. May block.
+   *
+   * @param knownMs the time of the last rewind that the caller knows
+   */
+  OptionalLong poll(long knownMs) {
     if (stopped) {
       return OptionalLong.empty();
     }
@@ -61,13 +65,22 @@ final class RewindWatcher {
       return recovery.events().list().stream()
           .filter(it -> it.kind() == RecoveryKind.BROKER_REWOUND)
           .filter(it -> it.closure().isEmpty() && it.noticedAtMs() > recentMs)
-          .mapToLong(it -> firstEndMs(it.reports()).orElseThrow())
+          .mapToLong(it -> lastRewindMs(it.reports(), knownMs))
           .max();
     } catch (BrokerException e) {
       // An unreadable shard has its own finding, and must not hide this shard's new reports.
       LOG.debug("the recovery events of the other shards cannot be read", e);
       return firstEndMs(own.stream().filter(it -> !reportsAtOpening.contains(it)).toList());
     }
+  }
+
+  /**
+   * An idle relay's report can join a second rewind to the event of the first. A period that began
+   * after the known rewind proves the second.
+   */
+  private static long lastRewindMs(List<RecoveryReport> reports, long knownMs) {
+    List<RecoveryReport> later = reports.stream().filter(it -> it.fromMs() > knownMs).toList();
+    return firstEndMs(later.isEmpty() ? reports : later).orElseThrow();
   }
 
   /** A relay's report ends at its arrival, so the earliest end is the closest to the rewind. */

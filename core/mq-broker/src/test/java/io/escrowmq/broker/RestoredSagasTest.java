@@ -163,6 +163,39 @@ final class RestoredSagasTest {
   }
 
   @Test
+  void aSecondRewindCountsAlthoughItsReportsJoinTheFirstEvent() {
+    long idleSinceMs = bornMs;
+    restore(backUp());
+    pass(Duration.ofMinutes(1));
+    bornMs = site.time.nowMs();
+    Backup backup = refundDuringTheFeesOutage();
+    site.startOn(backup.store());
+    offsets.putAll(backup.offsets());
+    long nowMs = site.time.nowMs();
+    var _ = site.broker.recovery().open(RecoveryKind.BROKER_REWOUND, "", "idle", idleSinceMs, nowMs);
+    pass(Duration.ZERO);
+    var _ = site.broker.recovery().open(RecoveryKind.BROKER_REWOUND, "", "busy", bornMs, nowMs);
+    pass(Duration.ZERO);
+    serve(ALL);
+
+    assertThat(site.broker.recovery().events().list()).hasSize(1);
+    assertThat(booked()).isEmpty();
+  }
+
+  @Test
+  void aRecheckCarriesTheAnswerSoThatAServiceWithoutTheRowFails() {
+    start(DEBIT, FEE, CREDIT);
+    serve("debit");
+    restore(backUp());
+    serve(ALL);
+
+    assertThat(site.bodies("debit"))
+        .satisfiesExactly(
+            first -> assertThat(first).doesNotContain("\"answer\""),
+            recheck -> assertThat(recheck).contains("\"action\":\"do\"", "\"answer\":1"));
+  }
+
+  @Test
   void anOldReplyDoesNotPassForTheRecheck() {
     start(DEBIT, FEE, CREDIT);
     serve("debit");
