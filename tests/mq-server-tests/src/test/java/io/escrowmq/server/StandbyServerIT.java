@@ -91,6 +91,38 @@ final class StandbyServerIT {
   }
 
   @Test
+  void aPlannedSwitchKeepsEveryMessageAndOpensNoRecoveryEvent() throws IOException {
+    String member = freeAddress();
+    String standby = freeAddress();
+    try (RunningServer first = start("first", member, member)) {
+      try (EscrowClient client = client(first, Outcome.UNKNOWN)) {
+        client.send(Outgoing.to("orders", "replicated"));
+        client.begin("t-1").sendAll(List.of(Outgoing.to("orders", "open")));
+      }
+      try (RunningServer _ = start("second", member, standby)) {
+        assertThat(run("first", "cluster member add --standby " + standby).out())
+            .contains("has caught up");
+        awaitOutput("second", "cluster status", "standby +up to date");
+      }
+    }
+    assertThat(run("second", "cluster promote --no-loss").err()).contains("--yes");
+    assertThat(run("second", "cluster promote --no-loss --yes").out())
+        .contains("Promoted.")
+        .doesNotContain("rewind");
+
+    String promoted = freeAddress();
+    try (RunningServer second = start("second", promoted, promoted);
+        EscrowClient client = client(second, Outcome.COMMIT)) {
+      client.send(Outgoing.to("orders", "new"));
+      List<String> received = new CopyOnWriteArrayList<>();
+      client.listen(Listening.to("orders", "readers"), it -> received.add(it.text()));
+      Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> received.size() >= 3);
+      assertThat(received).containsExactlyInAnyOrder("replicated", "open", "new");
+      assertThat(run("second", "recovery list --json").out()).containsPattern("\"items\" *: *\\[ *]");
+    }
+  }
+
+  @Test
   void anOpenTransactionIsCheckedBackAfterAPromotion() throws IOException {
     String member = freeAddress();
     String standby = freeAddress();
@@ -111,7 +143,7 @@ final class StandbyServerIT {
     }
     assertThat(run("second", "cluster promote --preview").out()).contains("NEWEST MESSAGE");
     assertThat(run("second", "cluster promote").err()).contains("--yes");
-    assertThat(run("second", "cluster promote --yes").out()).contains("Promoted.");
+    assertThat(run("second", "cluster promote --yes").out()).contains("Promoted.", "./mq streams resume");
 
     String promoted = freeAddress();
     try (RunningServer second = start("second", promoted, promoted);

@@ -73,6 +73,11 @@ final class ClusterPromoteCommand implements Callable<Integer> {
         "Promoted. Remove escrowmq.storage.raft.standby, set escrowmq.storage.raft.members and"
             + " escrowmq.storage.raft.address to the new cluster's addresses with another port,"
             + " and start this server. Start the other members without data.");
+    if (!noLoss) {
+      out.println(
+          "The promotion counts as a rewind: stream applications and SQL jobs that write to topics"
+              + " wait for './mq streams resume', and old transactions for './mq tx rearm'.");
+    }
     return ExitCode.OK;
   }
 
