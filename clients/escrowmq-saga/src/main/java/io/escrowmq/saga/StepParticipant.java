@@ -100,7 +100,9 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
   private int maxAttempts(JsonMembers command) {
     boolean irrevocable =
         command.text("place").equals("pivot") && step().isOutside() && !step().undoRemovesEffect();
-    return irrevocable || command.has("answer") ? Integer.MAX_VALUE : step().retryPolicy().maxAttempts();
+    return irrevocable || command.has("answer")
+        ? Integer.MAX_VALUE
+        : step().retryPolicy().maxAttempts();
   }
 
   private String exhausted() {

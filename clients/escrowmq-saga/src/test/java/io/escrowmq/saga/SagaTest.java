@@ -115,11 +115,12 @@ final class SagaTest {
           new StepParticipant(
               step.cannotBeUndone(), Optional.of(LocalTransactions.of(source)), Jackson.PAYLOADS);
       String command =
-          "{\"id\":\"%s\",\"action\":\"%s\",\"place\":\"before-pivot\",\"command\":\"x\",\"answer\":1}";
+          "{\"id\":\"%s\",\"action\":\"%s\",\"place\":\"before-pivot\",\"command\":\"x\"%s}";
+      String undo = command.formatted("2", "undo", ",\"answer\":1");
 
-      assertThat(service.answer(attempt(command.formatted("1", "do"))).members())
+      assertThat(service.answer(attempt(command.formatted("1", "do", ""))).members())
           .contains("refused", "make it the pivot");
-      assertThatThrownBy(() -> service.answer(attempt(command.formatted("2", "undo"))))
+      assertThatThrownBy(() -> service.answer(attempt(undo)))
           .hasMessageContaining("another database");
     }
   }

@@ -55,7 +55,8 @@ final class StepDatabase implements AutoCloseable, LocalTransactions {
         {"saga":"transfer","key":"t-1","step":"debit","id":"%s","action":"%s","place":"%s",\
         "token":"secret-%2$s","attempt":%s,"command":%s%s}\
         """
-            .formatted(ID, action, place, attempt, command, answered ? ",\"answer\":\"booked\"" : ""));
+            .formatted(
+                ID, action, place, attempt, command, answered ? ",\"answer\":\"booked\"" : ""));
   }
 
   /** Delivers a command to an instance with this version of the step, and returns its reply. */

@@ -112,9 +112,10 @@ final class StepParticipantTest {
   @Test
   void aRecheckWithoutADatabaseIsNotRefusedForItsFailures() {
     Step<Long, String> unreachable =
-        step((_, _) -> {
-              throw new IOException("the provider is down");
-            })
+        step(
+                (_, _) -> {
+                  throw new IOException("the provider is down");
+                })
             .undo((_, _, _) -> calls.add("undo"))
             .retry(StepRetryPolicy.DEFAULT.attempts(1))
             .outside();

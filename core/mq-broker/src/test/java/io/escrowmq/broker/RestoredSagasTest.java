@@ -172,7 +172,8 @@ final class RestoredSagasTest {
     site.startOn(backup.store());
     offsets.putAll(backup.offsets());
     long nowMs = site.time.nowMs();
-    var _ = site.broker.recovery().open(RecoveryKind.BROKER_REWOUND, "", "idle", idleSinceMs, nowMs);
+    var _ =
+        site.broker.recovery().open(RecoveryKind.BROKER_REWOUND, "", "idle", idleSinceMs, nowMs);
     pass(Duration.ZERO);
     var _ = site.broker.recovery().open(RecoveryKind.BROKER_REWOUND, "", "busy", bornMs, nowMs);
     pass(Duration.ZERO);

@@ -118,7 +118,8 @@ final class StandbyServerIT {
       client.listen(Listening.to("orders", "readers"), it -> received.add(it.text()));
       Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> received.size() >= 3);
       assertThat(received).containsExactlyInAnyOrder("replicated", "open", "new");
-      assertThat(run("second", "recovery list --json").out()).containsPattern("\"items\" *: *\\[ *]");
+      assertThat(run("second", "recovery list --json").out())
+          .containsPattern("\"items\" *: *\\[ *]");
     }
   }
 
@@ -143,7 +144,8 @@ final class StandbyServerIT {
     }
     assertThat(run("second", "cluster promote --preview").out()).contains("NEWEST MESSAGE");
     assertThat(run("second", "cluster promote").err()).contains("--yes");
-    assertThat(run("second", "cluster promote --yes").out()).contains("Promoted.", "./mq streams resume");
+    assertThat(run("second", "cluster promote --yes").out())
+        .contains("Promoted.", "./mq streams resume");
 
     String promoted = freeAddress();
     try (RunningServer second = start("second", promoted, promoted);
