@@ -75,7 +75,7 @@ final class InboxWriter {
     InboxRow firstRow = null;
     for (InboxEntry entry : sorted) {
       if (!newKeys.contains(entry.messageKey())) {
-        compare(entry);
+        compareIfReadable(entry);
       } else if (firstRow == null) {
         firstRow = new InboxRow(table, entry, nowMs, mark);
       }
@@ -174,6 +174,12 @@ final class InboxWriter {
     return values.toArray();
   }
 
+  private void compareIfReadable(InboxEntry entry) throws SQLException {
+    if (!(needsNoComparison(entry) && mayOnlyInsert())) {
+      compare(entry);
+    }
+  }
+
   /**
    * Verifies that the existing row belongs to the message. On MariaDB and MySQL the query is a
    * locking read, which also sees a row that is newer than the transaction's snapshot.
@@ -215,6 +221,14 @@ final class InboxWriter {
   /** The default collations of the other databases distinguish all keys. */
   private boolean needsNoComparison(InboxEntry entry) {
     return entry.contentHash() == null && dialect != Dialect.MYSQL && dialect != Dialect.SQL_SERVER;
+  }
+
+  /** Asks in advance, because a denied query would abort the transaction on PostgreSQL. */
+  private boolean mayOnlyInsert() throws SQLException {
+    return dialect == Dialect.POSTGRESQL
+        && Sql.on(connection)
+            .query("select has_table_privilege(?::text, 'select')", row -> row.getBoolean(1), table)
+            .contains(false);
   }
 
   private void requireSameKey(InboxEntry entry, InboxEntry row) throws SQLException {
