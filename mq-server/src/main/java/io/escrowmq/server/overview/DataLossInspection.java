@@ -47,7 +47,7 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
                   Code.TRANSACTION_CONFLICTS,
                   new DetailsLink("transactions?state=CONFLICT", "tx conflicts --from 1d"))
               .count(count)
-              .past(new Occurrence("", timeMs -> conflicts.countSince(timeMs + 1) > 0)));
+              .past(new FindingOccurrence("", timeMs -> conflicts.countSince(timeMs + 1) > 0)));
     }
   }
 
@@ -63,7 +63,7 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
     inspection.add(
         FindingDraft.of(Code.GROUP_POSSIBLE_DROPS, DetailsLink.audit(PopDropTracker.ACTION, group))
             .subject(group)
-            .past(Occurrence.lastAt(status.lastLosses().possibleDropMs()))
+            .past(FindingOccurrence.lastAt(status.lastLosses().possibleDropMs()))
             .text(
                 "POP consumers of "
                     + group
@@ -83,7 +83,7 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
     if (unseen.compareTo(MIN_REPORTED_CLOCK_JUMP) > 0) {
       inspection.add(
           FindingDraft.of(Code.TIME_UNSEEN, DetailsLink.CLUSTER)
-              .past(Occurrence.marked(Long.toString(jumpedMs)))
+              .past(FindingOccurrence.marked(Long.toString(jumpedMs)))
               .text(
                   "The clock jumped ahead by "
                       + formatDuration(unseen)
@@ -121,7 +121,7 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
             .count(it.messages())
             .since(it.sinceMs())
             .urgentOnlyIf(!group.isEmpty())
-            .past(Occurrence.marked(it.messages() + "@" + it.sinceMs())));
+            .past(FindingOccurrence.marked(it.messages() + "@" + it.sinceMs())));
   }
 
   private void expiring(RetentionReport.Unread it) {

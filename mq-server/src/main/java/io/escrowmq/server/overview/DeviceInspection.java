@@ -40,7 +40,7 @@ record DeviceInspection(BrokerServices broker, BrokerInspection inspection) {
               FindingDraft.of(Code.DEVICE_MISSED_MESSAGES, DetailsLink.device(it))
                   .subject(subject)
                   .count(it.count())
-                  .past(Occurrence.marked(it.count() + "@" + it.atMs()))
+                  .past(FindingOccurrence.marked(it.count() + "@" + it.atMs()))
                   .text(
                       "Device %s missed up to %s, deleted before its session had read them"
                           .formatted(subject, countOf(it.count(), "message"))));

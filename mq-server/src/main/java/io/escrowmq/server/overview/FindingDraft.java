@@ -24,7 +24,7 @@ final class FindingDraft {
   private @Nullable Long count;
   private @Nullable Long sinceMs;
   private @Nullable String text;
-  private @Nullable Occurrence occurrence;
+  private @Nullable FindingOccurrence occurrence;
   private boolean urgent = true;
 
   private FindingDraft(Code code, DetailsLink link) {
@@ -79,7 +79,7 @@ final class FindingDraft {
   }
 
   /** Makes this a finding about the past. {@link PastInspection} must list its code. */
-  FindingDraft past(Occurrence occurrence) {
+  FindingDraft past(FindingOccurrence occurrence) {
     this.occurrence = occurrence;
     return this;
   }

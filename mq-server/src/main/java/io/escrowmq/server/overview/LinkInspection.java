@@ -58,13 +58,13 @@ record LinkInspection(BrokerServices broker, BrokerInspection inspection) {
   }
 
   /** Sites report their problems to each other as texts, which have the counts and the times. */
-  private static Occurrence occurrence(LinkStatus site, LinkStatus.ProblemKind kind) {
+  private static FindingOccurrence occurrence(LinkStatus site, LinkStatus.ProblemKind kind) {
     String texts =
         site.problems().stream()
             .filter(it -> it.kind() == kind)
             .map(LinkStatus.Problem::text)
             .sorted()
             .collect(Collectors.joining("\n"));
-    return Occurrence.marked(HexFormat.of().formatHex(HashFunctions.sha256(texts)));
+    return FindingOccurrence.marked(HexFormat.of().formatHex(HashFunctions.sha256(texts)));
   }
 }

@@ -56,7 +56,7 @@ record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection
             .subject(it.group())
             .topic(it.topic())
             .since(lags.status(it.group()).filterConflicts().get(it.topic()))
-            .past(Occurrence.lastAt(lags.status(it.group()).lastLosses().filterConflictMs()))
+            .past(FindingOccurrence.lastAt(lags.status(it.group()).lastLosses().filterConflictMs()))
             .text(
                 "Consumers of %s with different filters skipped each other's messages of %s in the last 24 hours: give them the same filter, then reset the group to receive the messages"
                     .formatted(it.group(), it.topic())));

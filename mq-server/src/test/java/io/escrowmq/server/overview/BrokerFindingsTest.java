@@ -33,7 +33,7 @@ final class BrokerFindingsTest {
         }
       };
 
-  private BrokerFindings inspect(Occurrence occurrence, int groups) {
+  private BrokerFindings inspect(FindingOccurrence occurrence, int groups) {
     BrokerFindings findings =
         new BrokerFindings("a", Optional.empty(), acknowledgements, INSPECTED_AT_MS);
     for (int i = 0; i < groups; i++) {
@@ -53,32 +53,32 @@ final class BrokerFindingsTest {
     }
   }
 
-  private Finding only(Occurrence occurrence) {
+  private Finding only(FindingOccurrence occurrence) {
     return inspect(occurrence, 1).list().getFirst();
   }
 
   @Test
   void aChangedMarkOpensTheFindingAgain() {
-    acknowledgeAll(inspect(Occurrence.marked("3"), 1));
+    acknowledgeAll(inspect(FindingOccurrence.marked("3"), 1));
 
-    assertThat(only(Occurrence.marked("3")).severity()).isEqualTo(Severity.LOOK);
-    assertThat(only(Occurrence.marked("4")))
+    assertThat(only(FindingOccurrence.marked("3")).severity()).isEqualTo(Severity.LOOK);
+    assertThat(only(FindingOccurrence.marked("4")))
         .extracting(Finding::severity, Finding::state, Finding::acknowledged)
         .containsExactly(Severity.ACT, State.OPEN, null);
   }
 
   @Test
   void anOccurrenceBetweenTheInspectionAndTheAcknowledgementIsOpen() {
-    acknowledgeAll(inspect(Occurrence.lastAt(900), 1));
+    acknowledgeAll(inspect(FindingOccurrence.lastAt(900), 1));
 
-    assertThat(only(Occurrence.lastAt(900)).state()).isEqualTo(State.ACKNOWLEDGED);
-    assertThat(only(Occurrence.lastAt(INSPECTED_AT_MS + 1)).state()).isEqualTo(State.OPEN);
+    assertThat(only(FindingOccurrence.lastAt(900)).state()).isEqualTo(State.ACKNOWLEDGED);
+    assertThat(only(FindingOccurrence.lastAt(INSPECTED_AT_MS + 1)).state()).isEqualTo(State.OPEN);
   }
 
   @Test
   void aRepeatedAcknowledgementIsNotRecorded() {
-    acknowledgeAll(inspect(Occurrence.marked("3"), 1));
-    acknowledgeAll(inspect(Occurrence.marked("3"), 1));
+    acknowledgeAll(inspect(FindingOccurrence.marked("3"), 1));
+    acknowledgeAll(inspect(FindingOccurrence.marked("3"), 1));
 
     assertThat(recorded).hasSize(1);
   }
@@ -86,9 +86,9 @@ final class BrokerFindingsTest {
   @Test
   void acknowledgedFindingsDisplaceNoOpenOne() {
     int limit = BrokerFindings.MAX_LOSSES_PER_CODE;
-    acknowledgeAll(inspect(Occurrence.marked("3"), limit));
+    acknowledgeAll(inspect(FindingOccurrence.marked("3"), limit));
 
-    List<Finding> listed = inspect(Occurrence.marked("3"), limit + 1).list();
+    List<Finding> listed = inspect(FindingOccurrence.marked("3"), limit + 1).list();
 
     assertThat(listed).hasSize(limit);
     assertThat(listed.getFirst().subject()).isEqualTo("group-" + limit);

@@ -9,16 +9,16 @@ import java.util.function.LongPredicate;
  * @param mark a text that every further occurrence changes, or empty
  * @param isAfter whether there is an occurrence after a time in milliseconds since the epoch
  */
-record Occurrence(String mark, LongPredicate isAfter) {
+record FindingOccurrence(String mark, LongPredicate isAfter) {
 
   /** For events that are counted. A mark is exact even if the clock steps back. */
-  static Occurrence marked(String mark) {
-    return new Occurrence(mark, _ -> false);
+  static FindingOccurrence marked(String mark) {
+    return new FindingOccurrence(mark, _ -> false);
   }
 
   /** For events of which only the latest time is known. */
-  static Occurrence lastAt(long atMs) {
-    return new Occurrence("", timeMs -> atMs > timeMs);
+  static FindingOccurrence lastAt(long atMs) {
+    return new FindingOccurrence("", timeMs -> atMs > timeMs);
   }
 
   boolean isCoveredBy(Acknowledgement acknowledgement) {
