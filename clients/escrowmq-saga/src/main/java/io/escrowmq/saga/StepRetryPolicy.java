@@ -126,6 +126,10 @@ public final class StepRetryPolicy {
   /** Returns the reply to a command whose attempt has failed. */
   StepReply failureReply(JsonMembers command, Throwable failure) {
     int attempt = StepReply.attemptOf(command);
+    if (command.has("answer") && command.text("action").equals("do")) {
+      // The recheck of a done step has no attempt number.
+      return StepReply.failed(describe(failure));
+    }
     if (attempt == 0 && needsAttemptNumbers()) {
       return StepReply.failed(
           "the step's attempts and back-off need a newer server: upgrade the server. The failure was "

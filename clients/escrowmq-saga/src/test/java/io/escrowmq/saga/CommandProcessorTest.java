@@ -62,6 +62,14 @@ final class CommandProcessorTest {
   }
 
   @Test
+  void aFailedRecheckDoesNotAskForANewerServer() {
+    policy = policy.attempts(1).backOff(Duration.ofSeconds(2));
+    attempt = ",\"answer\":1";
+
+    assertThat(reply(FAILING)).contains("\"failed\"", "by zero").doesNotContain("upgrade");
+  }
+
+  @Test
   void interceptorsSeeTheHeadersAndTheResultInTheirOrder() {
     List<String> seen = new ArrayList<>();
 

@@ -31,12 +31,14 @@ final class RestoredSagasTest {
   private static final String FEE = "{\"name\":\"fee\",\"command\":1}";
   private static final String PARALLEL_FEE = "{\"name\":\"fee\",\"command\":1,\"together\":true}";
   private static final String CREDIT = "{\"name\":\"credit\",\"command\":1,\"pivot\":true}";
+  private static final String DERIVED_ID = "F0DE21ED" + "0".repeat(24);
   private static final Pattern TOKEN = Pattern.compile("\"token\":(\"[^\"]+\")");
   private static final String[] ALL = {"debit", "fee", "credit"};
 
   private final RestorableBroker site =
       new RestorableBroker("site", BrokerSettings.DEFAULT, "debit", "fee", "credit", "pay-ended");
   private long bornMs = site.time.nowMs();
+  private String startId = "START";
 
   /** Each service's row: true if the step is done, and false if it is closed. */
   private final Map<String, Boolean> rows = new HashMap<>();
@@ -59,7 +61,7 @@ final class RestoredSagasTest {
                 new SendRequestBuilder(SagaDesk.TOPIC)
                     .sender("bank", "", BrokerFixture.ADDRESS, bornMs)
                     .contents(
-                        MessageProperties.set("", MessageProperties.UNIQUE_KEY, "START"),
+                        MessageProperties.set("", MessageProperties.UNIQUE_KEY, startId),
                         ByteBuffer.wrap(body.getBytes(StandardCharsets.UTF_8)))
                     .build()));
   }
@@ -253,6 +255,93 @@ final class RestoredSagasTest {
   }
 
   @Test
+  void aCompletedSagaThatAListenerStartsAgainIsNotUndoneByATimeout() {
+    startId = DERIVED_ID;
+    Backup backup = backUp();
+    start(DEBIT, FEE, CREDIT);
+    serve(ALL);
+    restore(backup);
+    pass(Duration.ofHours(23));
+    bornMs = site.time.nowMs();
+    start(DEBIT, FEE, CREDIT);
+    serve("debit");
+
+    assertWaitsForTheFeesService();
+  }
+
+  @Test
+  void aSagaThatAListenerStartsADayAfterTheRewindTimesOutAsUsual() {
+    startId = DERIVED_ID;
+    restore(backUp());
+    pass(Duration.ofHours(25));
+
+    assertANewSagaTimesOut();
+  }
+
+  /** Completes a saga, and restores a backup in which only its debit is done. */
+  private void restoreCompletedSagaAfter(Duration time) {
+    start(DEBIT, FEE, CREDIT);
+    serve("debit");
+    Backup backup = backUp();
+    serve(ALL);
+    pass(time);
+    restore(backup);
+    serve(ALL);
+  }
+
+  @Test
+  void aSagaOfLessThanADayIsRecheckedWithoutAnOperator() {
+    restoreCompletedSagaAfter(Duration.ofHours(23));
+
+    assertThat(saga().status()).isEqualTo(SagaStatus.COMPLETE);
+  }
+
+  @Test
+  void aStepWhoseRowMayBeCleanedIsRecheckedOnlyByAnOperator() {
+    restoreCompletedSagaAfter(Duration.ofHours(25));
+    site.restart();
+    pass(Duration.ofHours(2));
+
+    assertThat(site.messages("debit")).hasSize(1);
+    assertThat(saga().status()).isEqualTo(SagaStatus.PARKED);
+    for (int retries = 0; retries < 2; retries++) {
+      var _ = steer(SagaWish.of(SagaWish.Kind.RETRY));
+      serve(ALL);
+    }
+    assertThat(site.messages("debit")).hasSize(2);
+    assertThat(saga().status()).isEqualTo(SagaStatus.COMPLETE);
+  }
+
+  @Test
+  void anOperatorCanAnswerForAStepWhoseRowIsCleaned() {
+    restoreCompletedSagaAfter(Duration.ofHours(25));
+
+    var _ = steer(new SagaWish(SagaWish.Kind.DONE, "fee", "1"));
+    var _ = steer(new SagaWish(SagaWish.Kind.DONE, "debit", "1"));
+    serve(ALL);
+
+    assertThat(site.messages("debit")).hasSize(1);
+    assertThat(saga().status()).isEqualTo(SagaStatus.COMPLETE);
+  }
+
+  /** Java libraries up to 1.1.0 refuse when an attempt with the last permitted number fails. */
+  @Test
+  void aRecheckIsNoNumberedAttemptAndIsRepeatedAfterAFailure() {
+    start(DEBIT, CREDIT);
+    serve("debit");
+    restore(backUp());
+    serve("credit");
+    reply(site.messages("debit").getLast(), "\"failed\":\"no connection\"");
+    pass(Duration.ofMinutes(1));
+
+    assertThat(site.bodies("debit"))
+        .extracting(body -> body.contains("\"attempt\""))
+        .containsExactly(true, false, false);
+    serve(ALL);
+    assertThat(saga().status()).isEqualTo(SagaStatus.COMPLETE);
+  }
+
+  @Test
   void anOperatorCanTurnBackAParkedSaga() {
     start(DEBIT, FEE, CREDIT);
     serve("debit");
@@ -303,6 +392,11 @@ final class RestoredSagasTest {
   void aSagaThatStartsAfterTheRewindTimesOutAsUsual() {
     restore(backUp());
     pass(Duration.ZERO);
+
+    assertANewSagaTimesOut();
+  }
+
+  private void assertANewSagaTimesOut() {
     bornMs = site.time.nowMs();
     start(DEBIT, FEE);
     serve("debit");

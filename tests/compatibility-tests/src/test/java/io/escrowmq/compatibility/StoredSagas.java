@@ -87,8 +87,23 @@ record StoredSagas(ServerClients clients) implements StoredFeature {
         .asString();
   }
 
-  /** A restored saga repeats the command of its done step before it completes. */
-  private String recheckToken() {
+  /**
+   * A restored saga repeats the command of its done step before it completes. If the backup is more
+   * than a day old, the saga waits for an operator's retry first.
+   */
+  private String recheckToken() throws Exception {
+    JsonNode saga =
+        await("the step's recheck is due")
+            .atMost(TIMEOUT)
+            .until(
+                () -> details("running").path("saga"),
+                it -> it.at("/steps/0/state").asString().equals("SETTLING"));
+    if (saga.path("status").asString().equals("PARKED")) {
+      clients.ask(
+          "POST",
+          "/api/v1/sagas/" + saga.path("id").asString() + "/retry",
+          "{\"reason\":\"no row was cleaned\"}");
+    }
     return await("the recheck")
         .atMost(TIMEOUT)
         .until(() -> commands(BOOK, "running", "do"), it -> it.size() == 2)

@@ -11,6 +11,7 @@ import io.escrowmq.saga.coordinator.StartProperties;
 import io.escrowmq.saga.coordinator.StepAction;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,12 @@ final class SagaEventProcessor {
 
   /** Bounds the memory of parsed events, whose stored bodies may be compressed. */
   private static final int MAX_PARSED_CHARS = 1 << 20;
+
+  /**
+   * How long after a rewind a start with a derived id may repeat a lost start. Its born time is
+   * that of the listener's latest run, so a repetition looks like a new start.
+   */
+  private static final long REPLAY_WINDOW_MS = Duration.ofDays(1).toMillis();
 
   private final SagaBatch batch;
   private final String storeSecret;
@@ -130,7 +137,8 @@ final class SagaEventProcessor {
     // store processes the start message again.
     // A replayed listener sends its start with the same id, but at a later time.
     String startId = message.uniqueKey().orElse("");
-    long bornMs = DerivedMessageIds.isDerived(startId) ? 0 : message.bornTimeMs();
+    boolean derived = DerivedMessageIds.isDerived(startId);
+    long bornMs = derived ? 0 : message.bornTimeMs();
     String sagaSecret = SagaDigests.of(storeSecret, id, startId, Long.toString(bornMs));
     SagaStarter starter =
         new SagaStarter(start, StartProperties.of(message.propertiesText()), sagaSecret);
@@ -138,13 +146,12 @@ final class SagaEventProcessor {
     if (existing.isPresent()) {
       batch.add(starter.startAgain(batch.stateMachine(existing.get())));
     } else {
+      long firstBornMs = message.bornTimeMs() - (derived ? REPLAY_WINDOW_MS : 0);
       lookup
           .route(message, start)
           .ifPresentOrElse(
               batch::forward,
-              () ->
-                  batch.add(
-                      starter.start(id, batch.time, batch.rewindSince(message.bornTimeMs()))));
+              () -> batch.add(starter.start(id, batch.time, batch.rewindSince(firstBornMs))));
     }
   }
 

@@ -4,10 +4,12 @@ import io.escrowmq.spi.protocol.sagas.SagaDetails;
 import io.escrowmq.spi.protocol.sagas.SagaEntry;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.StepState;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,9 @@ public final class SagaInstance {
   private static final int FAILING_THRESHOLD = 10;
   private static final int MAX_NOTES = 50;
   private static final int MAX_TEXT_LENGTH = 700;
+
+  /** Services keep a step's row longer than its command is retained, which is at least a day. */
+  private static final long MIN_ROW_LIFETIME_MS = Duration.ofDays(1).toMillis();
 
   final Origin origin;
   final List<StepProgress> steps;
@@ -126,6 +131,25 @@ public final class SagaInstance {
   /** Whether the services may be further than the saga, which may even have ended already. */
   boolean isRestored() {
     return rewoundAtMs != 0;
+  }
+
+  /**
+   * Whether a service may have cleaned a step's row in the lost period. The time since the rewind
+   * does not count, because services keep the rows of open sagas.
+   */
+  boolean mayHaveCleanedRows() {
+    return rewoundAtMs - origin.startedAtMs() > MIN_ROW_LIFETIME_MS;
+  }
+
+  List<StepProgress> nextRechecks() {
+    return isRestored() && phase == Phase.DOING
+        ? firstStage(steps.reversed(), StepProgress::needsRecheck)
+        : List.of();
+  }
+
+  static List<StepProgress> firstStage(List<StepProgress> steps, Predicate<StepProgress> filter) {
+    List<StepProgress> all = steps.stream().filter(filter).toList();
+    return all.stream().filter(step -> step.plan.stage() == all.getFirst().plan.stage()).toList();
   }
 
   boolean hasPassedPivot() {

@@ -71,7 +71,10 @@ public final class SagaMessages {
     add(body, "action", SagaJson.quote(name));
     add(body, "place", SagaJson.quote(wireName(step.plan.place())));
     add(body, "token", SagaJson.quote(CommandToken.of(saga, step.number, action).text()));
-    add(body, "attempt", Integer.toString(step.attempt()));
+    // A step's limit of attempts must not refuse a step that is done.
+    if (!step.isRechecking()) {
+      add(body, "attempt", Integer.toString(step.attempt()));
+    }
     if (action == StepAction.COMPOSE) {
       add(body, "input", required(payloads, PayloadStore.input(saga.id())));
       addAnswers(body, saga, earlierSteps(saga, step), payloads);

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * The saga state machine: applies one event, timer or operator action to a saga. An instance
@@ -221,7 +220,7 @@ public final class SagaStateMachine {
     // match this step.
     if (!answer.step().equals(step.name())) {
       failed(step, StepAction.COMPOSE, "the answer names the step " + answer.step());
-    } else if (step.plan.place() == StepPlan.Place.PIVOT && !nextRechecks().isEmpty()) {
+    } else if (step.plan.place() == StepPlan.Place.PIVOT && !saga.nextRechecks().isEmpty()) {
       // A pivot cannot be undone, so it is composed again after the rechecks.
       step.transitionTo(StepState.WAITING);
     } else if (answer.text().equals("null")) {
@@ -382,10 +381,7 @@ public final class SagaStateMachine {
   /** Advances the saga as far as possible without another reply, and returns the effects. */
   Effects finish() {
     while (saga.isOpen() && saga.pendingSteps().isEmpty()) {
-      for (StepProgress step : nextRechecks()) {
-        step.rechecked = true;
-        request(step, StepAction.SETTLE);
-      }
+      saga.nextRechecks().forEach(this::recheckOrPark);
       if (saga.pendingSteps().isEmpty()) {
         advance();
       }
@@ -399,23 +395,34 @@ public final class SagaStateMachine {
     return new Effects(saga, changed, newPayloads, messages, timerAtMs, conflicts, failures);
   }
 
-  private List<StepProgress> nextRechecks() {
-    return saga.isRestored() && saga.phase == SagaInstance.Phase.DOING
-        ? firstStage(saga.steps.reversed(), StepProgress::needsRecheck)
-        : List.of();
+  /** Java libraries up to 1.1.0 answer a recheck without a row by running the step again. */
+  private void recheckOrPark(StepProgress step) {
+    step.rechecked = true;
+    if (!saga.mayHaveCleanedRows()) {
+      request(step, StepAction.SETTLE);
+      return;
+    }
+    step.transitionTo(StepState.SETTLING);
+    park(
+        step,
+        "the step may have been undone before the store went back, and is so old that its row in"
+            + " escrow_step may be cleaned. Retry if its service has cleaned no row since the"
+            + " saga's start. Otherwise answer 'done' if the step is in effect, or 'refused'");
   }
 
   private void advance() {
     List<StepProgress> next =
         switch (saga.phase) {
-          case DOING -> firstStage(saga.steps, step -> step.state == StepState.WAITING);
+          case DOING ->
+              SagaInstance.firstStage(saga.steps, step -> step.state == StepState.WAITING);
           case CONFIRMING ->
-              firstStage(
+              SagaInstance.firstStage(
                   saga.steps,
                   step ->
                       step.state == StepState.DONE
                           && step.has(StepProgress.Mark.WANTS_CONFIRMATION));
-          default -> firstStage(saga.steps.reversed(), step -> step.state == StepState.DONE);
+          default ->
+              SagaInstance.firstStage(saga.steps.reversed(), step -> step.state == StepState.DONE);
         };
     for (StepProgress step : next) {
       request(
@@ -429,12 +436,6 @@ public final class SagaStateMachine {
     if (next.isEmpty()) {
       endPhase();
     }
-  }
-
-  private static List<StepProgress> firstStage(
-      List<StepProgress> steps, Predicate<StepProgress> filter) {
-    List<StepProgress> all = steps.stream().filter(filter).toList();
-    return all.stream().filter(step -> step.plan.stage() == all.getFirst().plan.stage()).toList();
   }
 
   private void endPhase() {
