@@ -64,7 +64,8 @@ public final class PayloadConverter extends CompositeMessageConverter {
 
   /**
    * Returns a copy that refuses a message if a field of its payload, the class of a nested object,
-   * or a header would not be sent. Without this, such a loss is logged once.
+   * or a header would not be sent. Its {@link #methodFactory} also refuses a message whose class
+   * only resembles that of its {@link EscrowHandler}. Without this, each case is logged once.
    */
   public PayloadConverter requiringCompleteMessages() {
     return new PayloadConverter(getConverters().stream(), new LossPolicy(true));
@@ -91,7 +92,7 @@ public final class PayloadConverter extends CompositeMessageConverter {
 
   /** Returns a factory for listener methods whose payloads this converter reads. */
   public MessageHandlerMethodFactory methodFactory() {
-    return new ListenerMethodFactory(this::read);
+    return new ListenerMethodFactory(this::read, losses);
   }
 
   /** Reads the payload of a received message. Not part of the API. */

@@ -47,12 +47,25 @@ public interface Format<V> {
    * is rejected, and the loss of some fields is logged once. Times use ISO 8601.
    */
   static <V> Format<V> json(Class<V> type) {
-    return JsonFormat.of(type);
+    return JsonFormat.of(type, false);
   }
 
   /** Returns the format for a JSON array of one type, with the rules of {@link #json}. */
   static <V> Format<List<V>> jsonList(Class<V> elements) {
-    return JsonFormat.ofList(elements);
+    return JsonFormat.ofList(elements, false);
+  }
+
+  /**
+   * Returns a format with the bytes of {@link #json} that also rejects a value that would lose some
+   * of its fields, and JSON without a member for a primitive field of any class.
+   */
+  static <V> Format<V> strictJson(Class<V> type) {
+    return JsonFormat.of(type, true);
+  }
+
+  /** Returns the format for a JSON array of one type, with the rules of {@link #strictJson}. */
+  static <V> Format<List<V>> strictJsonList(Class<V> elements) {
+    return JsonFormat.ofList(elements, true);
   }
 
   /**

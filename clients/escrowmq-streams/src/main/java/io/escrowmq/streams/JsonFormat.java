@@ -1,9 +1,12 @@
 package io.escrowmq.streams;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.escrowmq.light.internal.payload.JsonLibrary;
 import io.escrowmq.light.internal.payload.LossHandler;
 import io.escrowmq.light.internal.payload.PayloadWriter;
+import io.escrowmq.light.internal.payload.RequiredPrimitives;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -20,8 +23,9 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The JSON format of one type. Two formats for the same type are equal. Uses Jackson 3, or Jackson
- * 2 if the application has only that version or its Jackson annotations are too old for Jackson 3.
+ * The JSON format of one type. Two formats for the same type and strictness are equal. Uses Jackson
+ * 3, or Jackson 2 if the application has only that version or its Jackson annotations are too old
+ * for Jackson 3.
  */
 final class JsonFormat<V> implements Format<V> {
   /**
@@ -32,23 +36,36 @@ final class JsonFormat<V> implements Format<V> {
       Pattern.compile(
           "(?s).*?into type `?(\\w+)`?.*FAIL_ON_NULL_FOR_PRIMITIVES.*?(?:\\[\"([^\"]*)\"]\\))?");
 
+  private static final LossHandler REFUSING =
+      new LossHandler() {
+        @Override
+        public void onIncompleteWrite(String subject, String problem) {
+          throw new IllegalArgumentException(problem);
+        }
+
+        @Override
+        public void onAbsentPrimitives(String typeName, String problem) {
+          throw new IllegalArgumentException(problem);
+        }
+      };
+
   private final Type type;
   private final Format<V> jackson;
 
   /** A class, or a list of its instances. */
-  private record Type(Class<?> element, boolean isList) {}
+  private record Type(Class<?> element, boolean isList, boolean strict) {}
 
   private JsonFormat(Type type) {
     this.type = type;
     this.jackson = jackson(type);
   }
 
-  static <V> Format<V> of(Class<V> type) {
-    return new JsonFormat<>(new Type(type, false));
+  static <V> Format<V> of(Class<V> type, boolean strict) {
+    return new JsonFormat<>(new Type(type, false, strict));
   }
 
-  static <V> Format<List<V>> ofList(Class<V> elements) {
-    return new JsonFormat<>(new Type(elements, true));
+  static <V> Format<List<V>> ofList(Class<V> elements, boolean strict) {
+    return new JsonFormat<>(new Type(elements, true, strict));
   }
 
   private static <V> Format<V> jackson(Type type) {
@@ -88,8 +105,23 @@ final class JsonFormat<V> implements Format<V> {
     <V> Function<V, byte[]> checking(Type type, Function<V, byte[]> encode) {
       return value -> {
         byte[] bytes = encode.apply(value);
-        classes.check(value, type.element(), this, LossHandler.LOGGING);
+        classes.check(value, type.element(), this, type.strict() ? REFUSING : LossHandler.LOGGING);
         return bytes;
+      };
+    }
+
+    <V> Function<byte[], V> requiringPrimitives(Type type, Function<byte[], V> decode) {
+      if (!type.strict()) {
+        return decode;
+      }
+      return bytes -> {
+        V value = decode.apply(bytes);
+        RequiredPrimitives.missing(new String(bytes, UTF_8), value, write(value))
+            .ifPresent(problem -> {
+              throw new IllegalArgumentException(
+                  "the JSON is not a valid " + type.element().getName() + ": " + problem);
+            });
+        return value;
       };
     }
   }
@@ -119,7 +151,7 @@ final class JsonFormat<V> implements Format<V> {
       ObjectWriter writer = MAPPER.writerFor(type);
       return Format.of(
           LIBRARY.<V>checking(given, writer::writeValueAsBytes),
-          bytes -> reader.<V>readValue(bytes));
+          LIBRARY.<V>requiringPrimitives(given, bytes -> reader.<V>readValue(bytes)));
     }
   }
 
@@ -165,7 +197,8 @@ final class JsonFormat<V> implements Format<V> {
       var writer = MAPPER.writerFor(type);
       return Format.of(
           LIBRARY.<V>checking(given, value -> unchecked(() -> writer.writeValueAsBytes(value))),
-          bytes -> unchecked(() -> reader.<V>readValue(bytes)));
+          LIBRARY.<V>requiringPrimitives(
+              given, bytes -> unchecked(() -> reader.<V>readValue(bytes))));
     }
 
     private interface Call<T> {

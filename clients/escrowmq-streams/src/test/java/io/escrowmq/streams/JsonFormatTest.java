@@ -52,6 +52,40 @@ class JsonFormatTest {
         .hasMessageContaining("[cents]");
   }
 
+  static final class Account extends Balance {
+    public final String owner = "ann";
+
+    Account(long cents) {
+      super(cents);
+    }
+  }
+
+  static final class Booking {
+    public long cents;
+  }
+
+  @Test
+  void theStrictFormatRefusesTheLossOfAField() {
+    assertThat(Format.json(Account.class).encode(new Account(100))).asString(UTF_8).contains("ann");
+    assertThatThrownBy(() -> Format.strictJson(Account.class).encode(new Account(100)))
+        .hasMessageContaining("does not write the fields [cents]");
+    assertThatThrownBy(() -> Format.strictJsonList(Account.class).encode(List.of(new Account(100))))
+        .hasMessageContaining("does not write the fields [cents]");
+  }
+
+  @Test
+  void theStrictFormatRequiresThePrimitivesOfAClass() {
+    Format<Booking> strict = Format.strictJson(Booking.class);
+    byte[] complete = "{\"cents\":100}".getBytes(UTF_8);
+    byte[] renamed = "{\"amount\":100}".getBytes(UTF_8);
+
+    assertThat(strict.encode(strict.decode(complete))).isEqualTo(complete);
+    assertThat(Format.json(Booking.class).decode(renamed).cents).isZero();
+    assertThatThrownBy(() -> strict.decode(renamed)).hasMessageContaining("[cents] are required");
+    assertThatThrownBy(() -> Format.strictJsonList(Booking.class).decode("[{}]".getBytes(UTF_8)))
+        .hasMessageContaining("are required");
+  }
+
   @Test
   void aClassWithItsOwnSerializerIsAccepted() {
     assertThat(Format.json(Serialized.class).encode(new Serialized(100)))

@@ -17,10 +17,17 @@ import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
@@ -29,6 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.core.ResolvableType;
 import org.springframework.messaging.converter.MessageConversionException;
+import org.springframework.util.LinkedCaseInsensitiveMap;
+import org.springframework.util.LinkedMultiValueMap;
 
 /** A payload is sent with all its state and types, or the loss is reported. */
 @SuppressWarnings({"UnusedVariable", "UnusedMethod"}) // Jackson and the check use reflection
@@ -347,9 +356,121 @@ class CompletePayloadsTest {
       root.children.add(new Tree<>(root, new Nothing()));
     }
 
-    IncomingMessage sent = assertTimeoutPreemptively(Duration.ofSeconds(20), () -> strict.sent(root));
+    IncomingMessage sent =
+        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> strict.sent(root));
 
     assertThat(sent.header("ESCROW_TYPE_ARGUMENTS").orElseThrow()).contains("Nothing");
+  }
+
+  static final class Batch extends ArrayList<Debit> {
+    private static final long serialVersionUID = 1;
+    long totalCents;
+  }
+
+  static final class Balances extends HashMap<String, Long> {
+    private static final long serialVersionUID = 1;
+    private String currency;
+
+    public String getCurrency() {
+      return currency;
+    }
+  }
+
+  /** Stores its elements itself. */
+  static class Debits extends AbstractList<Debit> {
+    private final List<Debit> items = List.of(new Debit(1));
+    private final int size = items.size();
+
+    @Override
+    public Debit get(int index) {
+      return items.get(index);
+    }
+
+    @Override
+    public int size() {
+      return size;
+    }
+  }
+
+  static final class DebitsWithFee extends Debits {
+    public long feeCents = 5;
+  }
+
+  @Test
+  void theFieldsOfACollectionOrMapAreALoss() {
+    Batch batch = new Batch();
+    batch.add(new Debit(100));
+    strict.sent(batch);
+    batch.totalCents = 100;
+    Balances balances = new Balances();
+    balances.put("ann", 1L);
+    balances.currency = "EUR";
+    long before = DefaultsWarnings.count("require-complete-messages");
+
+    assertThat(body(lenient.sent(batch))).isEqualTo("[{\"kind\":\"debit\",\"cents\":100}]");
+
+    assertThat(DefaultsWarnings.count("require-complete-messages")).isGreaterThan(before);
+    assertThatThrownBy(() -> strict.sent(batch)).hasMessageContaining("[totalCents]");
+    assertThatThrownBy(() -> strict.sent(new Box<>(balances))).hasMessageContaining("[currency]");
+    assertThatThrownBy(() -> strict.sent(new DebitsWithFee())).hasMessageContaining("[feeCents]");
+  }
+
+  @Test
+  void aCollectionWithoutElementsCanLoseItsFields() {
+    Batch batch = new Batch();
+    batch.totalCents = 100;
+
+    assertThatThrownBy(() -> strict.sent(new Box<>(batch))).hasMessageContaining("[totalCents]");
+  }
+
+  static final class SummingBatch extends ArrayList<Debit> {
+    private static final long serialVersionUID = 1;
+    long totalCents;
+    transient String note = "a";
+    @JsonIgnore String audit = "b";
+
+    @Override
+    public boolean add(Debit debit) {
+      totalCents += debit.cents();
+      return super.add(debit);
+    }
+  }
+
+  @Test
+  void theInternalFieldsOfCollectionsAreNoLoss() {
+    SummingBatch summing = new SummingBatch();
+    summing.add(new Debit(100));
+    Map<String, Long> anyCase = new LinkedCaseInsensitiveMap<>();
+    anyCase.put("Ann", 1L);
+    List<Object> payloads =
+        List.of(
+            summing,
+            new Debits(),
+            anyCase,
+            new LinkedMultiValueMap<>(Map.of("a", List.of(1))),
+            Collections.unmodifiableMap(new TreeMap<>(Map.of("a", 1))));
+
+    assertThat(payloads).allSatisfy(it -> assertThat(body(strict.sent(it))).contains("1"));
+  }
+
+  static final class Limits {
+    public String owner = "ann";
+    OptionalLong cents = OptionalLong.empty();
+    OptionalInt count;
+    OptionalDouble rate;
+  }
+
+  @Test
+  void anOptionalNumberWithoutAGetterIsALossIfItIsPresent() {
+    Limits limits = new Limits();
+    limits.count = OptionalInt.empty();
+    strict.sent(limits);
+    limits.cents = OptionalLong.of(100);
+    limits.count = OptionalInt.of(1);
+    limits.rate = OptionalDouble.of(0.5);
+
+    assertThat(body(lenient.sent(limits))).isEqualTo("{\"owner\":\"ann\"}");
+    assertThatThrownBy(() -> strict.sent(limits)).hasMessageContaining("[cents, count, rate]");
   }
 
   record AccountId(String value) {}

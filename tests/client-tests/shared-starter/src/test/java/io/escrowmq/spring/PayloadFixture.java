@@ -38,7 +38,7 @@ public final class PayloadFixture {
   }
 
   /** Returns a fixture that refuses incomplete messages, like the defaults of 1.2. */
-  static PayloadFixture strict() {
+  public static PayloadFixture strict() {
     return new PayloadFixture(PayloadConverter::requiringCompleteMessages, new MessageConverter[0]);
   }
 

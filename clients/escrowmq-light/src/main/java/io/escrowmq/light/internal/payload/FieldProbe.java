@@ -5,6 +5,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,9 @@ final class FieldProbe {
 
   Verdict judge(Field field, Object value) {
     WriteDeclaration declared = WriteDeclaration.of(field, owner.getClass());
+    if (PayloadParts.isContainer(owner)) {
+      return declared.excluded() ? Verdict.IGNORED : judgeInContainer(field, value);
+    }
     if (!json.startsWith("{")) {
       return Verdict.CONVERTED;
     }
@@ -59,6 +63,25 @@ final class FieldProbe {
           : Verdict.WRITTEN;
     }
     return declared.excluded() ? Verdict.IGNORED : judgeWithoutMember(field, value, declared);
+  }
+
+  /** Libraries write only the elements of a collection or map, whatever getters its class has. */
+  private Verdict judgeInContainer(Field field, Object value) {
+    if (!FieldRoles.isBesideElements(field, value, owner.getClass()) || !hasOnlyElements()) {
+      return Verdict.IGNORED;
+    }
+    return isRestored(field, value) ? Verdict.RESTORED : Verdict.LOST;
+  }
+
+  /** Whether the container has the usual JSON, unlike one with a serializer of its own. */
+  private boolean hasOnlyElements() {
+    if (owner instanceof Map<?, ?> map) {
+      String plain = samples.writeWithoutType(new LinkedHashMap<>(map)).orElse("");
+      return json.startsWith("{")
+          && JsonSamples.members(plain).keySet().containsAll(members.keySet());
+    }
+    return json.startsWith("[")
+        && JsonSamples.items(json).size() <= PayloadParts.elements(owner).size();
   }
 
   /** Whether a getter or serializer writes something else for an object, such as its id. */
@@ -173,9 +196,7 @@ final class FieldProbe {
 
   /** An accessor that only replaces null by an empty collection computes nothing. */
   private static boolean isFilled(@Nullable Object value, @Nullable Object initial) {
-    return value != null
-        && !value.equals(initial)
-        && !(PayloadParts.isContainer(value) && PayloadParts.elements(value).isEmpty());
+    return value != null && !value.equals(initial) && !PayloadParts.isEmpty(value);
   }
 
   private static void fillCache(Field field, Object copy) {
@@ -201,7 +222,9 @@ final class FieldProbe {
   }
 
   private boolean haveEqualJson(Object one, Object other) {
+    // Jackson 2 cannot write an optional number without a module, so its JSON proves nothing.
     return one.getClass() == other.getClass()
+        && !PayloadParts.isOptionalNumber(one)
         && samples.write(one).equals(samples.write(other))
         && (!PayloadParts.isObject(one.getClass()) || ObjectCopies.haveSameData(one, other));
   }

@@ -47,6 +47,10 @@ final class FieldRoles {
   private static final Pattern FRAMEWORK_CLASS =
       Pattern.compile("(org\\.springframework|kotlinx?|scala|groovy|com\\.google|jakarta)\\.");
 
+  /** Libraries whose collections keep their settings and bookkeeping in ordinary fields. */
+  private static final Pattern COLLECTION_LIBRARY =
+      Pattern.compile("(org\\.(apache|eclipse)|io\\.vavr|it\\.unimi)\\.");
+
   private static final Pattern HELPER_TYPE =
       Pattern.compile(".*(Logger|Mapper|Formatter|Cache|Lazy|Supplier|Service|Repository)|Log");
 
@@ -62,9 +66,32 @@ final class FieldRoles {
         && !HELPER_NAME.matcher(field.getName()).matches()
         && !HELPER_TYPE.matcher(field.getType().getSimpleName()).matches()
         && (VALUE_TYPES.stream().anyMatch(type -> type.isInstance(value))
+            || PayloadParts.isOptionalNumber(value)
             || value.getClass().isArray()
             || PayloadParts.isContainer(value)
             || PayloadParts.isObject(value.getClass()));
+  }
+
+  /**
+   * Whether a field of a collection or map holds data beside the elements. If a superclass of the
+   * JDK stores the elements, each field may; otherwise only one that the class exposes and that
+   * cannot be the storage.
+   */
+  static boolean isBesideElements(Field field, Object value, Class<?> container) {
+    if (!holdsData(field, value)
+        || COLLECTION_LIBRARY.matcher(field.getDeclaringClass().getName()).lookingAt()) {
+      return false;
+    }
+    Class<?> base = container;
+    while (!PayloadFields.isLibraryClass(base)) {
+      base = base.getSuperclass();
+    }
+    if (base != Object.class && !Modifier.isAbstract(base.getModifiers())) {
+      return isVisible(field, container) || !isWorkingField(field);
+    }
+    return isVisible(field, container)
+        && !PayloadParts.isContainer(value)
+        && !value.getClass().isArray();
   }
 
   /** Whether a library writes the field unless it is configured otherwise. */

@@ -11,6 +11,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,9 @@ public final class PayloadParts {
               .toList();
         }
       };
+
+  private static final List<Object> ABSENT_NUMBERS =
+      List.of(OptionalInt.empty(), OptionalLong.empty(), OptionalDouble.empty());
 
   private enum Kind {
     CONTAINER,
@@ -87,6 +93,19 @@ public final class PayloadParts {
       return optional.stream().toList();
     }
     return container instanceof Object[] array ? Arrays.asList(array) : (Collection<?>) container;
+  }
+
+  static boolean isOptionalNumber(Object value) {
+    return value instanceof OptionalInt
+        || value instanceof OptionalLong
+        || value instanceof OptionalDouble;
+  }
+
+  /** Whether the value is a container without elements, or an absent number. */
+  static boolean isEmpty(Object value) {
+    return isContainer(value)
+        ? elements(value).isEmpty()
+        : isOptionalNumber(value) && ABSENT_NUMBERS.contains(value);
   }
 
   /** Returns the fields of a generic class whose types depend on its type arguments. */

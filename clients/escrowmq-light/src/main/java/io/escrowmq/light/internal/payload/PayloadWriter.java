@@ -26,6 +26,10 @@ public final class PayloadWriter {
       "Add getters such as getCents(), annotate the fields with @JsonProperty, or use a record. Mark"
           + " a field that is not to be sent as transient or with @JsonIgnore";
 
+  private static final String CONTAINER_REMEDY =
+      "Send a record that holds the elements and these values. Mark a field that is not to be sent"
+          + " as transient or with @JsonIgnore";
+
   private final Map<Class<?>, List<FieldState>> classes = new ConcurrentHashMap<>();
   private final TypeIds typeIds = new TypeIds();
   private final MapKeys mapKeys = new MapKeys();
@@ -39,6 +43,8 @@ public final class PayloadWriter {
     /** Whether the field arrives as it is while it has no content. */
     final boolean visible;
 
+    final boolean customized;
+
     volatile @Nullable Verdict verdict;
 
     /** The value for which the verdict is RESTORED. It may be a default that others replace. */
@@ -46,12 +52,18 @@ public final class PayloadWriter {
 
     FieldState(Field field, Class<?> owner) {
       this.field = field;
+      this.customized = WriteDeclaration.of(field, owner).customized();
       this.visible =
           FieldRoles.isVisible(field, owner) && !WriteDeclaration.of(field, owner).excluded();
       this.declared =
           WriteDeclaration.of(field, owner).typed()
               ? Object.class
               : Subtypes.elementClass(field.getGenericType());
+    }
+
+    /** Whether an empty container in this field, which is never judged, is written as usual. */
+    boolean isPlain() {
+      return verdict == null ? visible && !customized : verdict == Verdict.WRITTEN;
     }
 
     Verdict verdictFor(Object value, Supplier<FieldProbe> probe) {
@@ -120,6 +132,7 @@ public final class PayloadWriter {
         map.keySet().forEach(this::visitKey);
       }
       if (PayloadParts.isContainer(value)) {
+        visitContainerFields(value);
         var elements = PayloadParts.elements(value);
         Class<?> common = declared == Object.class ? Subtypes.sealedSupertype(elements) : declared;
         elements.forEach(element -> visit(element, common, depth + 1));
@@ -139,6 +152,28 @@ public final class PayloadWriter {
       }
     }
 
+    private void visitContainerFields(Object container) {
+      Class<?> type = container.getClass();
+      if (PayloadFields.ofClass(type).isEmpty()) {
+        return;
+      }
+      List<String> lost = new ArrayList<>(0);
+      for (FieldState state : classes.computeIfAbsent(type, PayloadWriter::statesOf)) {
+        Object value = state.verdict == Verdict.IGNORED ? null : content(state.field, container);
+        if (value != null
+            && !visited.contains(value)
+            && state.verdictFor(value, () -> new FieldProbe(container, samples)) == Verdict.LOST) {
+          lost.add(state.field.getName());
+        }
+      }
+      if (!lost.isEmpty()) {
+        problems.putIfAbsent(
+            type,
+            "The JSON library writes only the elements of a %s, so its fields %s do not arrive. %s"
+                .formatted(type.getName(), lost, CONTAINER_REMEDY));
+      }
+    }
+
     private void visitFields(Object owner, int depth) {
       List<String> lost = new ArrayList<>(0);
       boolean written = false;
@@ -146,6 +181,7 @@ public final class PayloadWriter {
         Object value = state.verdict == Verdict.IGNORED ? null : content(state.field, owner);
         if (value == null) {
           written |= state.visible && state.verdict != Verdict.IGNORED;
+          visitEmpty(state, owner, depth);
         } else {
           Verdict verdict = state.verdictFor(value, () -> new FieldProbe(owner, samples));
           written |= verdict == Verdict.WRITTEN || verdict == Verdict.CONVERTED;
@@ -159,6 +195,13 @@ public final class PayloadWriter {
       }
       if (!lost.isEmpty()) {
         report(owner.getClass(), lost, written);
+      }
+    }
+
+    /** A collection without elements may still have fields. */
+    private void visitEmpty(FieldState state, Object owner, int depth) {
+      if (state.isPlain()) {
+        visit(PayloadFields.read(state.field, owner), state.declared, depth + 1);
       }
     }
 
@@ -176,13 +219,9 @@ public final class PayloadWriter {
     }
   }
 
-  /** Returns the value of a field; null if it is an empty container, which has nothing to lose. */
+  /** Returns the value of a field; null if it is an empty container or an absent number. */
   private static @Nullable Object content(Field field, Object owner) {
     Object value = PayloadFields.read(field, owner);
-    return value != null
-            && PayloadParts.isContainer(value)
-            && PayloadParts.elements(value).isEmpty()
-        ? null
-        : value;
+    return value == null || PayloadParts.isEmpty(value) ? null : value;
   }
 }

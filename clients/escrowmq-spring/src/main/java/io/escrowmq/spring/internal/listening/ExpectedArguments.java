@@ -29,6 +29,8 @@ record ExpectedArguments(Map<String, Class<?>> classes, Set<String> inferred) {
     SAME_CLASSES,
     SAME_NAMES,
     UNKNOWN,
+    /** An argument has the expected simple name, but seems to be another class. */
+    DOUBTFUL,
     OTHER
   }
 
@@ -131,9 +133,11 @@ record ExpectedArguments(Map<String, Class<?>> classes, Set<String> inferred) {
       return Fit.SAME_CLASSES;
     }
     String typeName = PayloadType.headersOf(own).get(PayloadType.HEADER);
-    return simpleName(sent, 0).equals(typeName) && !matcher.isOtherType(name, sent)
-        ? Fit.SAME_NAMES
-        : Fit.OTHER;
+    if (!simpleName(sent, 0).equals(typeName) || matcher.isOtherType(name, sent)) {
+      return Fit.OTHER;
+    }
+    boolean declared = !name.equals(own.getName());
+    return declared || matcher.isCopy(name, sent) ? Fit.SAME_NAMES : Fit.DOUBTFUL;
   }
 
   private static Stream<Class<?>> withSubtypes(Class<?> type) {

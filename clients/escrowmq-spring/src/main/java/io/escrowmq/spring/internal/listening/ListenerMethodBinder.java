@@ -4,6 +4,7 @@ import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.messages.ListenerMethodFactory;
+import io.escrowmq.spring.internal.messages.LossPolicy;
 import io.escrowmq.spring.internal.messages.ValidatingHandlerMethod;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
@@ -75,6 +76,8 @@ public record ListenerMethodBinder(
           Objects.requireNonNull(
               AnnotatedElementUtils.findMergedAnnotation(handler, EscrowHandler.class)));
     }
-    return new TypeDispatcher(bound, type, template);
+    LossPolicy losses =
+        methods instanceof ListenerMethodFactory own ? own.losses() : new LossPolicy(false);
+    return new TypeDispatcher(bound, type, template, losses);
   }
 }

@@ -8,6 +8,7 @@ import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.listening.ExpectedArguments.Fit;
 import io.escrowmq.spring.internal.listening.HandlerRoutes.Route;
+import io.escrowmq.spring.internal.messages.LossPolicy;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.TypeArguments;
@@ -35,9 +36,13 @@ final class TypeDispatcher implements ListenerMethod {
   /** The type headers and the tag of a message; each is empty if absent. */
   private record Names(String type, String className, String arguments, String tag) {}
 
+  /** A route, with the reason to doubt it if there is one. */
+  private record Choice(Route route, Optional<String> doubt) {}
+
   private final HandlerRoutes routes;
+  private final LossPolicy losses;
   private final ClassNameMatcher classes;
-  private final ConcurrentLruCache<Names, Route> chosen =
+  private final ConcurrentLruCache<Names, Choice> chosen =
       new ConcurrentLruCache<>(MAX_CACHED_NAMES, this::choose);
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final Supplier<EscrowTemplate> template;
@@ -51,7 +56,9 @@ final class TypeDispatcher implements ListenerMethod {
   TypeDispatcher(
       Map<BeanListenerMethod, EscrowHandler> handlers,
       Class<?> listener,
-      Supplier<EscrowTemplate> template) {
+      Supplier<EscrowTemplate> template,
+      LossPolicy losses) {
+    this.losses = losses;
     this.template = template;
     this.classes = new ClassNameMatcher(listener);
     this.handlers = List.copyOf(handlers.keySet());
@@ -60,10 +67,10 @@ final class TypeDispatcher implements ListenerMethod {
 
   @Override
   public int handlerIndexOf(IncomingMessage message) {
-    return handlers.indexOf(routeOf(message).handler());
+    return handlers.indexOf(choiceFor(message).route().handler());
   }
 
-  private Route routeOf(IncomingMessage message) {
+  private Choice choiceFor(IncomingMessage message) {
     return chosen.get(
         new Names(
             message.header(PayloadType.HEADER).orElse(""),
@@ -75,7 +82,7 @@ final class TypeDispatcher implements ListenerMethod {
             message.tag().orElse("")));
   }
 
-  private Route choose(Names names) {
+  private Choice choose(Names names) {
     // The class is outdated if a sender or a forwarding application has set another type.
     String sent = simpleName(names.className(), 0).equals(names.type()) ? names.className() : "";
     Route route =
@@ -92,7 +99,21 @@ final class TypeDispatcher implements ListenerMethod {
           "passes a message to %s without knowing its type arguments. Upgrade the sender; if the payload has no value of such a type, send a class without type parameters"
               .formatted(route.handler().method()));
     }
-    return route;
+    return new Choice(route, doubtAbout(route, sent, names));
+  }
+
+  private Optional<String> doubtAbout(Route route, String sent, Names names) {
+    if (!route.receives(sent) && !classes.isCopy(route.className(), sent)) {
+      return Optional.of(
+          "%s cannot tell whether the sender's %s is its own %s, which has the same simple name. If the types are the same, add %s to the types of the @EscrowHandler; otherwise declare @EscrowHandler.TypeName in sender and receiver"
+              .formatted(this, sent, route.className(), sent));
+    }
+    if (fit(route, names) == Fit.DOUBTFUL) {
+      return Optional.of(
+          "%s cannot tell whether %s receives the type %s, because a type argument is another class with the same simple name. If the types are the same, declare that name with @EscrowHandler.TypeName on the receiver's class; otherwise declare different names in sender and receiver"
+              .formatted(this, route.handler().method(), describe(names)));
+    }
+    return Optional.empty();
   }
 
   private static String describe(Names names) {
@@ -159,10 +180,6 @@ final class TypeDispatcher implements ListenerMethod {
           "%s cannot tell whether the type %s (class '%s') is its own %s, or a type for its default method. Add the type or the class to the types of the right @EscrowHandler, or declare @EscrowHandler.TypeName in sender and receiver"
               .formatted(this, name, sent, only.get().className()));
     }
-    only.ifPresent(it ->
-        warnOnce(
-            "reads the sender's %s as its own %s, which has the same simple name. If the types are the same, add %s to the types of the @EscrowHandler; otherwise declare @EscrowHandler.TypeName in sender and receiver"
-                .formatted(sent, it.className(), name)));
     return only;
   }
 
@@ -198,7 +215,9 @@ final class TypeDispatcher implements ListenerMethod {
   @Override
   public @Nullable Object call(List<IncomingMessage> messages) throws Exception {
     IncomingMessage message = messages.get(0);
-    Route route = routeOf(message);
+    Choice choice = choiceFor(message);
+    choice.doubt().ifPresent(losses::onGuessedType);
+    Route route = choice.route();
     if (route.subtype() == null) {
       return route.handler().call(messages);
     }

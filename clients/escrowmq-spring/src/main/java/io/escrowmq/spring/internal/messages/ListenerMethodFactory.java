@@ -18,12 +18,20 @@ import org.springframework.messaging.support.GenericMessage;
 /** Supplies the arguments of listener methods: headers as in Spring Messaging, and payloads. */
 public final class ListenerMethodFactory extends DefaultMessageHandlerMethodFactory {
 
-  public ListenerMethodFactory(BiFunction<Message<?>, PayloadType, Object> converter) {
+  private final LossPolicy losses;
+
+  public ListenerMethodFactory(
+      BiFunction<Message<?>, PayloadType, Object> converter, LossPolicy losses) {
+    this.losses = losses;
     setArgumentResolvers(
         List.of(
             new HeaderMethodArgumentResolver(HeaderValues.conversionService(), null),
             new HeadersMethodArgumentResolver(),
             new PayloadResolver(converter)));
+  }
+
+  public LossPolicy losses() {
+    return losses;
   }
 
   /**

@@ -8,6 +8,7 @@ import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.PayloadFixture;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -111,11 +112,17 @@ class TypeDispatcherTest {
   }
 
   private final PayloadFixture fixture = new PayloadFixture();
+  private final PayloadFixture strict = PayloadFixture.strict();
 
   private Object call(Object bean, IncomingMessage message) throws Exception {
+    return call(fixture, bean, message);
+  }
+
+  private static Object call(PayloadFixture receiver, Object bean, IncomingMessage message)
+      throws Exception {
     ListenerScanner scanner = new ListenerScanner();
     scanner.add(bean, "ledger");
-    return fixture
+    return receiver
         .binder
         .bindHandlers(bean, scanner.listeners().get(0).handlers(), false)
         .call(List.of(message));
@@ -219,6 +226,75 @@ class TypeDispatcherTest {
     assertThatThrownBy(() -> call(new Billing(), fixture.sent(new Refund.Completed(1))))
         .as("another class of the listener's own package")
         .hasMessageContaining("has no @EscrowHandler method");
+  }
+
+  @EscrowListener(topic = "t", group = "g")
+  static class NamingBilling {
+    @EscrowHandler(types = "shop.Refund$Completed")
+    long on(Payment.Completed ownCopy) {
+      return ownCopy.cents();
+    }
+  }
+
+  @Test
+  void aGuessedClassIsCountedOrRefused() throws Exception {
+    IncomingMessage refund = from("Completed", "shop.Refund$Completed");
+    long before = DefaultsWarnings.count("require-complete-messages");
+
+    assertThat(call(new Billing(), refund)).isEqualTo(1L);
+
+    assertThat(DefaultsWarnings.count("require-complete-messages")).isGreaterThan(before);
+    assertThatThrownBy(() -> call(strict, new Billing(), refund))
+        .isInstanceOf(MessageConversionException.class)
+        .hasMessageContaining("add shop.Refund$Completed to the types");
+    assertThat(call(strict, new NamingBilling(), refund)).isEqualTo(1L);
+    assertThat(call(strict, new Billing(), from("Completed", "shop.Payment$Completed")))
+        .isEqualTo(1L);
+    assertThat(call(strict, new Billing(), from("Completed", null))).isEqualTo(1L);
+  }
+
+  @EscrowListener(topic = "t", group = "g")
+  static class WrappedPayments {
+    @EscrowHandler
+    long on(Envelope<Payment.Completed> event) {
+      return event.data().cents();
+    }
+  }
+
+  @EscrowHandler.TypeName("Completed")
+  record DeclaredCopy(long cents) {}
+
+  @EscrowListener(topic = "t", group = "g")
+  static class WrappedCopies {
+    @EscrowHandler
+    long on(Envelope<DeclaredCopy> event) {
+      return event.data().cents();
+    }
+  }
+
+  /** Returns an envelope as another service sends it, whose class for the content is given. */
+  private IncomingMessage envelopeOf(String sentClass) {
+    Envelope<?> payload = new Envelope<>("a", new Payment.Completed(1));
+    String own = fixture.sent(payload).header("ESCROW_TYPE_ARGUMENTS").orElseThrow();
+    return fixture.sent(
+        payload, "ESCROW_TYPE_ARGUMENTS", own.substring(0, own.indexOf('=') + 1) + sentClass);
+  }
+
+  @Test
+  void aGuessedTypeArgumentIsCountedOrRefused() throws Exception {
+    IncomingMessage refund = envelopeOf("shop.Refund$Completed");
+    long before = DefaultsWarnings.count("require-complete-messages");
+
+    assertThat(call(new WrappedPayments(), refund)).isEqualTo(1L);
+
+    assertThat(DefaultsWarnings.count("require-complete-messages")).isGreaterThan(before);
+    assertThatThrownBy(() -> call(strict, new WrappedPayments(), refund))
+        .isInstanceOf(MessageConversionException.class)
+        .hasMessageContaining("Envelope<shop.Refund$Completed>")
+        .hasMessageContaining("@EscrowHandler.TypeName");
+    assertThat(call(strict, new WrappedCopies(), refund)).isEqualTo(1L);
+    assertThat(call(strict, new WrappedPayments(), envelopeOf("shop.Payment$Completed")))
+        .isEqualTo(1L);
   }
 
   record Envelope<T>(String id, T data) {}
