@@ -59,6 +59,8 @@ public final class InboxWorkload implements Workload {
         "MySQL only",
         "InboxWriter: insert ignore",
         "MySQL only",
+        "InboxWriter: select has_table_privilege",
+        "reads no table of the application",
         "InboxWriter: select cast(",
         "Oracle only",
         "JournalTable: select ?, ? from dual",
