@@ -24,7 +24,8 @@ final class ReadmeExample {
         .as("the README names a release, whose version ./mq install provides")
         .isDirectory();
     String settings = find(page, "```properties\n(.*?)```");
-    assertThat(settings).contains("transactions=outbox", "127.0.0.1:9876");
+    assertThat(settings).contains("escrowmq.client.defaults=", "127.0.0.1:9876");
+    assertThat(settings.lines().filter(it -> it.startsWith("escrowmq."))).hasSizeLessThan(4);
 
     Path folder = Build.newFolder("readme");
     Files.writeString(
