@@ -24,6 +24,7 @@ import io.escrowmq.spi.protocol.checkpoints.InboxCheckpoint;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
+import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
 import java.util.List;
@@ -150,6 +151,31 @@ final class HeldMessagesTest extends HeldMessagesFixture {
         .filteredOn(it -> it.kind() == RecoveryKind.RECEIVER_REWOUND)
         .hasSize(2)
         .noneMatch(it -> it.replaying());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aReplayEndsAfterTheStoreHasRefusedTheReturnThatReplacesIt(Mode mode) {
+    receiver.mode = mode;
+    Backup backup = receiver.backUp();
+    bank.send("a1", "a2");
+    pass(2);
+    receiver.restore(backup);
+    Backup duringReplay = receiver.backUp();
+
+    fixture.storage.meanwhile(() -> {
+      if (beginsReplay(fixture.storage.takeBatches().getLast())) {
+        throw new StorageException.Overloaded("nothing was written", Duration.ZERO);
+      }
+    });
+    assertThatThrownBy(() -> receiver.restore(duringReplay))
+        .hasMessageContaining("nothing was written");
+    fixture.storage.meanwhile(() -> {});
+    receiver.restore(duringReplay);
+    pass(20);
+
+    assertThat(receiver.credits).containsExactly("a1", "a2");
+    assertThat(events().list()).extracting(RecoveryEvent::state).containsOnly(State.REPAIRED);
   }
 
   @Test

@@ -40,6 +40,7 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Records the resets of groups with checkpoints, and keeps a replay from delivering the messages
@@ -53,7 +54,24 @@ public final class ReplayTracker implements ReplayFilter.Source {
   private static final String REPLAY_ABANDONED =
       "The group was deleted before it had read this period again. Compare the messages with its database.";
 
-  private record Replay(long endOffset, RecoveryId report) {}
+  /**
+   * A queue's running replay.
+   *
+   * @param marked the reports that the store may show as replaying in the queue. After a failed
+   *     write, they include those of the replaced replays
+   */
+  private record Replay(long endOffset, RecoveryId report, List<RecoveryId> marked) {
+    Replay(long endOffset, RecoveryId report) {
+      this(endOffset, report, List.of(report));
+    }
+
+    Replay replacedBy(Replay next) {
+      return new Replay(
+          next.endOffset,
+          next.report,
+          Stream.concat(marked.stream(), next.marked.stream()).distinct().toList());
+    }
+  }
 
   private final Storage storage;
   private final TimeSource time;
@@ -155,13 +173,17 @@ public final class ReplayTracker implements ReplayFilter.Source {
   /** Filters the queues up to their present ends. */
   void begin(String group, Set<QueueId> queues, RecoveryId report) {
     List<Mutation> rows = new ArrayList<>();
+    Map<Bytes, Replay> begun = new HashMap<>();
     for (QueueId queue : queues) {
       Bytes key = CheckpointKeys.REPLAY.of(group, queue);
       long end = storage.log().bounds(queue).max();
-      Replay replaced = replays.put(key, new Replay(end, report));
+      Replay replaced = replays.get(key);
       if (replaced != null) {
-        rows.addAll(recovery.replays().replaying(replaced.report(), group, queue, false));
+        rows.addAll(rowsOfEnd(replaced, group, queue));
       }
+      Replay next = new Replay(end, report);
+      begun.put(key, next);
+      replays.merge(key, next, Replay::replacedBy);
       rows.addAll(recovery.replays().replaying(report, group, queue, true));
       rows.add(
           new Mutation.Put(
@@ -171,6 +193,13 @@ public final class ReplayTracker implements ReplayFilter.Source {
                   new ByteWriter().int8(VERSION).number(end).text(report.text()).toArray())));
     }
     StoreWrites.inChunks(storage, rows);
+    replays.putAll(begun);
+  }
+
+  private List<Mutation> rowsOfEnd(Replay replay, String group, QueueId queue) {
+    return replay.marked().stream()
+        .flatMap(it -> recovery.replays().replaying(it, group, queue, false).stream())
+        .toList();
   }
 
   /** Ends the replays whose ends the group has reached, in the queues that the predicate allows. */
@@ -183,7 +212,7 @@ public final class ReplayTracker implements ReplayFilter.Source {
       QueueId queue = CheckpointKeys.queueOf(key);
       if (committed.getOrDefault(queue, -1L) >= replay.endOffset() && mayEnd.test(queue)) {
         ended.add(key);
-        rows.addAll(recovery.replays().replaying(replay.report(), group, queue, false));
+        rows.addAll(rowsOfEnd(replay, group, queue));
         rows.add(new Mutation.Delete(CheckpointKeys.TABLE, key));
       }
     });
@@ -215,10 +244,7 @@ public final class ReplayTracker implements ReplayFilter.Source {
     List<Mutation> rows = new ArrayList<>();
     replaysOf(group)
         .forEach((key, replay) -> {
-          rows.addAll(
-              recovery
-                  .replays()
-                  .replaying(replay.report(), group, CheckpointKeys.queueOf(key), false));
+          rows.addAll(rowsOfEnd(replay, group, CheckpointKeys.queueOf(key)));
           recovery
               .report(replay.report())
               .map(it ->
