@@ -77,6 +77,32 @@ class RestoreSimulationTest {
   }
 
   @Test
+  void aShardThatOpensOnAFailingStoreIssuesOnlyCheckpointsThatCanBeReplayed() {
+    RestoreConfiguration configuration =
+        new RestoreConfiguration(
+            new ClusterRun.Configuration(3, 3), 2, Listening.POP, false, false, Set.of());
+    List<RestoreStep> steps =
+        List.of(
+            new RestoreStep(Kind.TRANSFER, 203, 1, 20_899),
+            new RestoreStep(Kind.TRANSFER, 196, 4, 1_616),
+            new RestoreStep(Kind.TRANSFER, 32, 5, 1_559),
+            new RestoreStep(Kind.PAUSE_SERVER, 131, 4, 1_770),
+            new RestoreStep(Kind.TRANSFER, 166, 6, 191),
+            new RestoreStep(Kind.FAIL_STORE, 43, 6, 2_169),
+            new RestoreStep(Kind.RESTORE_RECEIVER, 171, 4, 2_826),
+            new RestoreStep(Kind.BACK_UP, 48, 3, 2_109),
+            new RestoreStep(Kind.BACK_UP, 106, 2, 2_529),
+            new RestoreStep(Kind.TRANSFER, 112, 6, 2_689),
+            new RestoreStep(Kind.RESTORE_MIDDLE, 213, 4, 315));
+
+    // With this seed, a listener asks for a checkpoint before the new incarnation is stored.
+    ScenarioRunner.Result result =
+        ScenarioRunner.run(new RestoreScenario(1_684_491_565, configuration, steps));
+
+    assertThat(result.failure().map(Failure::report)).isEmpty();
+  }
+
+  @Test
   void aRestoreOfBalancedBooksAddsOnlyTheCreditsThatAnOperatorReleases() {
     List<RestoreStep> steps =
         List.of(

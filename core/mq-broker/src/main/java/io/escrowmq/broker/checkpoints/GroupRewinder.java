@@ -81,7 +81,7 @@ public final class GroupRewinder {
     SortedMap<QueueId, GroupPositions.Position> queues = new TreeMap<>();
     committed.forEach((queue, offset) ->
         queues.put(queue, new GroupPositions.Position(offset, resets.apply(queue).count())));
-    return new GroupPositions(history.incarnation(), time.nowMs(), queues);
+    return new GroupPositions(history.requireIncarnation(), time.nowMs(), queues);
   }
 
   /**

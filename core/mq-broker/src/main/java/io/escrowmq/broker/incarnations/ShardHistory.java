@@ -6,6 +6,7 @@ import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Message;
@@ -143,6 +144,21 @@ public final class ShardHistory {
   /** Returns the current incarnation as clients present it; empty until it is stored. */
   public String incarnation() {
     return current;
+  }
+
+  /**
+   * Returns the current incarnation for a position that outlives its client, and that could never
+   * be checked without one. Fails retriably until the incarnation is stored.
+   */
+  public String requireIncarnation() {
+    String stored = current;
+    if (stored.isEmpty()) {
+      throw new BrokerException(
+          ErrorCode.NOT_SERVING,
+          "the store has not accepted the shard's history since the shard was opened",
+          "Try again when the store accepts writes.");
+    }
+    return stored;
   }
 
   /** Whether the current incarnation began on an empty store, which cannot have gone back. */
