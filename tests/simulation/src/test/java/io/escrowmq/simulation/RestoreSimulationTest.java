@@ -103,6 +103,28 @@ class RestoreSimulationTest {
   }
 
   @Test
+  void aSendersReturnToItsOriginalDatabaseReportsNoRewindOfAReceiver() {
+    RestoreConfiguration configuration =
+        new RestoreConfiguration(
+            new ClusterRun.Configuration(3, 3), 2, Listening.POP, false, false, Set.of());
+    List<RestoreStep> steps =
+        List.of(
+            new RestoreStep(Kind.LOSE_SITE, 189, 5, 179),
+            new RestoreStep(Kind.TRANSFER, 103, 3, 5_510),
+            new RestoreStep(Kind.TRANSFER, 190, 5, 28),
+            new RestoreStep(Kind.COPY_BROKER, 206, 6, 510),
+            new RestoreStep(Kind.COPY_SENDER, 204, 5, 61),
+            new RestoreStep(Kind.BACK_UP, 206, 1, 87),
+            new RestoreStep(Kind.COPY_BROKER, 64, 6, 2_635));
+
+    // With this seed, the copy repeats a message, whose first delivery is omitted and then due.
+    ScenarioRunner.Result result =
+        ScenarioRunner.run(new RestoreScenario(1_684_492_573, configuration, steps));
+
+    assertThat(result.failure().map(Failure::report)).isEmpty();
+  }
+
+  @Test
   void aRestoreOfBalancedBooksAddsOnlyTheCreditsThatAnOperatorReleases() {
     List<RestoreStep> steps =
         List.of(

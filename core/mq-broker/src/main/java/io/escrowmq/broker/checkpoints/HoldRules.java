@@ -30,12 +30,14 @@ final class HoldRules {
     DELIVER_UNCHECKED,
     /** The verdict is about to be known. A message that has a record keeps its state. */
     UNDECIDED,
-    DISCARD,
-    SENT_AGAIN
+    DISCARD
   }
 
   /** The message waits for its sender or for an operator. */
   record Hold(Reason reason, RecoveryId report) implements Verdict {}
+
+  /** A later message replaces this one, unless the sender's reported restore is undone. */
+  record SentAgain(RecoveryId report) implements Verdict {}
 
   private final SenderStates senders;
   private final SenderChecks checks;
@@ -106,9 +108,10 @@ final class HoldRules {
     if (!losses.isLost(stamp.get())) {
       return unlessLost(message, stamp.get(), losses);
     }
+    RecoveryId sentAgainIn = listings.sentAgain().get(message.messageId());
     // Without keep-sent, a sender's event has only a period.
-    return listings.sentAgain().contains(message.messageId())
-        ? Outcome.SENT_AGAIN
+    return sentAgainIn != null
+        ? new SentAgain(sentAgainIn)
         : senders
             .reportOfLoss(stamp.get().source())
             .<Verdict>map(report -> new Hold(Reason.NO_TRANSACTION, report))

@@ -2,6 +2,7 @@ package io.escrowmq.broker.checkpoints;
 
 import io.escrowmq.broker.checkpoints.HoldRules.Hold;
 import io.escrowmq.broker.checkpoints.HoldRules.Outcome;
+import io.escrowmq.broker.checkpoints.HoldRules.SentAgain;
 import io.escrowmq.broker.checkpoints.HoldRules.Verdict;
 import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.outbox.BatchStamp;
@@ -71,8 +72,12 @@ final class HoldTransitions {
       case Outcome.DELIVER, Outcome.DELIVER_UNCHECKED -> inKeyOrder(row);
       case Outcome.UNDECIDED -> row;
       case Outcome.DISCARD -> changed(row, State.DISCARDED, row.message().reason(), row.reports());
-      case Outcome.SENT_AGAIN ->
-          changed(row, State.SENT_AGAIN, Reason.NO_TRANSACTION, row.reports());
+      case SentAgain(RecoveryId report) ->
+          changed(
+              row,
+              State.SENT_AGAIN,
+              Reason.NO_TRANSACTION,
+              row.reports().isEmpty() ? List.of(report) : row.reports());
     };
   }
 

@@ -7,10 +7,8 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -27,9 +25,10 @@ public final class ReplayLog {
    * The entries of the senders' lists for some messages.
    *
    * @param listed for each message id without a transaction, the report that lists it
-   * @param sentAgain the ids that a restored sender has sent again with the same content
+   * @param sentAgain for each id that a restored sender has sent again with the same content, the
+   *     report of that restore
    */
-  public record SenderListings(Map<String, RecoveryId> listed, Set<String> sentAgain) {}
+  public record SenderListings(Map<String, RecoveryId> listed, Map<String, RecoveryId> sentAgain) {}
 
   ReplayLog(Tables tables, int shard, Supplier<List<RecoveryReport>> reports) {
     this.tables = tables;
@@ -88,7 +87,7 @@ public final class ReplayLog {
 
   /** Looks messages up in this shard's lists of the restored senders. Blocks. */
   public SenderListings listingsOf(List<HeldDelivery> messages) {
-    SenderListings found = new SenderListings(new HashMap<>(), new HashSet<>());
+    SenderListings found = new SenderListings(new HashMap<>(), new HashMap<>());
     for (RecoveryReport report : senderReports()) {
       Map<Bytes, String> ids = new HashMap<>();
       for (HeldDelivery message : messages) {
@@ -107,7 +106,7 @@ public final class ReplayLog {
         if (row != null && RecoveryRows.typeOf(row) == RecoveryRows.MESSAGE) {
           found.listed().put(messageId, report.id());
         } else if (row != null) {
-          found.sentAgain().add(messageId);
+          found.sentAgain().put(messageId, report.id());
         }
       });
     }
