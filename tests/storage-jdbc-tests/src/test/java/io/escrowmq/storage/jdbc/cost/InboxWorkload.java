@@ -52,29 +52,18 @@ public final class InboxWorkload implements Workload {
 
   @Override
   public Map<String, String> notExercised() {
-    return Map.of(
-        "ProcessedRows: select consumer_group, message_key from",
-        "not on PostgreSQL",
-        "ProcessedRows: select processed_at_ms from",
-        "MySQL only",
-        "InboxWriter: insert ignore",
-        "MySQL only",
-        "InboxWriter: select has_table_privilege",
-        "reads no table of the application",
-        "InboxWriter: select cast(",
-        "Oracle only",
-        "JournalTable: select ?, ? from dual",
-        "MySQL only",
-        "JournalTable: select ?, 'C' from dual",
-        "MySQL only",
-        "DatabaseLogin: select concat_ws",
-        "MySQL only",
-        "TableLocator: select 1 from information_schema",
-        "MySQL only",
-        "Dialect: update",
-        "for the outbox",
-        "PostgresFence: insert into",
-        "measured, but recorded as two statements");
+    return Map.ofEntries(
+        Map.entry("ProcessedRows: select consumer_group, message_key from", "not on PostgreSQL"),
+        Map.entry("ProcessedRows: select processed_at_ms from", "MySQL only"),
+        Map.entry("InboxWriter: insert ignore", "MySQL only"),
+        Map.entry("InboxWriter: select has_table_privilege", "reads no table of the application"),
+        Map.entry("InboxWriter: select cast(", "Oracle only"),
+        Map.entry("JournalTable: select ?, ? from dual", "MySQL only"),
+        Map.entry("JournalTable: select ?, 'C' from dual", "MySQL only"),
+        Map.entry("DatabaseLogin: select concat_ws", "MySQL only"),
+        Map.entry("TableLocator: select 1 from information_schema", "MySQL only"),
+        Map.entry("Dialect: update", "for the outbox"),
+        Map.entry("PostgresFence: insert into", "measured, but recorded as two statements"));
   }
 
   @Override
