@@ -1,10 +1,10 @@
 package io.escrowmq.broker.outbox;
 
+import io.escrowmq.broker.recovery.MessageSummary;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
@@ -27,23 +27,11 @@ record BatchRow(
     long fingerprint,
     long storedAtMs,
     boolean kept,
-    List<Entry> messages) {
+    List<MessageSummary> messages) {
 
   static final String TABLE = "outbox-batches";
   private static final int FORMAT = 1;
   private static final int PAGE_ROWS = 64;
-
-  /** A message of the batch. */
-  record Entry(String id, String topic, int bodyCrc) {
-
-    static Entry of(Message message) {
-      return new Entry(message.uniqueKey().orElse(""), message.topic(), message.bodyCrc());
-    }
-
-    String contentHash() {
-      return topic + "/" + Integer.toHexString(bodyCrc);
-    }
-  }
 
   static long fingerprintOf(Bytes identity) {
     CRC32C crc = new CRC32C();
@@ -93,12 +81,7 @@ record BatchRow(
   static BatchRow decode(TableRow row) {
     ByteReader in = ByteReader.ofRow("a batch of an outbox", row.value().toArray(), FORMAT);
     return new BatchRow(
-        in.int64(),
-        in.int64(),
-        in.int64(),
-        in.int64(),
-        in.bool(),
-        in.list32(_ -> new Entry(in.text16(), in.text16(), in.int32())));
+        in.int64(), in.int64(), in.int64(), in.int64(), in.bool(), in.list32(MessageSummary::read));
   }
 
   /** Returns empty if the row is too large. The next row's previous sequence then shows the gap. */
@@ -111,8 +94,7 @@ record BatchRow(
             .int64(fingerprint)
             .int64(storedAtMs)
             .bool(kept)
-            .list32(
-                messages, (it, out) -> out.text16(it.id()).text16(it.topic()).int32(it.bodyCrc()));
+            .list32(messages, MessageSummary::writeTo);
     return value.size() > Tables.MAX_VALUE_BYTES
         ? Optional.empty()
         : Optional.of(

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.outbox;
 
+import io.escrowmq.broker.recovery.MessageSummary;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.PeriodicTaskRunner;
 import io.escrowmq.broker.runtime.StoreWrites;
@@ -117,7 +118,7 @@ public final class SenderRegistry implements BrokerFeature {
                     BatchRow.fingerprintOf(batch.identity()),
                     time.nowMs(),
                     sender.epoch() == batch.lease().epoch(),
-                    writes.stream().map(it -> BatchRow.Entry.of(it.message())).toList())
+                    writes.stream().map(it -> MessageSummary.of(it.message())).toList())
                 .put(key));
   }
 

@@ -4,14 +4,11 @@ import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
-import io.escrowmq.broker.recovery.UnresolvedMessage;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
-import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.runtime.PeriodicTaskRunner;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Durability;
-import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
@@ -25,7 +22,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -311,7 +307,10 @@ public final class SenderRewindReporter implements BrokerFeature {
       }
       recovery.write(
           recovery.unresolved(
-              event, batch.messages().stream().map(it -> describe(it, batch)).toList()));
+              event,
+              batch.messages().stream()
+                  .map(it -> it.withoutTransaction(storage, batch.storedAtMs()))
+                  .toList()));
       previous = batch.sequence();
       previousMs = batch.storedAtMs();
     }
@@ -334,21 +333,5 @@ public final class SenderRewindReporter implements BrokerFeature {
       RecoveryId event, SenderRewindRow rewind, long fromMs, long toMs, String reason) {
     recovery.write(
         recovery.unrepaired(event, new UnrepairedPeriod(rewind.origin(), fromMs, toMs, reason)));
-  }
-
-  /** The index lacks a message that is still delayed, or that retention has deleted. */
-  private UnresolvedMessage describe(BatchRow.Entry entry, BatchRow batch) {
-    Optional<Message> stored =
-        MessageLookups.byUniqueKey(storage.index(), entry.topic(), entry.id(), 0, 1).stream()
-            .findFirst();
-    return new UnresolvedMessage(
-        entry.id(),
-        entry.topic(),
-        stored.map(it -> String.join(" ", it.keys())).orElse(""),
-        stored.map(Message::queue).orElse(-1),
-        stored.map(Message::queueOffset).orElse(-1L),
-        batch.storedAtMs(),
-        entry.contentHash(),
-        UnresolvedMessage.Reason.NO_TRANSACTION);
   }
 }

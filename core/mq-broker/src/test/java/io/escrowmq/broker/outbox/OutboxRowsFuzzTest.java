@@ -2,6 +2,7 @@ package io.escrowmq.broker.outbox;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.broker.RowFuzzer;
+import io.escrowmq.broker.recovery.MessageSummary;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ final class OutboxRowsFuzzTest {
   @Test
   void rowsAreReadBackAndDamageIsReported() {
     batches.checkMutationsOf(
-        new BatchRow(2, 1, 3, 4, true, List.of(new BatchRow.Entry("id", "orders", 5))));
+        new BatchRow(2, 1, 3, 4, true, List.of(new MessageSummary("id", "orders", 5))));
     senders.checkMutationsOf(new SenderRow("key", "origin", "ann", 1, 2, 3, 4));
     rewinds.checkMutationsOf(new SenderRewindRow("a/0", "b/0", "origin", "ann", 1, 2, 3, true, 4));
     resends.checkMutationsOf(new ResendRow("key", new OutboxReport.Resend(7, List.of("A", "B"))));
