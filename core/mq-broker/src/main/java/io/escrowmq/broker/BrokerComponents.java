@@ -257,7 +257,7 @@ final class BrokerComponents {
     ForwardReceiver receiver =
         new ForwardReceiver(
             core.storage(),
-            core.runtime().peers(),
+            core.runtime(),
             core.topicManager(),
             sending.encoder,
             core.audit(),

@@ -105,7 +105,10 @@ public final class HoldService implements ReplayGate, BrokerFeature {
   public boolean screens(String group, QueueId queue) {
     GroupSlot slot = groups.get(group);
     return slot != null
-        && (!slot.empty || senders.hasLosses() || replays.isReplaying(group, queue));
+        && (!slot.empty
+            || senders.hasLosses()
+            || recovery.hasSenderReports()
+            || replays.isReplaying(group, queue));
   }
 
   @Override

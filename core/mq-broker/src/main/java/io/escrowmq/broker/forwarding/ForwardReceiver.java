@@ -2,14 +2,14 @@ package io.escrowmq.broker.forwarding;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.catalog.CatalogImage;
-import io.escrowmq.broker.incarnations.LostPeriod;
 import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.messages.SendRequestEncoder;
-import io.escrowmq.broker.recovery.RecoveryId;
+import io.escrowmq.broker.outbox.BatchStamp;
+import io.escrowmq.broker.recovery.MessageSummary;
 import io.escrowmq.broker.recovery.RecoveryLog;
-import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.sending.AdmittedMessage;
@@ -21,6 +21,7 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -42,12 +43,12 @@ public final class ForwardReceiver {
   private final SendRequestEncoder encoder;
   private final StoredAuditLog audit;
   private final BrokerCounters counters;
-  private final RecoveryLog recovery;
+  private final ForwardLossReporter losses;
   private final ShardHistory history;
 
   public ForwardReceiver(
       Storage storage,
-      PeerShards peers,
+      BrokerRuntime runtime,
       TopicManager topics,
       SendRequestEncoder encoder,
       StoredAuditLog audit,
@@ -55,12 +56,12 @@ public final class ForwardReceiver {
       RecoveryLog recovery,
       ShardHistory history) {
     this.storage = storage;
-    this.peers = peers;
+    this.peers = runtime.peers();
     this.topics = topics;
     this.encoder = encoder;
     this.audit = audit;
     this.counters = counters;
-    this.recovery = recovery;
+    this.losses = new ForwardLossReporter(storage, peers, runtime.time(), recovery);
     this.history = history;
   }
 
@@ -72,6 +73,11 @@ public final class ForwardReceiver {
     if (peers.self() != 0 && next.affectsQueuesOf(applied)) {
       boolean _ = catchUp(0, peers.tables(0));
     }
+  }
+
+  /** See {@link ForwardLossReporter#checkHome}. */
+  void checkHome() {
+    losses.checkHome();
   }
 
   /** Stores all messages that the source holds for this shard. Returns whether it found any. */
@@ -112,32 +118,33 @@ public final class ForwardReceiver {
       skipLost(source, cursor, first.previous(), first.total() - first.count());
       return;
     }
-    List<AdmittedMessage.MessageWrite> writes =
-        sourceRows.messages(batches).stream().map(this::toWrite).toList();
+    List<ForwardedMessage> messages = sourceRows.messages(batches);
+    losses.compare(source, first.previous(), cursor.sequence());
+    List<AdmittedMessage.MessageWrite> writes = messages.stream().map(this::toWrite).toList();
     WriteBatch.Builder batch = WriteBatch.builder().durability(Durability.DURABLE);
     writes.forEach(it -> batch.add(it.mutation()));
-    if (first.previous() < cursor.sequence()) {
-      var period =
-          new LostPeriod(first.previous() / ForwardSender.SEQUENCES_PER_MS, first.sentAtMs());
-      batch.addAll(
-          unrepaired(
-              source,
-              source,
-              period,
-              "Shard %s went back further than shard %s, and may have forwarded the enqueued messages of this period twice, or may have lost their transactions. Check the consumers that have no inbox, and compare the period with the sender's records."
-                  .formatted(source, peers.self())));
-    }
+    batch.addAll(enqueueRecords(batches, messages));
     batch.addAll(cursor.advanceTo(batches.getLast().sequence(), batches.getLast().total()));
     StoreWrites.atomic(storage, batch.build(), () -> writes.forEach(it -> it.onStored(counters)));
   }
 
-  private List<Mutation> unrepaired(int source, int rewound, LostPeriod period, String reason) {
-    RecoveryId event =
-        recovery.openRewindOf(
-            rewound, Long.toString(period.toMs()), period.fromMs(), period.toMs());
-    String subject = "forwards from shard " + source + " to shard " + peers.self();
-    return recovery.unrepaired(
-        event, new UnrepairedPeriod(subject, period.fromMs(), period.toMs(), reason));
+  private static List<Mutation> enqueueRecords(
+      List<ForwardRows.BatchHeader> batches, List<ForwardedMessage> messages) {
+    List<Mutation> records = new ArrayList<>();
+    int from = 0;
+    for (ForwardRows.BatchHeader batch : batches) {
+      List<MessageSummary> enqueued =
+          messages.subList(from, from + batch.count()).stream()
+              .map(ForwardedMessage::message)
+              .filter(BatchStamp::isEnqueuedAtHome)
+              .map(MessageSummary::of)
+              .toList();
+      if (!enqueued.isEmpty()) {
+        records.add(new EnqueueRecord(batch.sequence(), batch.sentAtMs(), enqueued).put());
+      }
+      from += batch.count();
+    }
+    return records;
   }
 
   /** Returns the leading batches that fit one write and have no gap between them. */
@@ -164,13 +171,7 @@ public final class ForwardReceiver {
     }
     long lost = Math.max(1, total - cursor.total());
     WriteBatch.Builder batch = WriteBatch.builder().addAll(cursor.advanceTo(sequence, total));
-    batch.addAll(
-        unrepaired(
-            source,
-            peers.self(),
-            history.lostPeriod(""),
-            "Shard %s has lost %s enqueued messages, saga starts or step replies that shard %s had forwarded. Enqueue the messages of this period again, and check its sagas."
-                .formatted(peers.self(), lost, source)));
+    batch.addAll(losses.ownLoss(source, history.lostPeriod(""), lost));
     batch.add(audit.record("forward.lost", "shard " + source, Map.of(), Map.of("messages", lost)));
     StoreWrites.atomic(
         storage,

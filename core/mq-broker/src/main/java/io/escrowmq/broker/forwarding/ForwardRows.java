@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** Reads and encodes one shard's rows of forwarded messages. Thread-safe; reads block. */
 final class ForwardRows {
 
-  private static final String TABLE = "forward";
+  static final String TABLE = "forward";
   private static final int VERSION = 1;
   private static final int CHUNK_BYTES = 512 << 10;
   private static final int PAGE_BATCHES = 64;
@@ -135,6 +135,21 @@ final class ForwardRows {
 
   Cursor receivedFrom(int source) {
     return cursor(Bytes.utf8(RECEIVED + source));
+  }
+
+  /** On shard 0, the last {@link EnqueueRecord}. */
+  Cursor moved() {
+    return cursor(Bytes.utf8("moved"));
+  }
+
+  /** The last {@link EnqueueRecord} that retention has deleted. */
+  Cursor expired() {
+    return cursor(Bytes.utf8("expired"));
+  }
+
+  /** The last {@link EnqueueRecord} of shard 0 that was compared with the lost messages. */
+  Cursor matched() {
+    return cursor(Bytes.utf8("matched"));
   }
 
   private Cursor cursor(Bytes key) {

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.forwarding;
 
+import io.escrowmq.broker.recovery.MessageSummary;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.PeerPoller;
@@ -8,6 +9,7 @@ import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Registration;
+import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
@@ -38,6 +40,7 @@ public final class ShardForwarder implements BrokerFeature {
 
   private static final ExponentialBackoff TRIM_PAUSES = ExponentialBackoff.ofMillis(1_000, 5_000);
   private static final long GROWTH_POLL_MS = 1_000;
+  private static final long HOME_POLL_MS = 1_000;
 
   private final Storage storage;
   private final BrokerRuntime runtime;
@@ -69,9 +72,23 @@ public final class ShardForwarder implements BrokerFeature {
       List<Mutation> mutations,
       List<ForwardedMessage> messages,
       Function<WriteBatch, WriteReceipt> writer) {
+    return write(mutations, messages, List.of(), writer);
+  }
+
+  /**
+   * Like the other {@code write}, and adds an {@link EnqueueRecord}.
+   *
+   * @param enqueued all messages of the write whose transactions are in the home database, if the
+   *     cluster has several databases
+   */
+  public WriteReceipt write(
+      List<Mutation> mutations,
+      List<ForwardedMessage> messages,
+      List<MessageSummary> enqueued,
+      Function<WriteBatch, WriteReceipt> writer) {
     WriteBatch.Builder batch =
         WriteBatch.builder().durability(Durability.DURABLE).addAll(mutations);
-    if (messages.isEmpty()) {
+    if (messages.isEmpty() && enqueued.isEmpty()) {
       return writer.apply(batch.build());
     }
     Map<Integer, List<ForwardedMessage>> byShard =
@@ -81,6 +98,9 @@ public final class ShardForwarder implements BrokerFeature {
     writeLock.lock();
     try {
       byShard.forEach((shard, part) -> batch.addAll(senderTo(shard).append(part)));
+      if (!enqueued.isEmpty()) {
+        batch.addAll(EnqueueRecord.ofMove(storage.tables(), runtime.time().nowMs(), enqueued));
+      }
       receipt = writer.apply(batch.build());
     } finally {
       writeLock.unlock();
@@ -139,6 +159,9 @@ public final class ShardForwarder implements BrokerFeature {
           new PeerPoller("deleting the forwarded messages", runtime, TRIM_PAUSES, this::trim);
       registrations.add(trimming::close);
       trimming.wake();
+      if (peers.self() != 0) {
+        watchHome();
+      }
     }
     for (; knownShards < count; knownShards++) {
       if (knownShards != peers.self()) {
@@ -146,6 +169,20 @@ public final class ShardForwarder implements BrokerFeature {
       }
     }
     var _ = runtime.scheduler().after(GROWTH_POLL_MS, this::startPolling);
+  }
+
+  private void watchHome() {
+    PeerPoller watching =
+        new PeerPoller(
+            "comparing the received messages with shard 0",
+            runtime,
+            ExponentialBackoff.ofMillis(HOME_POLL_MS, HOME_POLL_MS),
+            () -> {
+              receiver.checkHome();
+              return false;
+            });
+    registrations.add(watching::close);
+    watching.wake();
   }
 
   /**
@@ -191,6 +228,13 @@ public final class ShardForwarder implements BrokerFeature {
       }
     }
     return active;
+  }
+
+  @Override
+  public void applyRetention(RetentionClock clock) {
+    if (runtime.peers().hasSeveralDatabases()) {
+      EnqueueRecord.deleteBefore(storage, clock.storedBefore(EnqueueRecord.RETENTION));
+    }
   }
 
   @Override

@@ -6,8 +6,11 @@ import io.escrowmq.broker.catalog.PlacedTopic;
 import io.escrowmq.broker.forwarding.ForwardedMessage;
 import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.layouts.LayoutFence;
+import io.escrowmq.broker.outbox.BatchStamp;
+import io.escrowmq.broker.recovery.MessageSummary;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.PeerShards;
+import io.escrowmq.broker.sending.AdmittedMessage;
 import io.escrowmq.broker.sending.MessageAdmission;
 import io.escrowmq.broker.sending.SendOrigin;
 import io.escrowmq.broker.topics.QueueSelector;
@@ -77,14 +80,25 @@ public final class IntakeRouter {
 
   private record TopicShard(String topic, int shard) {}
 
-  Round newRound() {
-    return new Round(peers.self() == 0 && peers.count() > 1 ? catalog.image() : CatalogImage.NONE);
+  /**
+   * Begins the routing of one poll's rows.
+   *
+   * @param atHome whether the table is in the store's database, and so goes back with shard 0
+   */
+  Round newRound(boolean atHome, long nowMs) {
+    boolean routes = peers.self() == 0 && peers.count() > 1;
+    return new Round(
+        routes ? catalog.image() : CatalogImage.NONE,
+        routes && atHome && peers.hasSeveralDatabases()
+            ? Optional.of(BatchStamp.ofEnqueuedAtHome(nowMs))
+            : Optional.empty());
   }
 
   /** Routes and writes the rows of one poll by one catalog version. Used by one thread. */
   final class Round {
 
     private final CatalogImage image;
+    private final Optional<String> stamp;
     private final int turn = rounds.getAndIncrement();
     private final Map<TopicShard, IntPredicate> openQueues = new HashMap<>();
     private final Map<Integer, Boolean> readyShards = new HashMap<>();
@@ -98,8 +112,17 @@ public final class IntakeRouter {
 
     private int waitingRows;
 
-    private Round(CatalogImage image) {
+    private Round(CatalogImage image, Optional<String> stamp) {
       this.image = image;
+      this.stamp = stamp;
+    }
+
+    /** Marks a message that a restore of its transaction's database would leave behind. */
+    AdmittedMessage stamped(AdmittedMessage message, Route route) {
+      return stamp
+          .filter(_ -> !peers.sharesDatabaseWith(route.shard()))
+          .map(it -> message.withPropertyIfFits(BatchStamp.PROPERTY, it))
+          .orElse(message);
     }
 
     /**
@@ -252,6 +275,9 @@ public final class IntakeRouter {
           .write(
               mutations,
               forwards,
+              stamp.isEmpty()
+                  ? List.of()
+                  : rows.stream().map(it -> MessageSummary.of(it.write().message())).toList(),
               batch -> awaited(admission.fence().guard(fenced, () -> writer.apply(batch))))
           .applied();
     }

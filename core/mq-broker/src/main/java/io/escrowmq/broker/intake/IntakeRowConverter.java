@@ -84,7 +84,7 @@ public final class IntakeRowConverter {
           .map(route -> {
             AdmittedMessage admitted =
                 admission.admit(request, route.topic(), route.queue(), SendOrigin.INTAKE);
-            AdmittedMessage.MessageWrite write = admitted.toWrite();
+            AdmittedMessage.MessageWrite write = round.stamped(admitted, route).toWrite();
             return new PlannedRow(
                 row,
                 write,

@@ -19,14 +19,24 @@ public record BatchStamp(String source, long sequence) {
    * RocketMQ reserves this name for its brokers, so every released client hides the property from
    * applications, and none lets an application set it.
    */
-  static final String PROPERTY = "DUP_INFO";
+  public static final String PROPERTY = "DUP_INFO";
 
   private static final int SOURCE_BYTES = 6;
+  private static final String HOME_INTAKE = "00".repeat(SOURCE_BYTES);
   private static final Pattern TEXT = Pattern.compile("([0-9a-f]{12})_([0-9a-f]{1,15})");
 
   static String sourceOf(int shard, String positionKey) {
     return HexFormat.of()
         .formatHex(HashFunctions.sha256(shard + "/" + positionKey), 0, SOURCE_BYTES);
+  }
+
+  /** Returns the stamp of a row that leaves the home database, where its transaction stays. */
+  public static String ofEnqueuedAtHome(long movedAtMs) {
+    return new BatchStamp(HOME_INTAKE, movedAtMs).text();
+  }
+
+  public static boolean isEnqueuedAtHome(Message message) {
+    return textOf(message).startsWith(HOME_INTAKE);
   }
 
   /** Returns the text of a message's stamp; empty if there is none. */

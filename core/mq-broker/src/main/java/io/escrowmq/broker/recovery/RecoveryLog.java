@@ -191,6 +191,11 @@ public final class RecoveryLog {
         id, messages.stream().map(it -> RecoveryRows.put(id, new ListedMessage(peers.self(), it))));
   }
 
+  /** Whether this shard has a report of a restored sender, even a closed one. Does not block. */
+  public boolean hasSenderReports() {
+    return reports.values().stream().anyMatch(it -> it.kind() == RecoveryKind.SENDER_REWOUND);
+  }
+
   /** Whether {@link #sentAgain} may find a listed message. Does not block. */
   public boolean awaitsMessages(String sender) {
     return rewoundSenders.contains(sender);
@@ -203,7 +208,7 @@ public final class RecoveryLog {
    * @param contentHashes the hashes by message id
    */
   public List<Mutation> sentAgain(String sender, Map<String, String> contentHashes) {
-    ReportIndex index = index();
+    ReportIndex index = indexOfReachableDatabases();
     List<RecoveryId> open =
         reports.values().stream()
             .filter(it -> it.kind() == RecoveryKind.SENDER_REWOUND && it.subject().equals(sender))

@@ -5,6 +5,7 @@ import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.placement.PlacementReport;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A broker's view of the other shards of its cluster. Shards communicate only through the store:
@@ -52,6 +53,11 @@ public interface PeerShards {
   /** Whether a restore that sets this shard back also sets the other one back. Does not block. */
   default boolean sharesDatabaseWith(int shard) {
     return databaseOf(shard).equals(databaseOf(self()));
+  }
+
+  /** Whether some shard is stored in another database than this one's. Does not block. */
+  default boolean hasSeveralDatabases() {
+    return !IntStream.range(0, count()).allMatch(this::sharesDatabaseWith);
   }
 
   /**

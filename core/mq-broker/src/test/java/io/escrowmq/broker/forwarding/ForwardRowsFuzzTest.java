@@ -2,6 +2,7 @@ package io.escrowmq.broker.forwarding;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.escrowmq.broker.RowFuzzer;
+import io.escrowmq.broker.recovery.MessageSummary;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.MessageBuilder;
 import io.escrowmq.spi.storage.QueueId;
@@ -16,16 +17,25 @@ final class ForwardRowsFuzzTest {
       new RowFuzzer<>(
           row -> ForwardRows.decodeMessages(1, row.value().toArray()),
           it -> Bytes.wrap(ForwardRows.encodeMessages(it)));
+  private final RowFuzzer<EnqueueRecord> records =
+      new RowFuzzer<>(EnqueueRecord::decode, EnqueueRecord::encode);
+  private final RowFuzzer<LostBatches> losses =
+      new RowFuzzer<>(LostBatches::decode, LostBatches::encode);
 
   @FuzzTest(maxDuration = "60s")
   void decode(byte[] bytes) {
     headers.check(bytes);
     messages.check(bytes);
+    records.check(bytes);
+    losses.check(bytes);
   }
 
   @Test
   void rowsAreReadBackAndDamageIsReported() {
     headers.checkMutationsOf(new ForwardRows.BatchHeader(1, 3, 2, 9, 5, 6, 7));
+    records.checkMutationsOf(
+        new EnqueueRecord(3, 5, List.of(new MessageSummary("id", "orders", 7))));
+    losses.checkMutationsOf(new LostBatches(1, 3, 2));
     messages.checkMutationsOf(
         List.of(
             new ForwardedMessage(

@@ -1,0 +1,303 @@
+package io.escrowmq.broker;
+
+import static io.escrowmq.broker.BrokerFixture.get;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.intake.IntakeTopicAllowlist;
+import io.escrowmq.broker.recovery.HeldDelivery;
+import io.escrowmq.broker.recovery.RecoveryEvent;
+import io.escrowmq.broker.recovery.RecoveryEvents;
+import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.protocol.PullAnswer;
+import io.escrowmq.spi.protocol.TopicConfig;
+import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
+import io.escrowmq.spi.protocol.checkpoints.InboxCheckpoint;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.IntakeFigures;
+import io.escrowmq.spi.storage.IntakeRow;
+import io.escrowmq.spi.storage.MessageProperties;
+import io.escrowmq.spi.storage.MovedRows;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.StoreIntake;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Transactions in the home database enqueue messages for shard 1, which is in a second database,
+ * and home is restored. A message's key and body are its name.
+ */
+final class RestoredHomeIntakeTest {
+  private static final String GROUP = "credits";
+  private static final QueueId QUEUE = new QueueId("transfers", 0);
+
+  @AutoClose private final CatalogCluster cluster = new CatalogCluster(3);
+  private final List<IntakeRow> table = new ArrayList<>();
+  private long lastId;
+
+  private record Backup(Storage store, List<IntakeRow> rows) {}
+
+  @BeforeEach
+  void start() {
+    cluster.databases.putAll(Map.of(1, "second", 2, "third"));
+    IntStream.range(0, 3).forEach(this::connect);
+    place(1);
+    cluster
+        .broker(1)
+        .offsets()
+        .checkpoint(
+            new CheckpointRequest(
+                GROUP,
+                Set.of(QUEUE.topic()),
+                "broker-1",
+                "",
+                "db",
+                "one",
+                CheckpointRequest.Action.WRITE,
+                new InboxCheckpoint(0, 0, 0, ""),
+                false,
+                0));
+    enqueue("kept", 0);
+    move();
+  }
+
+  @Test
+  void undoneTransactionsAreListedAndHeldWithoutAFurtherForward() {
+    Backup backup = backUp();
+    enqueue("lost", 0);
+    enqueue("delayed", cluster.time().nowMs() + 60_000);
+    move();
+    assertThat(events().list()).isEmpty();
+
+    restore(backup);
+    assertThat(listed()).containsExactlyInAnyOrder("lost", "");
+    assertThat(events().list()).anyMatch(it -> it.kind() == RecoveryKind.BROKER_REWOUND);
+
+    cluster.stop(1);
+    cluster.start(1);
+    connect(1);
+    cluster.pass(Duration.ofSeconds(70));
+    enqueue("new", 0);
+    move();
+    assertThat(consume()).containsExactly("kept", "new");
+    assertThat(senderEvent().held()).isEqualTo(Map.of(HeldDelivery.Reason.NO_TRANSACTION, 2L));
+    assertThat(senderEvent().loss()).isEqualTo(RecoveryEvent.Loss.MESSAGES);
+  }
+
+  @Test
+  void aRowInTheBackupIsDeliveredWhileAThirdDatabaseIsDown() {
+    enqueue("waiting", 0);
+    Backup backup = backUp();
+    enqueue("lost", 0);
+    move();
+    restore(backup);
+    assertThat(consume()).containsExactly("kept");
+
+    cluster.unreadable.add(2);
+    enqueue("new", 0);
+    move();
+    assertThat(consume()).startsWith("waiting").contains("new").doesNotContain("lost");
+    cluster.unreadable.clear();
+    assertThat(listed()).containsExactly("lost");
+  }
+
+  @Test
+  void aRowThatMovesToAnotherShardLeavesTheList() {
+    enqueue("waiting", 0);
+    Backup backup = backUp();
+    enqueue("lost", 0);
+    move();
+    restore(backup);
+
+    // A row without an ordering key goes to any served shard of its topic.
+    place(0, 1);
+    cluster.stop(1);
+    move();
+    cluster.start(1);
+    connect(1);
+    cluster.pass(Duration.ofSeconds(5));
+
+    assertThat(cluster.storage(0).log().bounds(QUEUE).max()).isEqualTo(1);
+    assertThat(listed()).containsExactly("lost");
+  }
+
+  @Test
+  void theReturnOfTheOriginalDatabaseReleasesItsMessagesAndListsThoseOfTheRestore() {
+    Backup backup = backUp();
+    enqueue("original", 0);
+    move();
+    Backup original = backUp();
+    restore(backup);
+    enqueue("interim", 0);
+    move();
+    assertThat(listed()).containsExactly("original");
+
+    restore(original);
+
+    assertThat(listed()).containsExactly("interim");
+    assertThat(consume()).containsExactly("kept", "original");
+  }
+
+  @Test
+  void aSecondRestoreToAnEarlierBackupExtendsTheList() {
+    Backup earlier = backUp();
+    enqueue("first", 0);
+    move();
+    Backup later = backUp();
+    enqueue("second", 0);
+    move();
+    restore(later);
+    assertThat(listed()).containsExactly("second");
+
+    restore(earlier);
+
+    assertThat(listed()).containsExactlyInAnyOrder("first", "second");
+  }
+
+  @Test
+  void expiredRecordsAreDeletedAndReportedAsAPeriod() {
+    Backup backup = backUp();
+    enqueue("old", 0);
+    move();
+    for (int hour = 0; hour < 74; hour++) {
+      cluster.manual.advance(Duration.ofHours(1));
+      cluster.pass(Duration.ofSeconds(1));
+    }
+    cluster.pass(Duration.ofMinutes(2));
+    for (int shard : List.of(0, 1)) {
+      assertThat(TableScan.all(cluster.storage(shard).tables(), "forward", Bytes.utf8("enqueued/")))
+          .isEmpty();
+    }
+
+    restore(backup);
+
+    assertThat(senderEvent().unrepairedPeriods()).isEqualTo(1);
+  }
+
+  private void place(Integer... shards) {
+    TopicConfig topic = TopicConfig.of(QUEUE.topic(), 1);
+    cluster.catalog().change(it -> it.put(CatalogKind.TOPIC, topic.name(), topic, Set.of(shards)));
+    cluster.settle();
+  }
+
+  private void connect(int shard) {
+    cluster.broker(shard).startForwarding();
+    if (shard == 0) {
+      cluster.broker(0).addIntake("bank", new HomeIntake(), IntakeTopicAllowlist.ALL);
+    }
+  }
+
+  private void enqueue(String name, long deliverAtMs) {
+    table.add(
+        new IntakeRow(
+            ++lastId,
+            QUEUE.topic(),
+            "",
+            deliverAtMs,
+            0,
+            Map.of(MessageProperties.KEYS, name),
+            StandardCharsets.UTF_8.encode(name),
+            ""));
+  }
+
+  private void move() {
+    cluster.broker(0).runIntakes();
+    cluster.pass(Duration.ofSeconds(3));
+    assertThat(table).isEmpty();
+  }
+
+  private Backup backUp() {
+    return new Backup(cluster.backUp(0), List.copyOf(table));
+  }
+
+  private void restore(Backup backup) {
+    table.clear();
+    table.addAll(backup.rows());
+    cluster.restore(0, backup.store());
+    connect(0);
+    cluster.pass(Duration.ofSeconds(3));
+  }
+
+  private RecoveryEvents events() {
+    return BrokerAdmin.of(cluster.broker(1)).recovery();
+  }
+
+  private RecoveryEvent senderEvent() {
+    return assertThat(events().list())
+        .filteredOn(it -> it.kind() == RecoveryKind.SENDER_REWOUND)
+        .singleElement()
+        .actual();
+  }
+
+  private List<String> listed() {
+    return events().list().stream()
+        .filter(it -> it.kind() == RecoveryKind.SENDER_REWOUND)
+        .flatMap(it -> events().messages(it.id(), "", 100).messages().stream())
+        .map(it -> it.message().keys())
+        .toList();
+  }
+
+  private List<String> consume() {
+    MessageBroker broker = cluster.broker(1);
+    long offset = broker.offsets().committed(GROUP, QUEUE, false).orElse(0);
+    try (PullAnswer answer =
+        get(
+            broker
+                .consuming()
+                .pull(
+                    BrokerFixture.pull(
+                        new FakeConnection("listener"), QUEUE, offset, 0, "*", GROUP)))) {
+      broker.offsets().commit(GROUP, QUEUE, answer.nextOffset());
+      return answer.messages().stream().map(SampleMessages::textOf).toList();
+    }
+  }
+
+  private final class HomeIntake implements StoreIntake {
+    @Override
+    public long check() {
+      return 1;
+    }
+
+    @Override
+    public List<IntakeRow> read(int maxRows, long maxBytes) {
+      return List.copyOf(table);
+    }
+
+    @Override
+    public CompletionStage<WriteReceipt> move(WriteBatch batch, MovedRows rows) {
+      table.removeIf(it -> rows.ids().contains(it.id()));
+      return cluster.storage(0).write(batch);
+    }
+
+    @Override
+    public void reject(IntakeRow row, String reason) {
+      throw new AssertionError(reason);
+    }
+
+    @Override
+    public void await(Duration timeout, boolean idle) {}
+
+    @Override
+    public IntakeFigures figures() {
+      return IntakeFigures.NONE;
+    }
+
+    @Override
+    public void close() {}
+  }
+}
