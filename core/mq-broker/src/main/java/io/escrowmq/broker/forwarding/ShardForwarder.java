@@ -76,7 +76,7 @@ public final class ShardForwarder implements BrokerFeature {
   }
 
   /**
-   * Like the other {@code write}, and adds an {@link EnqueueRecord}.
+   * Like {@link #write(List, List, Function)}, and adds an {@link EnqueueRecord}.
    *
    * @param enqueued all messages of the write whose transactions are in the home database, if the
    *     cluster has several databases
