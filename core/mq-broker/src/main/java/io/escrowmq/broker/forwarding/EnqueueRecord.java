@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 record EnqueueRecord(long sequence, long storedAtMs, List<MessageSummary> messages) {
 
   /** A restore from an older backup is reported as a period. */
-  static final Duration RETENTION = Duration.ofHours(72);
+  static final Duration RETENTION = Duration.ofDays(3);
 
   private static final int VERSION = 1;
   private static final int PAGE_ROWS = 64;
