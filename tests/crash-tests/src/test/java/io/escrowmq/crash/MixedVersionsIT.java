@@ -4,14 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.Outgoing;
 import io.escrowmq.server.process.MemberSettings;
 import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.server.process.ShardedCluster;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,6 +108,63 @@ final class MixedVersionsIT {
       }
     }
     assertThat(verdict.violations()).isEmpty();
+  }
+
+  @Test
+  @Tag("campaign")
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void aClusterOnADatabaseCanGoBackUntilItAddsASecondOne() throws IOException {
+    Path release = releaseJar(WITHOUT_MAP_JAR);
+    String addition = "{\"kind\":\"ADD_DATABASE\",\"database\":\"second\"}";
+    try (DevPostgres postgres = DevPostgres.start();
+        DevPostgres second = DevPostgres.start();
+        ServerProcess server =
+            ServerProcess.startQuickly(
+                ServerProcess.jar(),
+                directory.resolve("server"),
+                ShardedCluster.onDatabase(postgres.url("mq"), 1).getFirst())) {
+      sendAndRecount(server, List.of("new"));
+      server.stop();
+      server.restart(release);
+      sendAndRecount(server, List.of("new", "release"));
+      server.stop();
+      server.restart(ServerProcess.jar());
+      server.stop();
+      List<String> both =
+          new ArrayList<>(ShardedCluster.onDatabase(postgres.url("mq"), 1).getFirst());
+      both.add("--escrowmq.storage.jdbc.databases.second.url=" + second.url("mq"));
+      server.restart(both);
+      change(server, addition);
+      sendAndRecount(server, List.of("new", "release", "mapped"));
+
+      server.stop();
+      for (DevPostgres database : List.of(postgres, second)) {
+        List<String> one = ShardedCluster.onDatabase(database.url("mq"), 1).getFirst();
+        assertThatThrownBy(() ->
+                ServerProcess.startQuickly(release, directory.resolve("release"), one).close())
+            .hasMessageContaining("the tables have version 2");
+      }
+      server.restart();
+      sendAndRecount(server, List.of("new", "release", "mapped", "refused"));
+    }
+  }
+
+  /** Sends the last text to many keys, and reads all texts back with a new group. */
+  private static void sendAndRecount(ServerProcess server, List<String> texts) {
+    ShardedCluster.awaitShards(server, ShardedCluster.SHARDS, List.of());
+    List<String> keys = IntStream.range(0, 20).mapToObj(it -> "key-" + it).toList();
+    Queue<String> read = new ConcurrentLinkedQueue<>();
+    try (EscrowClient client = EscrowClient.at(server.nameServer()).timeout(TIMEOUT).start()) {
+      for (String key : keys) {
+        var _ = client.send(Outgoing.to("orders", key + texts.getLast()).orderedBy(key));
+      }
+      client.listen(Listening.to("orders", "after-" + texts.getLast()), it -> read.add(it.text()));
+      List<String> expected =
+          keys.stream().flatMap(key -> texts.stream().map(it -> key + it)).toList();
+      Awaitility.await("the recount")
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> assertThat(read).hasSameElementsAs(expected));
+    }
   }
 
   private static void restart(ReplicatedServers servers, int member, Path jar, BurstLoad load) {
