@@ -20,6 +20,9 @@ public final class BenchmarkDatabase implements AutoCloseable {
   /** Enough for 16 sending threads, 8 listener threads and a relay. */
   private static final int POOL_SIZE = 26;
 
+  /** Enough for the pools of all rungs of the transfer's ladder. */
+  private static final String MAX_CONNECTIONS = "400";
+
   private final boolean postgres;
   private final UnaryOperator<String> urlOfSchema;
   private final Runnable stop;
@@ -31,7 +34,7 @@ public final class BenchmarkDatabase implements AutoCloseable {
   }
 
   public static BenchmarkDatabase postgres() {
-    return postgres(Map.of());
+    return postgres(Map.of("max_connections", MAX_CONNECTIONS));
   }
 
   public static BenchmarkDatabase postgres(Map<String, String> settings) {
@@ -42,7 +45,7 @@ public final class BenchmarkDatabase implements AutoCloseable {
   public static BenchmarkDatabase mySql() {
     DevMySql server =
         DevMySql.start(
-            "--max-connections=300",
+            "--max-connections=" + MAX_CONNECTIONS,
             "--innodb-buffer-pool-size=1G",
             "--innodb-redo-log-capacity=1G");
     return new BenchmarkDatabase(

@@ -28,11 +28,16 @@ public final class BenchmarkProcesses {
         .toNanos();
   }
 
-  /** Returns the CPU time of a process and its running children, in nanoseconds. */
+  /** Returns the CPU time of a process and its single-threaded children, in nanoseconds. */
   public static long cpuNanosWithChildren(ProcessHandle parent) {
-    return Stream.concat(Stream.of(parent), parent.children())
-        .mapToLong(process -> process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
-        .sum();
+    return cpuNanos(parent)
+        + parent.children().mapToLong(BenchmarkProcesses::singleThreadNanos).sum();
+  }
+
+  /** Prefers the scheduler's count, because the times of a process are rounded to 10 ms. */
+  private static long singleThreadNanos(ProcessHandle process) {
+    long nanos = nanosIfNamed(Path.of("/proc/" + process.pid()), "");
+    return nanos > 0 ? nanos : process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
   }
 
   /** Returns the CPU time of a JVM's JIT compiler in nanoseconds, or 0 except on Linux. */

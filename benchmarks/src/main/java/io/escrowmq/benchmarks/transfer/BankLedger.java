@@ -64,6 +64,10 @@ final class BankLedger implements TransactionExecutionListener {
     return sql;
   }
 
+  DataSource pool() {
+    return Objects.requireNonNull(sql.getDataSource());
+  }
+
   JdbcTransactionManager manager() {
     return manager;
   }

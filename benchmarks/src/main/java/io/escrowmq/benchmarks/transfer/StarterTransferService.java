@@ -1,12 +1,13 @@
 package io.escrowmq.benchmarks.transfer;
 
+import io.escrowmq.benchmarks.transfer.HandWrittenTables.Delivery;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import javax.sql.DataSource;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -15,7 +16,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
-/** The README's example: a Spring Boot application with the settings of one side. */
+/** The README's example: a Spring Boot application with the defaults 1.2. */
 final class StarterTransferService implements TransferService {
 
   private final BankLedger ledger;
@@ -57,36 +58,52 @@ final class StarterTransferService implements TransferService {
     }
   }
 
+  /** Leaves the transaction and the inbox to hand-written code. */
+  record PlainCreditListener(HandWrittenTables tables) {
+    @EscrowListener(
+        topic = "${spring.application.name}",
+        group = "${spring.application.name}-credit",
+        once = false)
+    void credit(BankTransfer transfer, IncomingMessage message) {
+      tables.credit(List.of(new Delivery(transfer, message.body())));
+    }
+  }
+
   /**
    * Starts the application.
    *
    * @param name the name of the application and of its topic
+   * @param beans the listener, and further beans of the application
    * @param settings further settings, by their full names
    */
   StarterTransferService(
       String name,
       BankLedger ledger,
       String nameServer,
-      Class<?> listener,
+      List<Object> beans,
       Map<String, Object> settings) {
     this.ledger = ledger;
     this.topic = name;
     this.application =
-        new SpringApplicationBuilder(BankApplication.class, listener)
+        new SpringApplicationBuilder(BankApplication.class)
             .bannerMode(Banner.Mode.OFF)
             .initializers((GenericApplicationContext context) -> {
-              context.registerBean(BankLedger.class, () -> ledger);
-              context.registerBean(
-                  DataSource.class, () -> Objects.requireNonNull(ledger.sql().getDataSource()));
+              beans.forEach(bean -> register(context, bean.getClass(), bean));
+              context.registerBean(DataSource.class, ledger::pool);
               context.registerBean(JdbcTransactionManager.class, ledger::manager);
             })
             .properties(
                 "spring.application.name=" + name,
                 "escrowmq.client.servers=" + nameServer,
+                "escrowmq.client.defaults=1.2",
                 "escrowmq.client.create-tables=always")
             .properties(settings)
             .run();
     this.messages = application.getBean(EscrowTemplate.class);
+  }
+
+  private static <T> void register(GenericApplicationContext context, Class<T> type, Object bean) {
+    context.registerBean(type, () -> type.cast(bean));
   }
 
   @Override

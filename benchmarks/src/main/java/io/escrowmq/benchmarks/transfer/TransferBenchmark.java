@@ -9,8 +9,10 @@ import io.escrowmq.benchmarks.transfer.TransferSides.RunningSide;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.springframework.boot.logging.LoggingSystem;
 
 /** Runs {@code ./mq bench transfer}. {@code benchmarks/methodology.md} describes the method. */
@@ -21,11 +23,12 @@ public final class TransferBenchmark {
       options of transfer:
         --database NAME      postgresql (default), or mysql: the mysqld that MQ_MYSQLD names or the PATH has
         --what PARTS         spread (10,000 accounts), hot (one debited account), latency, drain; on request also bytes
-                             (the growth of the tables on PostgreSQL)
-        --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-batch, outbox-shared, half, half-jdbc,
-                             outbox-jdbc (the broker's store is in the database) and outbox-defaults (the defaults 1.2);
-                             on request also enqueue on PostgreSQL,
-                             and outbox-repairs (kept batches and checkpoints), which is compared with outbox
+                             (the growth of the tables on PostgreSQL), and ladder (the cost of each part of the product)
+        --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-batch, outbox-shared, half, half-jdbc
+                             and outbox-jdbc (the broker's store is in the database); on request also enqueue on
+                             PostgreSQL, and outbox-no-repairs (no kept batches and checkpoints). All use the defaults 1.2
+        --rung NAMES         ladder: hand-written, inbox-table, outbox-table, client, relay, kept-batches, conversion,
+                             send-hooks, container, listener-hooks, checkpoints, observations (default all)
         --seconds N          measured time of each side in each part, in five turns (default 8); a ratio is their median
         --warm-seconds N     warm-up of each side (default 16)
         --rows N             drain: waiting outbox rows (default 1000000)
@@ -40,9 +43,11 @@ public final class TransferBenchmark {
   private static final int LIGHT_LOAD_PER_SECOND = 47;
 
   private final BenchmarkSetup setup;
+  private final Duration warmUp;
   private final boolean postgres;
   private final List<String> parts;
   private final List<String> sideNames;
+  private final List<String> rungNames;
 
   /**
    * Reads the options.
@@ -51,6 +56,7 @@ public final class TransferBenchmark {
    */
   public TransferBenchmark(BenchmarkSetup setup) {
     this.setup = setup;
+    this.warmUp = Duration.ofSeconds(setup.number("warm-seconds", 16));
     this.postgres =
         switch (setup.option("database", "postgresql")) {
           case "postgresql" -> true;
@@ -60,14 +66,22 @@ public final class TransferBenchmark {
     String what = setup.option("what", "spread,hot,latency,drain");
     this.parts =
         BenchmarkSetup.chosen(
-            Map.of("what", what), "what", List.of("spread", "hot", "latency", "drain", "bytes"));
+            Map.of("what", what),
+            "what",
+            List.of("spread", "hot", "latency", "drain", "bytes", "ladder"));
     if (!postgres && parts.contains("bytes")) {
       throw new IllegalArgumentException("--what bytes needs --database postgresql");
     }
+    if (parts.contains("ladder") && parts.size() > 1) {
+      throw new IllegalArgumentException("--what ladder starts its own sides; run it alone");
+    }
+    this.rungNames =
+        BenchmarkSetup.chosen(
+            setup.options(), "rung", Stream.of(Rung.values()).map(Rung::label).toList());
     String sides =
         setup.option(
             "side",
-            "local,kafka,kafka-batch,outbox,outbox-defaults,outbox-batch,outbox-shared,half,half-jdbc,outbox-jdbc");
+            "local,kafka,kafka-batch,outbox,outbox-batch,outbox-shared,half,half-jdbc,outbox-jdbc");
     this.sideNames = BenchmarkSetup.chosen(Map.of("side", sides), "side", TransferSides.NAMES);
     if (!postgres && sideNames.contains("enqueue")) {
       throw new IllegalArgumentException("--side enqueue needs --database postgresql");
@@ -82,7 +96,9 @@ public final class TransferBenchmark {
             postgres ? BenchmarkDatabase.postgres() : BenchmarkDatabase.mySql();
         TransferCostMeter meter = new TransferCostMeter(database);
         TransferSides sides = new TransferSides(setup, database)) {
-      if (!parts.equals(List.of("drain"))) {
+      if (parts.contains("ladder")) {
+        climb(sides, meter);
+      } else if (!parts.equals(List.of("drain"))) {
         List<RunningSide> running = new ArrayList<>();
         for (String name : sideNames) {
           running.add(sides.start(name));
@@ -99,8 +115,18 @@ public final class TransferBenchmark {
     }
   }
 
+  private void climb(TransferSides sides, TransferCostMeter meter) throws Exception {
+    Map<Rung, RunningSide> running = new EnumMap<>(Rung.class);
+    for (Rung rung : Rung.values()) {
+      if (rungNames.contains(rung.label())) {
+        running.put(rung, sides.start(rung));
+      }
+    }
+    new TransferLadder(setup, meter, THREADS, running).run(warmUp);
+    printRecount(List.copyOf(running.values()));
+  }
+
   private void compare(List<RunningSide> sides, TransferCostMeter meter) throws Exception {
-    Duration warmUp = Duration.ofSeconds(setup.number("warm-seconds", 16));
     new TransferRounds(
             sides, meter, new ClientLoad(warmUp.dividedBy(TURNS)), THREADS, BankLedger.ACCOUNTS)
         .run(TURNS);
@@ -130,8 +156,8 @@ public final class TransferBenchmark {
 
   /** Fails if a side that is measured with the repairs does not write their tables. */
   private static void requireRepairs(RunningSide side) {
-    if (side.name().endsWith(TransferSides.REPAIRS_SUFFIX)
-        || side.name().endsWith(TransferSides.DEFAULTS_SUFFIX)) {
+    if (side.name().startsWith("outbox")
+        && !side.name().endsWith(TransferSides.NO_REPAIRS_SUFFIX)) {
       for (String table : List.of("escrow_outbox_sent", "escrow_inbox_checkpoint")) {
         if (side.ledger().number("select count(*) from " + table) == 0) {
           throw new IllegalStateException(side.name() + " has written no row to " + table);

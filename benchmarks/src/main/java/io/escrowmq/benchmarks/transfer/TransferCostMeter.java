@@ -3,6 +3,7 @@ package io.escrowmq.benchmarks.transfer;
 import com.sun.management.ThreadMXBean;
 import io.escrowmq.benchmarks.harness.BenchmarkDatabase;
 import io.escrowmq.benchmarks.harness.BenchmarkProcesses;
+import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.transfer.TransferSides.RunningSide;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -49,6 +50,8 @@ final class TransferCostMeter implements AutoCloseable {
   private static final String POSTGRES_WAL = "select pg_current_wal_insert_lsn() - '0/0'";
   private static final String MYSQL_METRIC =
       "select count from information_schema.innodb_metrics where name = ?";
+  private static final long IDLE_CHECK_MICROS = 100_000;
+  private static final int MAX_IDLE_CHECKS = 50;
   private static final Path KERNEL_STATISTICS = Path.of("/proc/stat");
 
   private final boolean postgres;
@@ -94,6 +97,21 @@ final class TransferCostMeter implements AutoCloseable {
       case BROKER_JIT_MICROS ->
           broker == null ? 0 : BenchmarkProcesses.compilerNanos(broker) / 1_000;
     };
+  }
+
+  /** Lets the JIT compilers finish, which get little processor time beside the load. */
+  void awaitIdle(RunningSide side) throws IOException {
+    for (int check = 0; check < MAX_IDLE_CHECKS; check++) {
+      long before = jvmMicros(side);
+      ClientLoad.awaitDue(System.nanoTime() + IDLE_CHECK_MICROS * 1_000);
+      if (jvmMicros(side) - before < IDLE_CHECK_MICROS * 0.8) {
+        return;
+      }
+    }
+  }
+
+  private long jvmMicros(RunningSide side) throws IOException {
+    return read(side, Cost.APPLICATION_MICROS) + read(side, Cost.BROKER_MICROS);
   }
 
   /** Runs a query on a connection whose traffic is not counted. */

@@ -6,7 +6,6 @@ import io.escrowmq.benchmarks.harness.LoadResult;
 import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.transfer.TransferCostMeter.Cost;
 import io.escrowmq.benchmarks.transfer.TransferSides.RunningSide;
-import java.io.IOException;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -18,8 +17,6 @@ import org.HdrHistogram.Histogram;
 final class TransferRounds {
 
   private static final List<String> BASELINES = List.of("kafka", "kafka-batch", "local");
-  private static final long IDLE_CHECK_MICROS = 100_000;
-  private static final int MAX_IDLE_CHECKS = 50;
 
   private final List<RunningSide> sides;
   private final TransferCostMeter meter;
@@ -49,54 +46,32 @@ final class TransferRounds {
         Map<Cost, Long> used = costs.computeIfAbsent(side.name(), _ -> new EnumMap<>(Cost.class));
         meter.read(side).forEach((cost, total) -> used.merge(cost, -total, Long::sum));
         long start = System.nanoTime();
-        LoadResult debits =
-            load.measure(
-                threads,
-                () -> {
-                  side.service().pay(side.ledger().nextTransfer(debitedAccounts));
-                  return 1;
-                });
+        long debits = side.transfer(load, threads, debitedAccounts);
         Histogram latency = side.ledger().awaitCredits();
         results
             .computeIfAbsent(side.name(), _ -> new RoundResults())
-            .add(new LoadResult(debits.operations(), 0, System.nanoTime() - start, latency));
+            .add(new LoadResult(debits, 0, System.nanoTime() - start, latency));
         meter.read(side).forEach((cost, total) -> used.merge(cost, total, Long::sum));
-        awaitIdle(side);
+        meter.awaitIdle(side);
       }
     }
-  }
-
-  /** Lets the JIT compilers finish, which get little processor time beside the load. */
-  private void awaitIdle(RunningSide side) throws IOException {
-    for (int check = 0; check < MAX_IDLE_CHECKS; check++) {
-      long before = jvmMicros(side);
-      ClientLoad.awaitDue(System.nanoTime() + IDLE_CHECK_MICROS * 1_000);
-      if (jvmMicros(side) - before < IDLE_CHECK_MICROS * 0.8) {
-        return;
-      }
-    }
-  }
-
-  private long jvmMicros(RunningSide side) throws IOException {
-    return meter.read(side, Cost.APPLICATION_MICROS) + meter.read(side, Cost.BROKER_MICROS);
   }
 
   /** Prints the results, with the ratios of the rates or, for a paced load, of the medians. */
   void print(BenchmarkSetup setup, String title) {
     List<String> baselines = BASELINES.stream().filter(results::containsKey).toList();
-    setup.print("%n%s%n%27s %8s %8s", title, "transfers/s", "p50 ms", "p99 ms");
+    setup.print("%n%s%n%29s %8s %8s", title, "transfers/s", "p50 ms", "p99 ms");
     baselines.forEach(name -> setup.print(" %14s", "to " + name));
     for (RunningSide side : sides) {
       LoadResult sum = resultsOf(side.name()).sum();
       setup.print(
-          "%n  %-15s %,9.0f %8.2f %8.2f",
+          "%n  %-17s %,9.0f %8.2f %8.2f",
           side.name(), sum.perSecond(), sum.millis(50), sum.millis(99));
       baselines.forEach(name -> setup.print(" %14.2f", medianRatio(side.name(), name)));
     }
     setup.print("%n");
     printVariants(setup, TransferSides.JDBC_SUFFIX, "the store in the database to the commitlog");
-    printVariants(setup, TransferSides.REPAIRS_SUFFIX, "both repairs to none");
-    printVariants(setup, TransferSides.DEFAULTS_SUFFIX, "the defaults 1.2 to the defaults 1.1");
+    printVariants(setup, TransferSides.NO_REPAIRS_SUFFIX, "no repairs to both");
     printCosts(setup);
   }
 
@@ -111,13 +86,13 @@ final class TransferRounds {
   }
 
   private void printCosts(BenchmarkSetup setup) {
-    setup.print("%-17s", "each transfer");
+    setup.print("%-19s", "each transfer");
     for (Cost cost : Cost.values()) {
       setup.print("  %s", cost.heading);
     }
     for (RunningSide side : sides) {
       double transfers = (double) resultsOf(side.name()).sum().operations();
-      setup.print("%n  %-15s", side.name());
+      setup.print("%n  %-17s", side.name());
       Objects.requireNonNull(costs.get(side.name()))
           .forEach((cost, used) ->
               setup.print(

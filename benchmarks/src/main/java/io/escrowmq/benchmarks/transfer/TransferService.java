@@ -8,5 +8,5 @@ interface TransferService extends AutoCloseable {
   void pay(BankTransfer transfer);
 
   @Override
-  default void close() throws InterruptedException {}
+  default void close() throws Exception {}
 }

@@ -3,16 +3,24 @@ package io.escrowmq.benchmarks.transfer;
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.benchmarks.harness.BenchmarkDatabase;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.harness.KafkaModule;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.benchmarks.harness.StorageLoad;
+import io.escrowmq.benchmarks.transfer.StarterTransferService.BatchCreditListener;
+import io.escrowmq.benchmarks.transfer.StarterTransferService.CreditListener;
+import io.escrowmq.benchmarks.transfer.StarterTransferService.PlainCreditListener;
+import io.escrowmq.benchmarks.transfer.StarterTransferService.SharingCreditListener;
 import io.escrowmq.benchmarks.transfer.shared.PeerBroker;
+import io.escrowmq.light.EscrowClient;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
+import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -30,10 +38,9 @@ final class TransferSides implements AutoCloseable {
           "kafka",
           "kafka-batch",
           "outbox",
-          "outbox-defaults",
           "outbox-batch",
           "outbox-shared",
-          "outbox-repairs",
+          "outbox-no-repairs",
           "half",
           "half-jdbc",
           "outbox-jdbc",
@@ -42,11 +49,10 @@ final class TransferSides implements AutoCloseable {
   /** Marks a side whose broker has its store in the banks' database. */
   static final String JDBC_SUFFIX = "-jdbc";
 
-  /** Marks a side whose relay keeps sent batches, and whose listener writes checkpoints. */
-  static final String REPAIRS_SUFFIX = "-repairs";
+  /** Marks a side without kept batches and checkpoints. */
+  static final String NO_REPAIRS_SUFFIX = "-no-repairs";
 
-  /** Marks a side whose only choice is the latest {@code escrowmq.client.defaults}. */
-  static final String DEFAULTS_SUFFIX = "-defaults";
+  private static final String CHECKPOINTS = "escrowmq.client.recovery.checkpoints";
 
   private final BenchmarkSetup setup;
   private final BenchmarkDatabase database;
@@ -61,7 +67,22 @@ final class TransferSides implements AutoCloseable {
       JdbcTrafficCounter traffic,
       TransferService service,
       @Nullable ProcessHandle broker,
-      LongSupplier brokerRequests) {}
+      LongSupplier brokerRequests) {
+
+    /** Returns the number of debits. Their credits may still be on their way. */
+    long transfer(ClientLoad load, int threads, int debitedAccounts) throws Exception {
+      return load.measure(
+              threads,
+              () -> {
+                service.pay(ledger.nextTransfer(debitedAccounts));
+                return 1;
+              })
+          .operations();
+    }
+  }
+
+  /** The schema and the pool of one side. */
+  private record Bank(String name, BankLedger ledger, JdbcTrafficCounter traffic) {}
 
   TransferSides(BenchmarkSetup setup, BenchmarkDatabase database) {
     this.setup = setup;
@@ -69,27 +90,77 @@ final class TransferSides implements AutoCloseable {
   }
 
   RunningSide start(String name) throws Exception {
-    HikariDataSource pool = own(database.newPool("bank_" + name.replace('-', '_')));
-    if (name.endsWith("-shared")) {
-      pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED"); // MySQL's default shares nothing
-    }
-    JdbcTrafficCounter traffic = new JdbcTrafficCounter(pool, database.isPostgres());
-    BankLedger ledger = new BankLedger(pool);
+    Bank bank = newBank(name);
+    BankLedger ledger = bank.ledger();
     if (name.equals("local")) {
       TransferService direct =
           transfer -> {
             ledger.debit(transfer, () -> {});
             ledger.inTransaction(() -> ledger.credit(transfer));
           };
-      return new RunningSide(name, ledger, traffic, direct, null, () -> 0);
+      return new RunningSide(name, ledger, bank.traffic(), direct, null, () -> 0);
     }
-    return name.startsWith("kafka")
-        ? withKafka(name, ledger, traffic)
-        : withStarter(name, ledger, traffic);
+    return name.startsWith("kafka") ? withKafka(bank, Rung.HAND_WRITTEN) : withStarter(bank);
   }
 
-  private RunningSide withKafka(String name, BankLedger ledger, JdbcTrafficCounter traffic)
-      throws Exception {
+  RunningSide start(Rung rung) throws Exception {
+    Bank bank = newBank(rung.label());
+    if (!rung.includes(Rung.CLIENT)) {
+      return withKafka(bank, rung);
+    }
+    ServerProcess server = server(List.of());
+    if (!rung.includes(Rung.SEND_HOOKS)) {
+      return withServer(
+          bank,
+          server,
+          new LightTransferService(
+              bank.name(),
+              bank.ledger(),
+              tables(bank, rung),
+              server.nameServer(),
+              pollInterval(),
+              rung));
+    }
+    List<Object> beans = new ArrayList<>();
+    if (rung.includes(Rung.LISTENER_HOOKS)) {
+      beans.add(new CreditListener(bank.ledger()));
+    } else if (rung.includes(Rung.CONTAINER)) {
+      beans.add(new PlainCreditListener(tables(bank, rung)));
+    } else {
+      EscrowClient client = own(EscrowClient.at(server.nameServer()).start());
+      own(LightTransferService.listen(client, bank.name(), tables(bank, rung), true));
+    }
+    if (rung.includes(Rung.OBSERVATIONS)) {
+      ObservationRegistry registry = ObservationRegistry.create();
+      // Without a handler, the registry creates no observations.
+      registry.observationConfig().observationHandler(_ -> true);
+      beans.add(registry);
+    }
+    return withStarter(
+        bank,
+        server,
+        beans,
+        rung.includes(Rung.CHECKPOINTS) ? Map.of() : Map.of(CHECKPOINTS, false));
+  }
+
+  private Bank newBank(String name) {
+    HikariDataSource pool = own(database.newPool("bank_" + name.replace('-', '_')));
+    if (name.endsWith("-shared")) {
+      pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED"); // MySQL's default shares nothing
+    }
+    JdbcTrafficCounter traffic = new JdbcTrafficCounter(pool, database.isPostgres());
+    return new Bank(name, new BankLedger(pool), traffic);
+  }
+
+  private HandWrittenTables tables(Bank bank, Rung rung) {
+    return new HandWrittenTables(bank.name(), bank.ledger(), database.isPostgres(), rung);
+  }
+
+  private Duration pollInterval() {
+    return Duration.ofMillis(setup.number("poll-ms", 10));
+  }
+
+  private RunningSide withKafka(Bank bank, Rung rung) throws Exception {
     if (kafka == null) {
       List<String> settings =
           Stream.of(setup.option("kafka-set", "").split(" "))
@@ -101,21 +172,27 @@ final class TransferSides implements AutoCloseable {
                   .start(Files.createDirectories(folder()), ServerFlags.broker(), settings));
       setup.print("%s%n", kafka.description());
     }
-    boolean batch = name.endsWith("-batch");
+    boolean batch = bank.name().endsWith("-batch");
     TransferService service =
         new KafkaTransferService(
-            name,
-            ledger,
+            bank.name(),
+            bank.ledger(),
+            tables(bank, rung),
             kafka,
-            database.isPostgres(),
             setup.number("kafka-partitions", batch ? 2 : 8),
-            Duration.ofMillis(setup.number("poll-ms", 10)),
+            pollInterval(),
             batch);
     return new RunningSide(
-        name, ledger, traffic, own(service), kafka.process(), BrokerRequestCounts::ofKafka);
+        bank.name(),
+        bank.ledger(),
+        bank.traffic(),
+        own(service),
+        kafka.process(),
+        BrokerRequestCounts::ofKafka);
   }
 
-  private RunningSide withStarter(String name, BankLedger ledger, JdbcTrafficCounter traffic) {
+  private RunningSide withStarter(Bank bank) {
+    String name = bank.name();
     List<String> settings = List.of();
     if (name.endsWith(JDBC_SUFFIX)) {
       settings =
@@ -123,42 +200,45 @@ final class TransferSides implements AutoCloseable {
               "--escrowmq.storage.type=jdbc",
               "--escrowmq.storage.jdbc.url=" + database.url("store"));
     } else if (name.equals("enqueue")) {
-      ledger.sql().execute(IntakeSchema.script("postgresql", "bank_enqueue"));
+      bank.ledger().sql().execute(IntakeSchema.script("postgresql", "bank_enqueue"));
       settings = List.of("--escrowmq.intake.bank.url=" + database.url("bank_enqueue"));
     }
-    ServerProcess server = server(settings);
-    TransferService service =
+    Object listener =
+        switch (name) {
+          case "outbox-batch" -> new BatchCreditListener(bank.ledger());
+          case "outbox-shared" -> new SharingCreditListener(bank.ledger());
+          default -> new CreditListener(bank.ledger());
+        };
+    return withStarter(bank, server(settings), List.of(listener), settingsOf(name));
+  }
+
+  private RunningSide withStarter(
+      Bank bank, ServerProcess server, List<Object> beans, Map<String, Object> settings) {
+    return withServer(
+        bank,
+        server,
         new StarterTransferService(
-            name,
-            ledger,
-            server.nameServer(),
-            switch (name) {
-              case "outbox-batch" -> StarterTransferService.BatchCreditListener.class;
-              case "outbox-shared" -> StarterTransferService.SharingCreditListener.class;
-              default -> StarterTransferService.CreditListener.class;
-            },
-            settingsOf(name));
+            bank.name(), bank.ledger(), server.nameServer(), beans, settings));
+  }
+
+  private RunningSide withServer(Bank bank, ServerProcess server, TransferService service) {
     return new RunningSide(
-        name,
-        ledger,
-        traffic,
+        bank.name(),
+        bank.ledger(),
+        bank.traffic(),
         own(service),
         ProcessHandle.of(server.pid()).orElseThrow(),
         () -> BrokerRequestCounts.of(server));
   }
 
+  /** Returns the settings that differ from the defaults 1.2. */
   private static Map<String, Object> settingsOf(String name) {
-    if (name.endsWith(DEFAULTS_SUFFIX)) {
-      return Map.of("escrowmq.client.defaults", "1.2");
+    if (name.endsWith(NO_REPAIRS_SUFFIX)) {
+      return Map.of("escrowmq.client.recovery.keep-sent", "0", CHECKPOINTS, false);
     }
-    Map<String, Object> settings = new HashMap<>();
-    settings.put("escrowmq.client.defaults", "1.1");
-    settings.put("escrowmq.client.transactions", name.split("-", -1)[0]);
-    if (name.endsWith(REPAIRS_SUFFIX)) {
-      settings.put("escrowmq.client.recovery.keep-sent", "24h");
-      settings.put("escrowmq.client.recovery.checkpoints", true);
-    }
-    return settings;
+    return name.startsWith("outbox")
+        ? Map.of()
+        : Map.of("escrowmq.client.transactions", name.split("-", -1)[0]);
   }
 
   /** Returns the EscrowMQ server with these settings, and starts it on first use. */
