@@ -8,6 +8,7 @@ import io.escrowmq.broker.admin.UncheckedBrokerAdmin;
 import io.escrowmq.broker.catalog.PlacedTopic;
 import io.escrowmq.broker.devices.DevicePublisher;
 import io.escrowmq.broker.devices.DeviceSupport;
+import io.escrowmq.broker.forwarding.ForwardLossReporter;
 import io.escrowmq.broker.forwarding.ForwardReceiver;
 import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.history.AuditedAcknowledgements;
@@ -107,7 +108,9 @@ final class BrokerComponents {
             new BrokerIdentity(
                 settings.cluster(), settings.name(), settings.region(), NOT_ADVERTISED));
     sending = new SendComponents(core, identity::get);
-    outboxes = new OutboxComponents(core, sending);
+    var forwardLosses =
+        new ForwardLossReporter(core.storage(), core.runtime().peers(), time, core.recovery());
+    outboxes = new OutboxComponents(core, sending, forwardLosses);
     reading =
         new ReadComponents(
             core,
@@ -118,7 +121,7 @@ final class BrokerComponents {
     deviceSupport = devices();
     rates = new CounterRates(core.counters(), time);
     links = linkFactory.create(core, sending, reading, deviceSupport, random);
-    forwarder = forwarder();
+    forwarder = forwarder(forwardLosses);
     sagas = sagas();
     streams = streams();
     cleaner = core.newTopicCleaner(links.withUncopiedMessages(core.unread()));
@@ -253,16 +256,16 @@ final class BrokerComponents {
         popFailures);
   }
 
-  private ShardForwarder forwarder() {
+  private ShardForwarder forwarder(ForwardLossReporter losses) {
     ForwardReceiver receiver =
         new ForwardReceiver(
             core.storage(),
-            core.runtime(),
+            core.runtime().peers(),
             core.topicManager(),
             sending.encoder,
             core.audit(),
             core.counters(),
-            core.recovery(),
+            losses,
             core.shardHistory());
     core.catalog()
         .beforeApply(next -> receiver.beforeCatalogChange(core.catalog().lastApplied(), next));

@@ -1,5 +1,6 @@
 package io.escrowmq.broker;
 
+import io.escrowmq.broker.outbox.HomeIntakeSource;
 import io.escrowmq.broker.outbox.OutboxReconciler;
 import io.escrowmq.broker.outbox.OutboxService;
 import io.escrowmq.broker.outbox.RelayRegistry;
@@ -17,7 +18,7 @@ final class OutboxComponents {
   final SenderStates states;
   final SenderRewindReporter senderRewinds;
 
-  OutboxComponents(BrokerCore core, SendComponents sending) {
+  OutboxComponents(BrokerCore core, SendComponents sending, HomeIntakeSource home) {
     TimeSource time = core.runtime().time();
     RelayRegistry relays = new RelayRegistry(core.storage(), core.audit(), time);
     senders = new SenderRegistry(core.storage(), relays, time);
@@ -28,7 +29,7 @@ final class OutboxComponents {
             core.storage().tables(),
             core.runtime().peers().self(),
             new SenderConfirmations(time),
-            senderRewinds);
+            senderRewinds, home);
     OutboxReconciler reconciler =
         new OutboxReconciler(
             core.storage().tables(), time, senders, senderRewinds, core.recovery());

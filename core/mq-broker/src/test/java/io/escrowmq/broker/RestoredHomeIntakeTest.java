@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.intake.IntakeTopicAllowlist;
+import io.escrowmq.broker.messages.DerivedMessageIds;
 import io.escrowmq.broker.recovery.HeldDelivery;
+import io.escrowmq.broker.recovery.HoldDecision;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
@@ -31,6 +34,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -49,6 +54,7 @@ final class RestoredHomeIntakeTest {
   @AutoClose private final CatalogCluster cluster = new CatalogCluster(3);
   private final List<IntakeRow> table = new ArrayList<>();
   private long lastId;
+  private InboxCheckpoint checkpoint = new InboxCheckpoint(0, 0, 0, "");
 
   private record Backup(Storage store, List<IntakeRow> rows) {}
 
@@ -57,21 +63,7 @@ final class RestoredHomeIntakeTest {
     cluster.databases.putAll(Map.of(1, "second", 2, "third"));
     IntStream.range(0, 3).forEach(this::connect);
     place(1);
-    cluster
-        .broker(1)
-        .offsets()
-        .checkpoint(
-            new CheckpointRequest(
-                GROUP,
-                Set.of(QUEUE.topic()),
-                "broker-1",
-                "",
-                "db",
-                "one",
-                CheckpointRequest.Action.WRITE,
-                new InboxCheckpoint(0, 0, 0, ""),
-                false,
-                0));
+    checkpoint(CheckpointRequest.Action.WRITE);
     enqueue("kept", 0);
     move();
   }
@@ -189,6 +181,132 @@ final class RestoredHomeIntakeTest {
     assertThat(senderEvent().unrepairedPeriods()).isEqualTo(1);
   }
 
+  @Test
+  void aReceiverThatWasRestoredWithHomeWaitsUntilHomeIsCompared() {
+    assertThat(consume()).containsExactly("kept");
+    checkpoint(CheckpointRequest.Action.WRITE);
+    InboxCheckpoint saved = checkpoint;
+    Backup backup = backUp();
+    enqueue("lost", 0);
+    move();
+    assertThat(consume()).containsExactly("lost");
+    checkpoint(CheckpointRequest.Action.WRITE);
+
+    // The application reaches the restored database before the servers are let in.
+    cluster.unreadable.add(0);
+    checkpoint = saved;
+    checkpoint(CheckpointRequest.Action.RETURN);
+    for (int attempt = 0; attempt < 3; attempt++) {
+      assertThat(consumeIfPossible()).doesNotContain("lost");
+      cluster.pass(Duration.ofSeconds(10));
+    }
+    cluster.unreadable.clear();
+    restore(backup);
+    enqueue("new", 0);
+    move();
+
+    assertThat(consume()).contains("new").doesNotContain("lost");
+    assertThat(senderEvent().held()).isEqualTo(Map.of(HeldDelivery.Reason.NO_TRANSACTION, 1L));
+  }
+
+  @Test
+  void aReceiverThatWasRestoredAloneReadsItsMessagesAgain() {
+    InboxCheckpoint saved = checkpoint;
+    assertThat(consume()).containsExactly("kept");
+    checkpoint(CheckpointRequest.Action.WRITE);
+
+    checkpoint = saved;
+    checkpoint(CheckpointRequest.Action.RETURN);
+    cluster.pass(Duration.ofSeconds(3));
+
+    assertThat(consume()).containsExactly("kept");
+  }
+
+  @Test
+  void aDiscardedMessageWhoseDebitReturnsIsReported() {
+    Backup backup = backUp();
+    enqueue("original", 0);
+    move();
+    Backup original = backUp();
+    restore(backup);
+    assertThat(consume()).containsExactly("kept");
+    discardAndClose(1);
+
+    restore(original);
+
+    assertThat(senderEvent().state()).isEqualTo(RecoveryEvent.State.NEEDS_ATTENTION);
+    assertThat(senderEvent().unrepaired()).anyMatch(it -> it.reason().contains("was discarded"));
+  }
+
+  @Test
+  void aRowThatIsMovedAgainAfterTheClosureIsDelivered() {
+    enqueue("waiting", 0);
+    Backup backup = backUp();
+    move();
+    restore(backup);
+    assertThat(consume()).containsExactly("kept");
+    discardAndClose(1);
+
+    move();
+
+    assertThat(consume()).containsExactly("waiting");
+    assertThat(senderEvent().state()).isEqualTo(RecoveryEvent.State.CLOSED);
+  }
+
+  @Test
+  void aRepeatedTransactionWithOtherContentIsDelivered() {
+    Backup backup = backUp();
+    enqueueDerived("undone");
+    move();
+    restore(backup);
+
+    enqueueDerived("repeated");
+    move();
+
+    assertThat(consume()).containsExactly("kept", "repeated");
+    assertThat(senderEvent().heldMessages()).isEqualTo(1);
+  }
+
+  private void discardAndClose(long count) {
+    RecoveryEvents home = BrokerAdmin.of(cluster.broker(0)).recovery();
+    String id = senderEvent().id();
+    var discard =
+        new HoldDecision(
+            HoldDecision.Action.DISCARD,
+            Optional.empty(),
+            Optional.empty(),
+            Set.of(),
+            OptionalLong.of(count));
+    assertThat(home.decide(id, discard)).isEqualTo(count);
+    cluster.pass(Duration.ofSeconds(3));
+    assertThat(home.close(id)).isPresent();
+  }
+
+  private void checkpoint(CheckpointRequest.Action action) {
+    var request =
+        new CheckpointRequest(
+            GROUP, Set.of(QUEUE.topic()), "broker-1", "", "db", "one", action, checkpoint, false, 0);
+    cluster
+        .broker(1)
+        .offsets()
+        .checkpoint(request)
+        .next()
+        .ifPresent(next -> {
+          checkpoint = next;
+          checkpoint(CheckpointRequest.Action.POLL);
+        });
+  }
+
+  /** A read that would withhold a message needs the decisions, which are on shard 0. */
+  private List<String> consumeIfPossible() {
+    try {
+      return consume();
+    } catch (BrokerException e) {
+      assertThat(e).hasMessageContaining("unreadable");
+      return List.of();
+    }
+  }
+
   private void place(Integer... shards) {
     TopicConfig topic = TopicConfig.of(QUEUE.topic(), 1);
     cluster.catalog().change(it -> it.put(CatalogKind.TOPIC, topic.name(), topic, Set.of(shards)));
@@ -203,6 +321,15 @@ final class RestoredHomeIntakeTest {
   }
 
   private void enqueue(String name, long deliverAtMs) {
+    enqueue(name, deliverAtMs, Map.of(MessageProperties.KEYS, name));
+  }
+
+  /** A listener derives the same id whenever it processes its message. */
+  private void enqueueDerived(String name) {
+    enqueue(name, 0, Map.of(DerivedMessageIds.INTAKE_PROPERTY, "F0DE21ED" + "0".repeat(24)));
+  }
+
+  private void enqueue(String name, long deliverAtMs, Map<String, String> properties) {
     table.add(
         new IntakeRow(
             ++lastId,
@@ -210,7 +337,7 @@ final class RestoredHomeIntakeTest {
             "",
             deliverAtMs,
             0,
-            Map.of(MessageProperties.KEYS, name),
+            properties,
             StandardCharsets.UTF_8.encode(name),
             ""));
   }

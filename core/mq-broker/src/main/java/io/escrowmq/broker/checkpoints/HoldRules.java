@@ -91,7 +91,7 @@ final class HoldRules {
     SenderLosses losses = senders.losses();
     return senders
         .known(lost.stamp())
-        .filter(it -> losses.listed().containsKey(it.source()) && !losses.mayBeListed(it))
+        .filter(it -> losses.hasRestoreOf(it) && !losses.mayBeListed(it))
         .isPresent();
   }
 
@@ -104,6 +104,11 @@ final class HoldRules {
     }
     if (stamp.isEmpty()) {
       return Outcome.DELIVER_UNCHECKED;
+    }
+    if (stamp.get().isOfHomeIntake()) {
+      // A lost batch has unlisted messages: rows that were moved again, or whose records expired.
+      Verdict verdict = unlessLost(message, stamp.get(), losses);
+      return verdict == Outcome.DELIVER ? Outcome.DELIVER_UNCHECKED : verdict;
     }
     if (!losses.isLost(stamp.get())) {
       return unlessLost(message, stamp.get(), losses);
@@ -121,7 +126,7 @@ final class HoldRules {
   private Verdict unlessLost(HeldDelivery message, BatchStamp stamp, SenderLosses losses) {
     // The expiry of a loss does not bring its transactions back.
     boolean lossExpired =
-        message.reason() == Reason.NO_TRANSACTION && !losses.listed().containsKey(stamp.source());
+        message.reason() == Reason.NO_TRANSACTION && !losses.hasRestoreOf(stamp);
     if (lossExpired || losses.isSuspected(stamp)) {
       return Outcome.UNDECIDED;
     }

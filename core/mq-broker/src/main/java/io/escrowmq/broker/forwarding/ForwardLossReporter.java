@@ -1,6 +1,8 @@
 package io.escrowmq.broker.forwarding;
 
 import io.escrowmq.broker.incarnations.LostPeriod;
+import io.escrowmq.broker.outbox.HomeIntakeSource;
+import io.escrowmq.broker.outbox.SenderLosses.LostRange;
 import io.escrowmq.broker.recovery.MessageSummary;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * database lists those messages as it would for a restored outbox, so that groups hold them, and
  * removes each one whose row shard 0 moves again. Thread-safe; blocks.
  */
-final class ForwardLossReporter {
+public final class ForwardLossReporter implements HomeIntakeSource {
 
   /** The subject of the recovery event. */
   private static final String SENDER = "escrow_intake";
@@ -48,24 +50,62 @@ final class ForwardLossReporter {
   /** The last record of shard 0 that was compared with the list; 0 to use the stored cursor. */
   private long matched;
 
-  ForwardLossReporter(Storage storage, PeerShards peers, TimeSource time, RecoveryLog recovery) {
+  private volatile List<LostRange> lostRanges = List.of();
+  private volatile OptionalLong suspectedAfter = OptionalLong.empty();
+  private volatile long comparedAtMs = Long.MIN_VALUE;
+
+  /** Loads the earlier losses. Blocks. */
+  public ForwardLossReporter(Storage storage, PeerShards peers, TimeSource time, RecoveryLog recovery) {
     this.storage = storage;
     this.peers = peers;
     this.time = time;
     this.recovery = recovery;
     this.rows = new ForwardRows(storage.tables());
+    if (peers.self() != 0) {
+      var _ = losses();
+    }
+  }
+
+  @Override
+  public long lastSequence() {
+    return peers.sharesDatabaseWith(0) ? 0 : rows.receivedFrom(0).sequence();
+  }
+
+  @Override
+  public List<LostRange> lostRanges() {
+    return lostRanges;
+  }
+
+  @Override
+  public OptionalLong suspectedAfter() {
+    return suspectedAfter;
+  }
+
+  @Override
+  public boolean isComparedAfter(long steadyMs) {
+    return comparedAtMs > steadyMs;
   }
 
   /** Notices a restore of home even if shard 0 forwards nothing more. */
   void checkHome() {
-    if (!peers.sharesDatabaseWith(0)) {
-      // In this order of the reads, only a rewind makes the source's number the lower one.
-      long received = rows.receivedFrom(0).sequence();
-      long sent =
-          received == 0 ? 0 : new ForwardRows(peers.tables(0)).sentTo(peers.self()).sequence();
-      if (sent <= received) {
-        compare(0, sent, received);
-      }
+    long startedAtMs = time.steadyMs();
+    // In this order of the reads, only a rewind makes the source's number the lower one.
+    long received = lastSequence();
+    if (received == 0) {
+      return;
+    }
+    ForwardRows home = new ForwardRows(peers.tables(0));
+    long known = home.sentTo(peers.self()).sequence();
+    if (known > received) {
+      known =
+          home.batches(peers.self(), received).stream()
+              .findFirst()
+              .map(ForwardRows.BatchHeader::previous)
+              .orElse(known);
+    }
+    if (known <= received) {
+      compare(0, known, received);
+      comparedAtMs = startedAtMs;
     }
   }
 
@@ -87,6 +127,7 @@ final class ForwardLossReporter {
   private synchronized void compareWithHome(long known, long received) {
     if (known < received
         && losses().stream().noneMatch(it -> it.after() == known && it.last() == received)) {
+      suspectedAfter = OptionalLong.of(known);
       reportSourceRewind(0, known, received);
       // A part of the batches may have returned, and the loop below then changes their row.
       if (losses().stream().noneMatch(it -> it.contains(known) && it.last() == received)) {
@@ -101,11 +142,13 @@ final class ForwardLossReporter {
       }
     }
     removeMovedMessages();
+    suspectedAfter = OptionalLong.empty();
   }
 
   private List<LostBatches> losses() {
     if (losses == null) {
       losses = LostBatches.readAll(storage.tables());
+      lostRanges = losses.stream().map(it -> new LostRange(it.after(), it.last())).toList();
     }
     return losses;
   }
@@ -120,6 +163,7 @@ final class ForwardLossReporter {
             .add(loss.put())
             .addAll(rows.matched().advanceTo(Math.max(1, matchFrom - MINUTE), 0))
             .build());
+    var _ = losses();
   }
 
   /** Lists the messages that no earlier restore has lost. Returns the first one's batch. */

@@ -6,10 +6,8 @@ import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.messages.SendRequestEncoder;
 import io.escrowmq.broker.outbox.BatchStamp;
 import io.escrowmq.broker.recovery.MessageSummary;
-import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
-import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.sending.AdmittedMessage;
@@ -48,20 +46,20 @@ public final class ForwardReceiver {
 
   public ForwardReceiver(
       Storage storage,
-      BrokerRuntime runtime,
+      PeerShards peers,
       TopicManager topics,
       SendRequestEncoder encoder,
       StoredAuditLog audit,
       BrokerCounters counters,
-      RecoveryLog recovery,
+      ForwardLossReporter losses,
       ShardHistory history) {
     this.storage = storage;
-    this.peers = runtime.peers();
+    this.peers = peers;
     this.topics = topics;
     this.encoder = encoder;
     this.audit = audit;
     this.counters = counters;
-    this.losses = new ForwardLossReporter(storage, peers, runtime.time(), recovery);
+    this.losses = losses;
     this.history = history;
   }
 
@@ -120,31 +118,31 @@ public final class ForwardReceiver {
     }
     List<ForwardedMessage> messages = sourceRows.messages(batches);
     losses.compare(source, first.previous(), cursor.sequence());
-    List<AdmittedMessage.MessageWrite> writes = messages.stream().map(this::toWrite).toList();
+    List<AdmittedMessage.MessageWrite> writes = new ArrayList<>();
+    List<Mutation> records = new ArrayList<>();
+    for (ForwardRows.BatchHeader header : batches) {
+      List<ForwardedMessage> part = messages.subList(writes.size(), writes.size() + header.count());
+      part.forEach(it -> writes.add(toWrite(it, header.sequence())));
+      records.addAll(enqueueRecord(header, part));
+    }
     WriteBatch.Builder batch = WriteBatch.builder().durability(Durability.DURABLE);
     writes.forEach(it -> batch.add(it.mutation()));
-    batch.addAll(enqueueRecords(batches, messages));
+    batch.addAll(records);
     batch.addAll(cursor.advanceTo(batches.getLast().sequence(), batches.getLast().total()));
     StoreWrites.atomic(storage, batch.build(), () -> writes.forEach(it -> it.onStored(counters)));
   }
 
-  private static List<Mutation> enqueueRecords(
-      List<ForwardRows.BatchHeader> batches, List<ForwardedMessage> messages) {
-    List<Mutation> records = new ArrayList<>();
-    int from = 0;
-    for (ForwardRows.BatchHeader batch : batches) {
-      List<MessageSummary> enqueued =
-          messages.subList(from, from + batch.count()).stream()
-              .map(ForwardedMessage::message)
-              .filter(BatchStamp::isEnqueuedAtHome)
-              .map(MessageSummary::of)
-              .toList();
-      if (!enqueued.isEmpty()) {
-        records.add(new EnqueueRecord(batch.sequence(), batch.sentAtMs(), enqueued).put());
-      }
-      from += batch.count();
-    }
-    return records;
+  private static List<Mutation> enqueueRecord(
+      ForwardRows.BatchHeader batch, List<ForwardedMessage> messages) {
+    List<MessageSummary> enqueued =
+        messages.stream()
+            .map(ForwardedMessage::message)
+            .filter(BatchStamp::isEnqueuedAtHome)
+            .map(MessageSummary::of)
+            .toList();
+    return enqueued.isEmpty()
+        ? List.of()
+        : List.of(new EnqueueRecord(batch.sequence(), batch.sentAtMs(), enqueued).put());
   }
 
   /** Returns the leading batches that fit one write and have no gap between them. */
@@ -188,8 +186,8 @@ public final class ForwardReceiver {
    * An accepted message is never dropped. If a tool has just removed its topic or queue from this
    * one broker, the topic is created again, or the message goes to a remaining queue.
    */
-  private AdmittedMessage.MessageWrite toWrite(ForwardedMessage forwarded) {
-    Message message = forwarded.message();
+  private AdmittedMessage.MessageWrite toWrite(ForwardedMessage forwarded, long sequence) {
+    Message message = BatchStamp.inForwardedBatch(forwarded.message(), sequence);
     String topic = message.topic();
     if (topics.find(topic) == null) {
       var _ =

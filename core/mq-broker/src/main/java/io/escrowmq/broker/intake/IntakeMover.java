@@ -253,7 +253,7 @@ public final class IntakeMover implements Runnable {
     int maxRows = MAX_BATCH_ROWS + Math.min(postponed.size(), MAX_SKIPPED_ROWS);
     List<IntakeRow> rows =
         table.read(maxRows, MAX_BATCH_BYTES).stream().filter(this::isEligible).toList();
-    IntakeRouter.Round round = router.newRound(!(table instanceof RelayedIntake), time.nowMs());
+    IntakeRouter.Round round = router.newRound(!(table instanceof RelayedIntake));
     long rejected = metrics.rejected.sum();
     List<PlannedRow> planned = planAnyTopic(rows, round, maxRows);
     round.reportWaiting(name);

@@ -85,12 +85,12 @@ public final class IntakeRouter {
    *
    * @param atHome whether the table is in the store's database, and so goes back with shard 0
    */
-  Round newRound(boolean atHome, long nowMs) {
+  Round newRound(boolean atHome) {
     boolean routes = peers.self() == 0 && peers.count() > 1;
     return new Round(
         routes ? catalog.image() : CatalogImage.NONE,
         routes && atHome && peers.hasSeveralDatabases()
-            ? Optional.of(BatchStamp.ofEnqueuedAtHome(nowMs))
+            ? Optional.of(BatchStamp.ofEnqueuedAtHome())
             : Optional.empty());
   }
 

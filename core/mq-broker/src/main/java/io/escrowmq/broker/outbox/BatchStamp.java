@@ -2,6 +2,7 @@ package io.escrowmq.broker.outbox;
 
 import io.escrowmq.codec.HashFunctions;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.MessageProperties;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -22,7 +23,7 @@ public record BatchStamp(String source, long sequence) {
   public static final String PROPERTY = "DUP_INFO";
 
   private static final int SOURCE_BYTES = 6;
-  private static final String HOME_INTAKE = "00".repeat(SOURCE_BYTES);
+  static final String HOME_INTAKE = "00".repeat(SOURCE_BYTES);
   private static final Pattern TEXT = Pattern.compile("([0-9a-f]{12})_([0-9a-f]{1,15})");
 
   static String sourceOf(int shard, String positionKey) {
@@ -30,9 +31,27 @@ public record BatchStamp(String source, long sequence) {
         .formatHex(HashFunctions.sha256(shard + "/" + positionKey), 0, SOURCE_BYTES);
   }
 
-  /** Returns the stamp of a row that leaves the home database, where its transaction stays. */
-  public static String ofEnqueuedAtHome(long movedAtMs) {
-    return new BatchStamp(HOME_INTAKE, movedAtMs).text();
+  /**
+   * Returns the stamp of a row that leaves the home database, where its transaction stays. It is as
+   * long as any stamp, so that the target can {@linkplain #inForwardedBatch replace} its number.
+   */
+  public static String ofEnqueuedAtHome() {
+    return HOME_INTAKE + "_" + "f".repeat(15);
+  }
+
+  /** Puts the number of its forwarded batch into the stamp of a message from home's intake. */
+  public static Message inForwardedBatch(Message message, long sequence) {
+    if (!isEnqueuedAtHome(message)) {
+      return message;
+    }
+    String stamp = new BatchStamp(HOME_INTAKE, sequence).text();
+    return message.toBuilder()
+        .propertiesText(MessageProperties.set(message.propertiesText(), PROPERTY, stamp))
+        .build();
+  }
+
+  public boolean isOfHomeIntake() {
+    return source.equals(HOME_INTAKE);
   }
 
   public static boolean isEnqueuedAtHome(Message message) {

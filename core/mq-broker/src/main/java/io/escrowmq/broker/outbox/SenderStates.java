@@ -21,15 +21,17 @@ public final class SenderStates {
   private final int shard;
   private final SenderConfirmations confirmations;
   private final SenderRewindReporter rewinds;
+  private final HomeIntakeSource home;
   private final Map<String, String> positionKeys = new ConcurrentHashMap<>();
 
   /** Loads the stored sources. Blocks. */
   public SenderStates(
-      Tables tables, int shard, SenderConfirmations confirmations, SenderRewindReporter rewinds) {
+      Tables tables, int shard, SenderConfirmations confirmations, SenderRewindReporter rewinds, HomeIntakeSource home) {
     this.tables = tables;
     this.shard = shard;
     this.confirmations = confirmations;
     this.rewinds = rewinds;
+    this.home = home;
     Map<String, Long> _ = lastSequences();
   }
 
@@ -51,7 +53,7 @@ public final class SenderStates {
 
   /** Parses a stamp. Returns empty for none, and for one of another shard or cluster. */
   public Optional<BatchStamp> known(String stampText) {
-    return BatchStamp.parse(stampText).filter(it -> positionKeys.containsKey(it.source()));
+    return BatchStamp.parse(stampText).filter(it -> it.isOfHomeIntake() || positionKeys.containsKey(it.source()));
   }
 
   /** Returns the last batch of each source that has sent one. Blocks. */
@@ -62,6 +64,10 @@ public final class SenderStates {
         last.put(sourceOf(row.key().asUtf8()), row.position().lastBatchSequence());
       }
     }
+    long forwarded = home.lastSequence();
+    if (forwarded > 0) {
+      last.put(BatchStamp.HOME_INTAKE, forwarded);
+    }
     return last;
   }
 
@@ -70,6 +76,9 @@ public final class SenderStates {
    * all batches except the {@linkplain #losses lost} ones.
    */
   public boolean isConfirmedAfter(String source, long steadyMs) {
+    if (source.equals(BatchStamp.HOME_INTAKE)) {
+      return home.isComparedAfter(steadyMs);
+    }
     String key = positionKeys.get(source);
     return key != null
         && Stream.concat(Stream.of(key), rewinds.listedSuccessorsOf(key).stream())
@@ -86,12 +95,13 @@ public final class SenderStates {
     rewinds
         .suspectedAfter(confirmations::isConfirmedAfter)
         .forEach((key, sequence) -> suspected.put(sourceOf(key), sequence));
+    home.suspectedAfter().ifPresent(it -> suspected.put(BatchStamp.HOME_INTAKE, it));
     Map<String, SenderLosses.LostRange> listed = new HashMap<>();
     rewinds
         .lastListings()
         .forEach((key, it) ->
             listed.put(sourceOf(key), new SenderLosses.LostRange(it.sequence(), it.lastLost())));
-    return new SenderLosses(listed, suspected);
+    return new SenderLosses(listed, home.lostRanges(), suspected);
   }
 
   /** Returns the report of the restore that has lost a source's batches. May block. */
