@@ -29,7 +29,8 @@ final class OutboxComponents {
             core.storage().tables(),
             core.runtime().peers().self(),
             new SenderConfirmations(time),
-            senderRewinds, home);
+            senderRewinds,
+            home);
     OutboxReconciler reconciler =
         new OutboxReconciler(
             core.storage().tables(), time, senders, senderRewinds, core.recovery());

@@ -285,7 +285,16 @@ final class RestoredHomeIntakeTest {
   private void checkpoint(CheckpointRequest.Action action) {
     var request =
         new CheckpointRequest(
-            GROUP, Set.of(QUEUE.topic()), "broker-1", "", "db", "one", action, checkpoint, false, 0);
+            GROUP,
+            Set.of(QUEUE.topic()),
+            "broker-1",
+            "",
+            "db",
+            "one",
+            action,
+            checkpoint,
+            false,
+            0);
     cluster
         .broker(1)
         .offsets()

@@ -125,8 +125,7 @@ final class HoldRules {
 
   private Verdict unlessLost(HeldDelivery message, BatchStamp stamp, SenderLosses losses) {
     // The expiry of a loss does not bring its transactions back.
-    boolean lossExpired =
-        message.reason() == Reason.NO_TRANSACTION && !losses.hasRestoreOf(stamp);
+    boolean lossExpired = message.reason() == Reason.NO_TRANSACTION && !losses.hasRestoreOf(stamp);
     if (lossExpired || losses.isSuspected(stamp)) {
       return Outcome.UNDECIDED;
     }

@@ -55,7 +55,8 @@ public final class ForwardLossReporter implements HomeIntakeSource {
   private volatile long comparedAtMs = Long.MIN_VALUE;
 
   /** Loads the earlier losses. Blocks. */
-  public ForwardLossReporter(Storage storage, PeerShards peers, TimeSource time, RecoveryLog recovery) {
+  public ForwardLossReporter(
+      Storage storage, PeerShards peers, TimeSource time, RecoveryLog recovery) {
     this.storage = storage;
     this.peers = peers;
     this.time = time;

@@ -11,7 +11,8 @@ import java.util.Map;
  * @param suspected for the notices that may yet turn out to be copies, the last batch that the
  *     database knows
  */
-public record SenderLosses(Map<String, LostRange> listed, List<LostRange> lostAtHome, Map<String, Long> suspected) {
+public record SenderLosses(
+    Map<String, LostRange> listed, List<LostRange> lostAtHome, Map<String, Long> suspected) {
 
   /** The lost batches of one source: those after one sequence, up to and including another. */
   public record LostRange(long after, long last) {}

@@ -26,7 +26,11 @@ public final class SenderStates {
 
   /** Loads the stored sources. Blocks. */
   public SenderStates(
-      Tables tables, int shard, SenderConfirmations confirmations, SenderRewindReporter rewinds, HomeIntakeSource home) {
+      Tables tables,
+      int shard,
+      SenderConfirmations confirmations,
+      SenderRewindReporter rewinds,
+      HomeIntakeSource home) {
     this.tables = tables;
     this.shard = shard;
     this.confirmations = confirmations;
@@ -53,7 +57,8 @@ public final class SenderStates {
 
   /** Parses a stamp. Returns empty for none, and for one of another shard or cluster. */
   public Optional<BatchStamp> known(String stampText) {
-    return BatchStamp.parse(stampText).filter(it -> it.isOfHomeIntake() || positionKeys.containsKey(it.source()));
+    return BatchStamp.parse(stampText)
+        .filter(it -> it.isOfHomeIntake() || positionKeys.containsKey(it.source()));
   }
 
   /** Returns the last batch of each source that has sent one. Blocks. */
