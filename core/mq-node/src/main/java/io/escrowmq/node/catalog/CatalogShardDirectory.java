@@ -12,6 +12,7 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.cluster.ShardDirectory;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.cluster.TopicPlacement;
+import io.escrowmq.spi.storage.FailureDomain;
 import io.escrowmq.spi.storage.SharedStore;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.tx.ServerSecret;
@@ -73,6 +74,14 @@ public final class CatalogShardDirectory implements ShardDirectory {
   @Override
   public Optional<byte[]> key(int shard, String purpose) {
     return BrokerExceptions.translate(() -> ServerSecret.derived(store.tables(shard), purpose));
+  }
+
+  @Override
+  public Optional<String> unavailableDatabaseOf(int shard) {
+    return store.failureDomains().stream()
+        .filter(it -> it.failure().isPresent() && it.shardNumbers().contains(shard))
+        .map(FailureDomain::name)
+        .findFirst();
   }
 
   @Override

@@ -35,10 +35,13 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -421,8 +424,9 @@ final class ClusterPortTest {
   void aTransactionWhoseMoveIsForgottenGetsNoTwin() throws Exception {
     int home = cluster.readPlacement(SagaDesk.TOPIC).layout().shardOf("k").shard();
     int target = (home + 1) % 3;
-    String id = movesOf(home).find("aged", "k").toCompletableFuture().join().transactionId();
-    movesOf(target)
+    String id =
+        movesOf(cluster, home).find("aged", "k").toCompletableFuture().join().transactionId();
+    movesOf(cluster, target)
         .adopt(new TransactionMoves.Move(id, target, "aged", "k", "client", 0))
         .toCompletableFuture()
         .join();
@@ -434,7 +438,7 @@ final class ClusterPortTest {
         .containsExactly(id);
   }
 
-  private TransactionMoves movesOf(int shard) {
+  private static TransactionMoves movesOf(HttpClusterFixture cluster, int shard) {
     return cluster.shards.get(shard).broker.sending().multiMessageTransactions().moves();
   }
 
@@ -464,6 +468,70 @@ final class ClusterPortTest {
         .isEqualTo("ROLLED_BACK");
     assertThat(first.get("transactions/" + "0".repeat(32) + "/messages?group=moving").status())
         .isEqualTo(404);
+  }
+
+  @Test
+  void transactionsContinueWhileTheDatabaseOfAnAddedShardIsDown() throws Exception {
+    try (HttpClusterFixture own = new HttpClusterFixture(BrokerSettings.DEFAULT, Map.of())) {
+      ApiClient client = ApiClient.of(addressOf(own.withoutShard));
+      own.limitKeyHomesToFirstShard();
+      TopicLayout layout = own.topic("t", 1, 1, 1);
+      Map<String, String> paths = new HashMap<>();
+      for (String key : List.of("down", "up", "moving")) {
+        String id =
+            client.done("transactions", Map.of("group", "t", "key", key)).path("id").asString();
+        paths.put(key, "transactions/" + id);
+        if (key.equals("moving")) {
+          movesOf(own, 0).move(id, "t", 2).toCompletableFuture().join();
+        } else {
+          int shard = key.equals("down") ? 1 : 2;
+          client.done(paths.get(key) + "/messages", message("t", keyOn(layout, shard), 0));
+        }
+      }
+      own.shards.get(1).server.drain(AWAIT_TIMEOUT);
+      own.outages.put(1, "second");
+
+      client.done(paths.get("moving") + "/rollback", Map.of("group", "t"));
+      JsonNode page = client.get("checks/t").json();
+      assertThat(all(page.path("transactions"), "handle"))
+          .map(id -> "transactions/" + id)
+          .containsExactly(paths.get("up"));
+      assertThat(page.path("complete").asBoolean()).isFalse();
+      List<CompletableFuture<String>> refused =
+          Stream.<Callable<Object>>of(
+                  () -> client.get("checks/t?cursor=" + page.path("nextCursor").asString()),
+                  () -> client.post("transactions", "{\"group\":\"t\",\"key\":\"down\"}"),
+                  () -> client.post(paths.get("down") + "/rollback", "{\"group\":\"t\"}"))
+              .map(ClusterPortTest::inBackground)
+              .toList();
+      assertThat(
+              client
+                  .done("transactions", Map.of("group", "t", "key", "new"))
+                  .path("repeated")
+                  .asBoolean())
+          .isFalse();
+      client.done(paths.get("up") + "/commit", Map.of("group", "t", "messages", List.of(0)));
+      assertThat(refused)
+          .map(CompletableFuture::join)
+          .allSatisfy(it -> assertThat(it).contains("503", "database second is unavailable"));
+
+      own.outages.clear();
+      own.takeOver(1);
+      client.done(paths.get("down") + "/commit", Map.of("group", "t", "messages", List.of(0)));
+      assertThat(client.get("checks/t").json().path("complete").asBoolean()).isTrue();
+    }
+  }
+
+  private static CompletableFuture<String> inBackground(Callable<Object> request) {
+    CompletableFuture<String> response = new CompletableFuture<>();
+    Thread.startVirtualThread(() -> {
+      try {
+        response.complete(request.call().toString());
+      } catch (Exception e) {
+        response.completeExceptionally(e);
+      }
+    });
+    return response;
   }
 
   @Test

@@ -13,6 +13,7 @@ import io.escrowmq.spi.protocol.cluster.ShardDirectory;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.cluster.TopicPlacement;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.TimeSource;
 import java.lang.reflect.Proxy;
@@ -34,6 +35,9 @@ final class HttpClusterFixture implements ShardDirectory, AutoCloseable {
   final List<HttpFixture> shards = new ArrayList<>();
   final ProtocolServer withShard;
   final ProtocolServer withoutShard;
+
+  /** The unavailable database of each shard that has one. */
+  final Map<Integer, String> outages = new ConcurrentHashMap<>();
 
   private final Map<String, TopicLayout> layouts = new ConcurrentHashMap<>();
   private final List<ProtocolServer> listeners = new ArrayList<>();
@@ -107,6 +111,11 @@ final class HttpClusterFixture implements ShardDirectory, AutoCloseable {
     return layout;
   }
 
+  /** Makes the other shards count as added ones. */
+  void limitKeyHomesToFirstShard() {
+    layouts.put(SagaDesk.TOPIC, TopicLayout.first(List.of(1)));
+  }
+
   @Override
   public List<String> brokers() {
     return List.of("b-0", "b-1", "b-2");
@@ -125,6 +134,11 @@ final class HttpClusterFixture implements ShardDirectory, AutoCloseable {
   @Override
   public Optional<byte[]> key(int shard, String purpose) {
     return Optional.of(purpose.getBytes(UTF_8));
+  }
+
+  @Override
+  public Optional<String> unavailableDatabaseOf(int shard) {
+    return Optional.ofNullable(outages.get(shard));
   }
 
   @Override

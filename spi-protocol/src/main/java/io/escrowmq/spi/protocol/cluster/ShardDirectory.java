@@ -28,6 +28,14 @@ public interface ShardDirectory {
    */
   Optional<byte[]> key(int shard, String purpose);
 
+  /**
+   * Returns the name of a shard's database, if that database is one of several and this server
+   * cannot use it. Cheap.
+   */
+  default Optional<String> unavailableDatabaseOf(int shard) {
+    return Optional.empty();
+  }
+
   /** Returns a topic's placement from memory, which may be outdated. Cheap. */
   Optional<TopicPlacement> knownPlacement(String topic);
 

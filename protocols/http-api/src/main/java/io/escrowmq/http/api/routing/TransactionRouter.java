@@ -78,7 +78,7 @@ public final class TransactionRouter {
 
   public TransactionRouter(ShardDirectory directory, ShardTransport transport, TimeSource time) {
     this.directory = directory;
-    this.transport = transport;
+    this.transport = new OutageNamingTransport(directory, transport);
     this.time = time;
   }
 
@@ -151,15 +151,22 @@ public final class TransactionRouter {
           return Optional.of(Map.entry(lookup.getKey(), found));
         }
       } catch (BrokerException | HttpProblemException e) {
-        // An added shard that fails to start must not stop all transactions.
+        // An added shard is no key's home, so its failure must not stop all transactions.
+        int shard = lookup.getKey();
         boolean optional =
-            homes.queuesOf(lookup.getKey()) == 0 && ShardResults.has(e, ErrorCode.NOT_SERVING);
+            homes.queuesOf(shard) == 0
+                && (ShardResults.has(e, ErrorCode.NOT_SERVING) || isOutage(shard, e));
         if (!optional && !isUnknownToCaller(e)) {
           throw e;
         }
       }
     }
     return Optional.empty();
+  }
+
+  private boolean isOutage(int shard, RuntimeException failure) {
+    return ShardResults.isUnavailable(failure)
+        && directory.unavailableDatabaseOf(shard).isPresent();
   }
 
   private static boolean isUnknownToCaller(RuntimeException failure) {
@@ -288,7 +295,10 @@ public final class TransactionRouter {
           ShardResults.firstSuccess(
               directory.brokers().size(), shard -> transport.call(shard, call)));
     } catch (BrokerException | HttpProblemException e) {
-      if (group == null || !ShardResults.has(e, ErrorCode.TRANSACTION_NOT_FOUND)) {
+      // The failure of an unrelated shard hides the other shards' "not found".
+      if (group == null
+          || !(ShardResults.has(e, ErrorCode.TRANSACTION_NOT_FOUND)
+              || ShardResults.has(e, ErrorCode.NOT_SERVING))) {
         throw e;
       }
       return await(transport.call(locateMoving(id, group).orElseThrow(() -> e).shard(), call));
@@ -309,29 +319,59 @@ public final class TransactionRouter {
 
   /**
    * Lists one shard after the other. A cursor is a shard's number, a dot, and that shard's cursor.
+   * The shards of an unavailable database are skipped, and the list then ends with an error.
    */
   private TransactionPage openChecks(TransactionCall.OpenChecks call) {
     int shards = Math.max(1, directory.brokers().size());
     Matcher position = CURSOR.matcher(Objects.requireNonNullElse(call.cursor(), "0."));
-    boolean valid = position.matches() && Integer.parseInt(position.group(1)) < shards;
+    boolean valid = position.matches() && Integer.parseInt(position.group(1)) <= shards;
     // Shard 0 refuses any other cursor, unless that shard has issued the cursor.
     int shard = valid ? Integer.parseInt(position.group(1)) : 0;
     String cursor = valid ? position.group(2) : call.cursor();
     int limit = Objects.requireNonNullElse(call.limit(), TransactionHandlers.DEFAULT_LIMIT);
     List<TransactionView> found = new ArrayList<>();
-    do {
+    while (shard < shards) {
       TransactionPage page =
-          await(
-              transport.call(
-                  shard,
-                  new TransactionCall.OpenChecks(call.group(), limit - found.size(), cursor)));
+          pageOf(shard, new TransactionCall.OpenChecks(call.group(), limit - found.size(), cursor));
       found.addAll(page.transactions());
       cursor = page.nextCursor();
       if (cursor != null) {
         return new TransactionPage(found, false, shard + "." + cursor);
       }
-      shard++;
-    } while (shard < shards && found.size() < limit);
-    return new TransactionPage(found, shard == shards, shard == shards ? null : shard + ".");
+      if (++shard < shards && found.size() >= limit) {
+        return new TransactionPage(found, false, shard + ".");
+      }
+    }
+    return lastPage(found, shards);
+  }
+
+  private TransactionPage pageOf(int shard, TransactionCall.OpenChecks call) {
+    try {
+      return await(transport.call(shard, call));
+    } catch (BrokerException | HttpProblemException e) {
+      if (isOutage(shard, e)) {
+        return new TransactionPage(List.of(), true, null);
+      }
+      throw e;
+    }
+  }
+
+  private TransactionPage lastPage(List<TransactionView> found, int shards) {
+    Optional<String> database =
+        IntStream.range(0, shards)
+            .mapToObj(directory::unavailableDatabaseOf)
+            .flatMap(Optional::stream)
+            .findFirst();
+    if (database.isEmpty()) {
+      return new TransactionPage(found, true, null);
+    }
+    if (!found.isEmpty()) {
+      return new TransactionPage(found, false, shards + ".");
+    }
+    throw new BrokerException(
+        ErrorCode.NOT_SERVING,
+        "further transactions cannot be listed, because database %s is unavailable"
+            .formatted(database.get()),
+        OutageNamingTransport.REMEDY);
   }
 }
