@@ -31,6 +31,11 @@ record DeviceShard(ClusterRoutes routes, SharedStore store, ClusterSettings sett
   }
 
   @Override
+  public Optional<String> unavailableDatabase() {
+    return routes.shardDirectory().flatMap(it -> it.unavailableDatabaseOf(NUMBER));
+  }
+
+  @Override
   public boolean hasOtherBrokers() {
     return routes.shardCount() > 1;
   }

@@ -15,6 +15,7 @@ import io.escrowmq.protocol.net.StageFailures;
 import io.escrowmq.protocol.net.TrafficMetric;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
+import io.escrowmq.spi.protocol.devices.DeviceCluster;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -214,6 +215,12 @@ final class MqttConnection extends ChannelInboundHandlerAdapter {
             .mqttAuthenticator()
             .admit(connect, mqttClientState.address, ClientCertificates.of(channel));
     mqttClientState.caller = request.clientIdentity().caller();
+    // A clean session needs no store, and would be accepted only to fail with its first message.
+    Optional<String> database = mqttContext.cluster().flatMap(DeviceCluster::unavailableDatabase);
+    if (database.isPresent()) {
+      throw new MqttException(
+          ReasonCode.UNAVAILABLE, "database " + database.get() + " is unavailable");
+    }
     await(
         mqttContext.topics().attach(request, mqttWriteQueue),
         session -> onAttached(connect, request, session));

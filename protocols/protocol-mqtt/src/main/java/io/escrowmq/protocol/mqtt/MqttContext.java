@@ -3,7 +3,9 @@ package io.escrowmq.protocol.mqtt;
 import io.escrowmq.device.topics.DeviceTopics;
 import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.protocol.net.TrafficMetrics;
+import io.escrowmq.spi.protocol.devices.DeviceCluster;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.Optional;
 
 /** The settings and services that all connections of an MQTT listener share. */
 record MqttContext(
@@ -13,4 +15,5 @@ record MqttContext(
     MqttAuthenticator mqttAuthenticator,
     PeerFaultLog faults,
     TrafficMetrics traffic,
-    PublishLingerPolicy linger) {}
+    PublishLingerPolicy linger,
+    Optional<DeviceCluster> cluster) {}

@@ -43,7 +43,7 @@ public final class MqttProtocolProvider extends SecondaryProtocolProvider {
     }
     return RelayServer.start(
         own,
-        access.proxies(),
+        access,
         context,
         place
             .cluster()

@@ -92,7 +92,8 @@ final class MqttServer implements ProtocolServer {
                 access.certificateAsUser()),
             listener.faults(),
             listener.traffic(),
-            new PublishLingerPolicy(settings.linger(), context.time(), topics::flush));
+            new PublishLingerPolicy(settings.linger(), context.time(), topics::flush),
+            place.cluster());
   }
 
   private static byte[] keyOf(DeviceCluster cluster) {
@@ -151,7 +152,7 @@ final class MqttServer implements ProtocolServer {
             mqttContext.faults(),
             MqttSettings.PREFIX,
             settings.limits().connect()),
-        new WebSocketDetector(pages, mqttContext),
+        new WebSocketDetector(pages, mqttContext.faults(), settings.limits().packetBytes()),
         decoder,
         connection);
   }

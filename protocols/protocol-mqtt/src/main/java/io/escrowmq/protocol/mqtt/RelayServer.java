@@ -6,10 +6,8 @@ import io.escrowmq.protocol.net.Transport;
 import io.escrowmq.spi.protocol.ProtocolContext;
 import io.escrowmq.spi.protocol.ProtocolServer;
 import io.escrowmq.spi.protocol.devices.DeviceCluster;
-import io.escrowmq.spi.protocol.security.AddressRange;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,18 +23,21 @@ record RelayServer(TcpListener listener, ConnectionRelay relay) implements Proto
 
   static RelayServer start(
       MqttSettings settings,
-      List<AddressRange> proxies,
+      ClientAccessSettings access,
       ProtocolContext context,
       DeviceCluster cluster) {
     TcpListener listener =
-        new TcpListener(settings.port().listener(), Transport.AUTO, proxies, LOG);
+        new TcpListener(settings.port().listener(), Transport.AUTO, access.proxies(), LOG);
     try {
+      ConnectRefuser refuser =
+          new ConnectRefuser(settings, access, context.services().authority().enforced(), listener);
       ConnectionRelay relay =
           new ConnectionRelay(
               MqttProtocolProvider.ID,
               cluster,
               listener.threads().blocking(),
-              settings.limits().connect());
+              settings.limits().connect(),
+              refuser::refuse);
       int port =
           listener.bind(MqttProtocolProvider.ID, "port", settings.port().number(), relay::relay);
       listener.advertise(context, port);

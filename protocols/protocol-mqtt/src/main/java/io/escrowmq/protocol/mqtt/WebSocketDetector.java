@@ -1,5 +1,6 @@
 package io.escrowmq.protocol.mqtt;
 
+import io.escrowmq.protocol.net.PeerFaultLog;
 import io.escrowmq.spi.protocol.http.PageRules;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,11 +20,13 @@ final class WebSocketDetector extends ByteToMessageDecoder {
   private static final int MAX_HEADER_BYTES = 16 * 1024;
 
   private final PageRules pages;
-  private final MqttContext mqttContext;
+  private final PeerFaultLog faults;
+  private final int maxPacketBytes;
 
-  WebSocketDetector(PageRules pages, MqttContext mqttContext) {
+  WebSocketDetector(PageRules pages, PeerFaultLog faults, int maxPacketBytes) {
     this.pages = pages;
-    this.mqttContext = mqttContext;
+    this.faults = faults;
+    this.maxPacketBytes = maxPacketBytes;
   }
 
   @Override
@@ -36,7 +39,8 @@ final class WebSocketDetector extends ByteToMessageDecoder {
               .setMaxHeaderSize(MAX_HEADER_BYTES);
       pipeline.addAfter(context.name(), "http", new HttpServerCodec(limits));
       pipeline.addAfter("http", "request", new HttpObjectAggregator(0));
-      pipeline.addAfter("request", "socket", new WebSocketStreamAdapter(pages, mqttContext));
+      pipeline.addAfter(
+          "request", "socket", new WebSocketStreamAdapter(pages, faults, maxPacketBytes));
     }
     pipeline.remove(this);
   }

@@ -44,13 +44,15 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
   private static final String SUBPROTOCOL = "mqtt";
 
   private final PageRules pages;
-  private final MqttContext mqttContext;
+  private final PeerFaultLog faults;
+  private final int maxPacketBytes;
   private boolean open;
   private boolean closed;
 
-  WebSocketStreamAdapter(PageRules pages, MqttContext mqttContext) {
+  WebSocketStreamAdapter(PageRules pages, PeerFaultLog faults, int maxPacketBytes) {
     this.pages = pages;
-    this.mqttContext = mqttContext;
+    this.faults = faults;
+    this.maxPacketBytes = maxPacketBytes;
   }
 
   @Override
@@ -112,9 +114,7 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
               + " mqtt.");
     } else {
       WebSocketDecoderConfig frames =
-          WebSocketDecoderConfig.newBuilder()
-              .maxFramePayloadLength(mqttContext.settings().limits().packetBytes())
-              .build();
+          WebSocketDecoderConfig.newBuilder().maxFramePayloadLength(maxPacketBytes).build();
       var _ =
           new WebSocketServerHandshaker13(request.uri(), SUBPROTOCOL, frames)
               .handshake(context.channel(), request);
@@ -131,9 +131,7 @@ final class WebSocketStreamAdapter extends ChannelDuplexHandler {
   }
 
   private void refuse(ChannelHandlerContext context, HttpResponseStatus status, String text) {
-    mqttContext
-        .faults()
-        .report(PeerFaultLog.Kind.MALFORMED, TcpListener.clientAddress(context.channel()), text);
+    faults.report(PeerFaultLog.Kind.MALFORMED, TcpListener.clientAddress(context.channel()), text);
     FullHttpResponse answer =
         new DefaultFullHttpResponse(
             HttpVersion.HTTP_1_1, status, Unpooled.copiedBuffer(text + "\n", UTF_8));

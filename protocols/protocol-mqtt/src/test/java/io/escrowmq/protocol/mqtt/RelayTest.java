@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.escrowmq.dev.mqtt.ConnectBuilder;
 import io.escrowmq.dev.mqtt.MqttTestClient;
+import io.escrowmq.dev.mqtt.ServerPacket;
 import io.escrowmq.spi.protocol.DevicePlace;
 import io.escrowmq.spi.protocol.ListenerPlace;
 import io.escrowmq.spi.protocol.ListenerRules;
@@ -17,18 +18,27 @@ import io.escrowmq.spi.protocol.ServerPlan;
 import io.escrowmq.spi.protocol.devices.DeviceCluster;
 import io.escrowmq.spi.storage.TimeSource;
 import io.netty.channel.epoll.Epoll;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A server that relays connections to the broker that owns the device sessions. */
 final class RelayTest {
@@ -36,6 +46,7 @@ final class RelayTest {
   /** A fake of the state that the servers of a cluster share. */
   private static final class Cluster implements DeviceCluster {
     volatile Optional<InetSocketAddress> address = Optional.empty();
+    volatile Optional<String> unavailableDatabase = Optional.empty();
     final Set<String> elsewhere = ConcurrentHashMap.newKeySet();
     private final String key;
 
@@ -51,6 +62,11 @@ final class RelayTest {
     @Override
     public Optional<byte[]> key(String purpose) {
       return Optional.of(key.getBytes(UTF_8));
+    }
+
+    @Override
+    public Optional<String> unavailableDatabase() {
+      return unavailableDatabase;
     }
 
     @Override
@@ -73,6 +89,12 @@ final class RelayTest {
   }
 
   private ProtocolServer relay(Cluster known) {
+    return relay(known, Map.of());
+  }
+
+  private ProtocolServer relay(Cluster known, Map<String, String> moreOptions) {
+    Map<String, String> options = new HashMap<>(moreOptions);
+    options.putAll(Map.of("port", "0", "event-loops", "1", "connect-timeout", "10m"));
     ProtocolContext context =
         new ProtocolContext(
             broker.broker,
@@ -80,11 +102,7 @@ final class RelayTest {
             TimeSource.system(),
             _ -> {},
             new DevicePlace(Optional.empty(), Optional.of(known)));
-    ProtocolSettings settings =
-        new ProtocolSettings(
-            "127.0.0.1",
-            "127.0.0.1",
-            Map.of("port", "0", "event-loops", "1", "connect-timeout", "10m"));
+    ProtocolSettings settings = new ProtocolSettings("127.0.0.1", "127.0.0.1", options);
     return broker.closing(new MqttProtocolProvider().start(settings, context));
   }
 
@@ -137,6 +155,57 @@ final class RelayTest {
     cluster.address = Optional.of(front);
 
     assertThat(mqttTestClient.read()).isEmpty();
+  }
+
+  @Test
+  void withoutTheBrokerOnlyMqtt5GetsAReason(@TempDir Path folder) throws Exception {
+    X509Bundle bundle =
+        new CertificateBuilder()
+            .subject("CN=localhost")
+            .setIsCertificateAuthority(true)
+            .buildSelfSigned();
+    Path pem = Files.writeString(folder.resolve("certificate.pem"), bundle.getCertificatePEM());
+    Path key = Files.writeString(folder.resolve("key.pem"), bundle.getPrivateKeyPEM());
+    InetSocketAddress front =
+        relay(
+                cluster,
+                Map.of(
+                    "tls",
+                    "permissive",
+                    "tls-certificate",
+                    pem.toString(),
+                    "tls-key",
+                    key.toString()))
+            .endpoints()
+            .get("mqtt");
+    SSLContext trusting = SSLContext.getInstance("TLS");
+    trusting.init(null, new TrustManager[] {bundle.toTrustManager()}, null);
+
+    for (SocketFactory sockets : List.of(SocketFactory.getDefault(), trusting.getSocketFactory())) {
+      MqttTestClient device =
+          broker.closing(
+              new MqttTestClient(sockets.createSocket(front.getAddress(), front.getPort()), 5));
+      device.send(ConnectBuilder.of("").bytes());
+      assertThat(device.expect(ServerPacket.CONNACK).code()).isEqualTo(0x88);
+      assertThat(device.read()).isEmpty();
+    }
+    assertThat(broker.closing(MqttTestClient.connect(front, new ConnectBuilder(4, "old"))).read())
+        .isEmpty();
+  }
+
+  @Test
+  void aBrokerWithoutItsDatabaseRefusesEvenACleanSession() {
+    cluster.address = Optional.of(broker.address());
+    cluster.unavailableDatabase = Optional.of("home");
+    InetSocketAddress front = front(cluster);
+
+    ServerPacket connAck =
+        broker.closing(MqttTestClient.connect(front, ConnectBuilder.of(""))).next();
+
+    assertThat(connAck.code()).isEqualTo(0x88);
+    assertThat(connAck.property(0x1F)).containsExactly("database home is unavailable");
+    cluster.unavailableDatabase = Optional.empty();
+    connect(front, ConnectBuilder.of(""));
   }
 
   @Test

@@ -21,6 +21,14 @@ public interface DeviceCluster {
    */
   Optional<byte[]> key(String purpose);
 
+  /**
+   * Returns the name of the device broker's database, if that database is one of several and this
+   * server cannot use it. Cheap.
+   */
+  default Optional<String> unavailableDatabase() {
+    return Optional.empty();
+  }
+
   /** Whether the cluster has brokers other than the device broker. */
   boolean hasOtherBrokers();
 

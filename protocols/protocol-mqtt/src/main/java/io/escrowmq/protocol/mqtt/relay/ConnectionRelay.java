@@ -31,6 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,7 @@ public final class ConnectionRelay {
   private final DeviceCluster cluster;
   private final Executor blocking;
   private final Duration handshakeTimeout;
+  private final Consumer<Channel> refuser;
 
   /** The open connections to the device broker, each with the address to which it was made. */
   private final Map<Channel, InetSocketAddress> relayed = new ConcurrentHashMap<>();
@@ -60,9 +62,15 @@ public final class ConnectionRelay {
    * @param blocking starts a virtual thread for each task
    * @param handshakeTimeout the timeout for the broker's challenge, which may be delayed by the
    *     handshakes of other devices
+   * @param refuser takes over an open connection that cannot be relayed, and closes it
    */
   public ConnectionRelay(
-      String protocol, DeviceCluster cluster, Executor blocking, Duration handshakeTimeout) {
+      String protocol,
+      DeviceCluster cluster,
+      Executor blocking,
+      Duration handshakeTimeout,
+      Consumer<Channel> refuser) {
+    this.refuser = refuser;
     this.handshakeTimeout = handshakeTimeout;
     this.protocol = protocol;
     this.cluster = cluster;
@@ -71,7 +79,7 @@ public final class ConnectionRelay {
 
   /**
    * Relays a new connection. If no server currently runs the device broker, the connection is
-   * closed, and the device retries.
+   * refused, and the device retries.
    */
   public void relay(Channel client) {
     client.config().setAutoRead(false);
@@ -156,7 +164,7 @@ public final class ConnectionRelay {
     if (reachable.getAndSet(false)) {
       LOG.warn("Closing device connections until the device broker is reachable: {}", reason);
     }
-    up.abandon();
+    up.abandon(refuser);
   }
 
   /**

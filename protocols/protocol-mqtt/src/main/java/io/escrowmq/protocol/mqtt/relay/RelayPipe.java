@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,11 +47,16 @@ final class RelayPipe extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Drops the buffered bytes and closes the source, because no target will be connected. */
-  void abandon() {
-    early.forEach(ReferenceCountUtil::release);
+  /** Passes the source to the refuser, because no target will be connected. */
+  void abandon(Consumer<Channel> refuser) {
+    if (source.isActive()) {
+      source.pipeline().remove(this);
+      refuser.accept(source);
+      early.forEach(source.pipeline()::fireChannelRead);
+    } else {
+      early.forEach(ReferenceCountUtil::release);
+    }
     early.clear();
-    var _ = source.close();
   }
 
   @Override
