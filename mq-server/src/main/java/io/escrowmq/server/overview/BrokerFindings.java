@@ -44,6 +44,11 @@ public final class BrokerFindings {
     drafts.removeIf(it -> codes.test(it.code()));
   }
 
+  /** Omits the findings with these codes whose text mentions a cause. */
+  void omit(Predicate<Code> codes, String cause) {
+    drafts.removeIf(it -> codes.test(it.code()) && it.mentions(cause));
+  }
+
   /** Returns urgent findings first and acknowledged ones last, so that these displace no other. */
   List<Finding> list() {
     Map<Code, Integer> reported = new EnumMap<>(Code.class);

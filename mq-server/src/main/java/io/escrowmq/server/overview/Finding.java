@@ -357,10 +357,12 @@ public record Finding(
 
     /** Whether a shard that cannot be served is enough to cause the finding on other shards. */
     boolean followsFromOutage() {
-      return kind.equals(MergedKind.BROKER_STALLED.name())
-          || this == OUTBOX_BEHIND
-          || this == OUTBOX_STALLED
-          || this == CATALOG_FAILING;
+      return kind.equals(MergedKind.BROKER_STALLED.name()) || this == CATALOG_FAILING;
+    }
+
+    /** Whether the finding's text has the cause, which may or may not be an unserved shard. */
+    boolean mayFollowFromOutage() {
+      return this == OUTBOX_BEHIND || this == OUTBOX_STALLED;
     }
 
     Scope scope() {

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,12 @@ final class FindingDraft {
 
   Code code() {
     return code;
+  }
+
+  /** Whether the text has the words, and not only as the beginning of a longer name. */
+  boolean mentions(String words) {
+    return text != null
+        && Pattern.compile(Pattern.quote(words) + "(?![\\w-])").matcher(text).find();
   }
 
   FindingDraft subject(@Nullable String subject) {

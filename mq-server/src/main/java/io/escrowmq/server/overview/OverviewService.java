@@ -69,7 +69,8 @@ public final class OverviewService {
             archive == null ? List.of() : archive.problems());
     inspectServer(server, broker, inspection);
     if (server instanceof ClusterServer cluster) {
-      PlacementInspection.run(cluster.placement().problems(), health, inspection.findings());
+      PlacementInspection.run(
+          cluster.placement().problems(), cluster::brokerOf, health, inspection.findings());
     }
     if (server.settings().broker().disposable()) {
       inspection.findings().omit(Finding.Code::isOrdinaryInDevelopment);

@@ -4,6 +4,7 @@ import io.escrowmq.node.NodeHealth;
 import io.escrowmq.node.placement.PlacementProblem;
 import io.escrowmq.server.overview.Finding.Code;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /** The part of a {@link BrokerInspection} that reports problems with the location of shards. */
 final class PlacementInspection {
@@ -13,12 +14,21 @@ final class PlacementInspection {
   private PlacementInspection() {}
 
   /** Runs after the other parts, because an outage replaces the findings that it causes. */
-  static void run(List<PlacementProblem> problems, NodeHealth health, BrokerFindings findings) {
-    if (problems.stream().anyMatch(PlacementProblem::isOutage)) {
+  static void run(
+      List<PlacementProblem> problems,
+      IntFunction<String> brokerOf,
+      NodeHealth health,
+      BrokerFindings findings) {
+    for (PlacementProblem outage : problems.stream().filter(PlacementProblem::isOutage).toList()) {
       findings.omit(Code::followsFromOutage);
-    }
-    if (problems.stream().anyMatch(it -> it.isOutage() && it.remedy().equals(health.remedy()))) {
-      findings.omit(it -> it == Code.NOT_ACCEPTING || it == Code.STORE_DEGRADED);
+      // Relays of all releases report their cause only as text.
+      findings.omit(Code::mayFollowFromOutage, "database " + outage.subject());
+      outage
+          .shards()
+          .forEach(it -> findings.omit(Code::mayFollowFromOutage, "broker " + brokerOf.apply(it)));
+      if (outage.remedy().equals(health.remedy())) {
+        findings.omit(it -> it == Code.NOT_ACCEPTING || it == Code.STORE_DEGRADED);
+      }
     }
     problems.forEach(problem -> findings.add(findingOf(problem)));
   }

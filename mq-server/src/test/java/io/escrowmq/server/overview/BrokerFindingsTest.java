@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class BrokerFindingsTest {
@@ -62,6 +63,7 @@ final class BrokerFindingsTest {
         new PlacementProblem(Kind.DATABASE_UNAVAILABLE, "second", shards, "away", "Start it.");
     PlacementInspection.run(
         List.of(problem),
+        shard -> "b-" + shard,
         new NodeHealth(true, "reason", healthRemedy, StorageHealth.UP, Map.of()),
         findings);
     return findings.list().stream().map(it -> it.severity() + " " + it.code()).toList();
@@ -74,6 +76,30 @@ final class BrokerFindingsTest {
     assertThat(besideDatabase(List.of(1), "Free disk space.")).contains("ACT STORE_DEGRADED");
     assertThat(besideDatabase(List.of(), ""))
         .contains("ACT FORWARDS_STALLED", "LOOK DATABASE_UNAVAILABLE");
+  }
+
+  @Test
+  void anUnavailableDatabaseKeepsTheOutboxFindingsThatHaveAnotherCause() {
+    List<String> others =
+        List.of("broker b-10: no permission", "the table is missing", "database second-app", "");
+    BrokerFindings findings = new BrokerFindings("a", Optional.empty(), acknowledgements, 0);
+    for (Code code : List.of(Code.OUTBOX_BEHIND, Code.OUTBOX_STALLED)) {
+      Stream.concat(others.stream(), Stream.of("broker b-1: refused", "database second is away"))
+          .forEach(it -> findings.add(FindingDraft.of(code, DetailsLink.CLUSTER).text(it)));
+    }
+
+    PlacementInspection.run(
+        List.of(new PlacementProblem(Kind.DATABASE_UNAVAILABLE, "second", List.of(1), "away", "")),
+        shard -> "b-" + shard,
+        new NodeHealth(true, "", "", StorageHealth.UP, Map.of()),
+        findings);
+
+    for (Code code : List.of(Code.OUTBOX_BEHIND, Code.OUTBOX_STALLED)) {
+      assertThat(findings.list())
+          .filteredOn(it -> it.code() == code)
+          .map(Finding::text)
+          .isEqualTo(others);
+    }
   }
 
   private static void acknowledgeAll(BrokerFindings findings) {
