@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /**
  * Recognises a copy of a database while its original is in use, although both have the same
@@ -71,12 +73,17 @@ final class ContactCheck {
 
   /** Returns the refusal if a database contradicts one of the others. */
   Optional<StorageException> contradiction(Contacts one, Iterable<Contacts> others) {
+    return contradiction(one, others, this::isMissing);
+  }
+
+  private Optional<StorageException> contradiction(
+      Contacts one, Iterable<Contacts> others, BiPredicate<Contacts, Contacts> missing) {
     for (Contacts other : others) {
       if (!other.database().equals(one.database()) && isYoungerThan(other.readNs(), TIME_TO_LIVE)) {
-        if (isMissing(other, one)) {
+        if (missing.test(other, one)) {
           return Optional.of(MapRefusals.twoInstances(other.database(), one.database()));
         }
-        if (isMissing(one, other)) {
+        if (missing.test(one, other)) {
           return Optional.of(MapRefusals.twoInstances(one.database(), other.database()));
         }
       }
@@ -90,13 +97,24 @@ final class ContactCheck {
         .anyMatch(it -> !claimed.processes().containsKey(it.getKey()));
   }
 
-  /** Refuses a database that contradicts the accepted ones, and otherwise accepts it. */
-  void accept(Contacts contacts) {
+  /**
+   * Refuses a database that contradicts the accepted ones, and otherwise accepts it.
+   *
+   * @param reader reads a database's rows again; empty if that fails
+   */
+  void accept(Contacts contacts, Function<String, Optional<Contacts>> reader) {
     String name = contacts.database();
-    Optional<StorageException> refusal = contradiction(contacts, accepted.values());
+    boolean inUse = contacts.processes().containsKey(process);
+    // A process may have begun to use a database after its rows were read, so only a later read
+    // justifies an immediate refusal. A database in use must not wait for another one.
+    BiPredicate<Contacts, Contacts> missing =
+        (witness, claimed) ->
+            isMissing(witness, claimed)
+                && (inUse || isMissing(witness, reader.apply(claimed.database()).orElse(claimed)));
+    Optional<StorageException> refusal = contradiction(contacts, accepted.values(), missing);
     if (refusal.isEmpty()) {
       contradictedSinceNs.remove(name);
-    } else if (!contacts.processes().containsKey(process)
+    } else if (!inUse
         || !isYoungerThan(
             contradictedSinceNs.computeIfAbsent(name, _ -> time.nanos()), MAX_CONTRADICTION)) {
       accepted.remove(name);

@@ -205,13 +205,23 @@ public final class DatabaseMapManager {
     if (known.isStored() && !known.agreesWith(map)) {
       throw MapRefusals.diverged(database.name(), database.connections());
     }
-    contacts.accept(contacts.read(database, response.content()));
+    contacts.accept(contacts.read(database, response.content()), this::readContacts);
     adopt(map);
     if (!repair(response, map)) {
       return false;
     }
     contacts.renew(database);
     return true;
+  }
+
+  private Optional<ContactCheck.Contacts> readContacts(String name) {
+    try (Handle handle = connections(name).open("schema")) {
+      MapTables database = new MapTables(name, connections(name), handle);
+      return Optional.of(contacts.read(database, database.content()));
+    } catch (SQLException | JdbiException | StorageException e) {
+      LOG.debug("the contacts of the database {} cannot be read again", name, e);
+      return Optional.empty();
+    }
   }
 
   private boolean isOwn(DatabaseMap copy, DatabaseMap known, MapTables database) {

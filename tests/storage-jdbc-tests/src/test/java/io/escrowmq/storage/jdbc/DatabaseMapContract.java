@@ -446,6 +446,20 @@ abstract class DatabaseMapContract {
   }
 
   @Test
+  void aServerAcceptsAnAddedDatabaseThatAnotherServerHasBegunToUseMeanwhile() {
+    Server adding = start(both());
+    Server slow = start(both());
+    Server fast = start(both());
+    adding.add("east");
+
+    slow.admit("home");
+    fast.admit("home", "east");
+    slow.admit("east");
+
+    assertThat(east.numbers("select count(*) from mq_contact")).containsExactly(3);
+  }
+
+  @Test
   void aServerWithoutAHomeJoinsNoClusterWhoseHomeIsUp() {
     Server production = grown(directory);
     Runnable round = () -> production.admit("home", "east");
