@@ -53,6 +53,11 @@ public record JdbcOptions(
 
   private static final String HOME = PlacementReport.HOME_DATABASE;
   private static final Pattern DATABASE_KEY = Pattern.compile("databases\\.([^.]+)\\..+");
+
+  /** Describes the names that {@link #isDatabaseName} accepts. */
+  public static final String DATABASE_NAME_RULE =
+      "at most 32 lower-case letters, digits and hyphens, and begin with a letter";
+
   private static final Pattern DATABASE_NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
   private static final long MIB = 1024 * 1024;
@@ -211,11 +216,8 @@ public record JdbcOptions(
       all.refuse(
           prefix + URL.key(),
           "cannot be set: home is the name of the database of escrowmq.storage.jdbc.url");
-    } else if (!DATABASE_NAME.matcher(name).matches()) {
-      all.refuse(
-          prefix + URL.key(),
-          "has an invalid name: use at most 32 lower-case letters, digits and hyphens, and begin"
-              + " with a letter");
+    } else if (!isDatabaseName(name)) {
+      all.refuse(prefix + URL.key(), "has an invalid name: use " + DATABASE_NAME_RULE);
     }
     OptionReader reader = new OptionReader("jdbc", own);
     JdbcOptions read = read(name, reader, new TreeMap<>());
@@ -357,5 +359,10 @@ public record JdbcOptions(
       reader.refuse(SCHEMA.key(), "must be migrate or validate, got " + text);
     }
     return text.equals("validate") ? SchemaPolicy.VALIDATE : SchemaPolicy.MIGRATE;
+  }
+
+  /** Whether a database can have this name in the settings. */
+  public static boolean isDatabaseName(String name) {
+    return DATABASE_NAME.matcher(name).matches();
   }
 }

@@ -2,9 +2,9 @@ package io.escrowmq.storage.jdbc.placement;
 
 import static java.util.stream.Collectors.joining;
 
+import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** The scripts for one database of a cluster that has several. Each script may be repeated. */
 public final class DatabaseScripts {
@@ -13,8 +13,6 @@ public final class DatabaseScripts {
   static final List<String> TABLES =
       List.of(
           "mq_cluster", "mq_lease", "mq_server", "mq_map", "mq_database", "mq_shard", "mq_contact");
-
-  private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
   private DatabaseScripts() {}
 
@@ -58,7 +56,7 @@ public final class DatabaseScripts {
   }
 
   private static String checked(String name) {
-    if (!NAME.matcher(name).matches()) {
+    if (!JdbcOptions.isDatabaseName(name)) {
       throw new IllegalArgumentException(
           "the database name '%s' cannot be used: use a lower-case letter, and then at most 31 lower-case letters, digits and -"
               .formatted(name));

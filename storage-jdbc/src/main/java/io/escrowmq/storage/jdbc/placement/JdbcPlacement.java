@@ -8,6 +8,7 @@ import io.escrowmq.spi.storage.placement.PlacementChange;
 import io.escrowmq.spi.storage.placement.PlacementPlan;
 import io.escrowmq.spi.storage.placement.PlacementReport;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
+import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -84,6 +85,11 @@ public final class JdbcPlacement implements StorePlacement {
       throw StorageException.refused(
           "the name home belongs to the database of escrowmq.storage.jdbc.url",
           "Choose another name for the new database.");
+    }
+    if (!JdbcOptions.isDatabaseName(added)) {
+      throw StorageException.refused(
+          "'" + added + "' is not a valid name of a database",
+          "Name the database as in the settings: use " + JdbcOptions.DATABASE_NAME_RULE + ".");
     }
     return reload.apply(added);
   }

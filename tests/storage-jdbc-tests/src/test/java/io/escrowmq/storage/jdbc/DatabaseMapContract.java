@@ -460,6 +460,11 @@ abstract class DatabaseMapContract {
   }
 
   @Test
+  void anInvalidNameIsRefusedWithTheRuleForNames() {
+    assertRefused(() -> start(both()).add("East"), "'East' is not a valid name", "lower-case");
+  }
+
+  @Test
   void aServerWithoutAHomeJoinsNoClusterWhoseHomeIsUp() {
     Server production = grown(directory);
     Runnable round = () -> production.admit("home", "east");
