@@ -78,7 +78,7 @@ public final class RecoveryInspection {
     }
     return switch (event.kind()) {
       case BROKER_REWOUND ->
-          "Only relays that keep sent batches send again. Have all other producers resend the period, and repeat its configuration changes and manual decisions";
+          "Only relays that keep sent batches send again. Have all other producers resend the period, and repeat its manual decisions. Repeat its configuration changes only if no other database of the cluster has kept them";
       case RECEIVER_REWOUND ->
           "The listeners process the period again. Check their effects outside the database";
       case SENDER_REWOUND ->

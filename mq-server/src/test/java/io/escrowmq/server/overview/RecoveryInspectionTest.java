@@ -20,6 +20,13 @@ final class RecoveryInspectionTest {
     assertThat(RecoveryInspection.isUrgent(withFourResentOf(4))).isFalse();
   }
 
+  @Test
+  void configurationChangesThatAnotherDatabaseHasKeptAreNotToBeRepeated() {
+    assertThat(RecoveryInspection.adviceFor(withFourResentOf(4)))
+        .containsOnlyOnce("configuration changes")
+        .contains("configuration changes only if no other database");
+  }
+
   private static RecoveryEvent withFourResentOf(long lostHere) {
     return new RecoveryEvent(
         List.of(new RecoveryReport(new RecoveryId("event"), BROKER_REWOUND, "", "", 1, 2, 3)),
