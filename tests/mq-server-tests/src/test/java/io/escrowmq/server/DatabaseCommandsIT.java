@@ -82,6 +82,12 @@ final class DatabaseCommandsIT {
     assertThat(mq("cluster database list")).contains("home").doesNotContain("second");
   }
 
+  @Test
+  @Tag("campaign")
+  void theFindingIsShownForTheOnlyShard() throws SQLException {
+    requireOneFindingWithout("home", "shard 0");
+  }
+
   private void requireOneFindingWithout(String database, String shards) throws SQLException {
     String text = "atabase %s, which stores %s, is unavailable".formatted(database, shards);
     execute("alter database " + database + " allow_connections false");

@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest.forwarding;
 
 import io.escrowmq.node.ClusterServer;
+import io.escrowmq.node.placement.PlacementProblem;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.jobs.PlannerClient;
 import io.escrowmq.server.rest.AnsweredBy.RouteTarget;
@@ -129,7 +130,7 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
       write(
           response,
           scatter(cluster, route.merge().orElse(MergeFunction.ShardDataChange.class), request));
-    } else if (cluster.brokers().size() == 1) {
+    } else if (cluster.brokers().size() == 1 && !mergesDuringOutage(cluster, route)) {
       String only = cluster.brokers().iterator().next();
       routeToBroker(
           cluster,
@@ -156,6 +157,12 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
           "Several servers share this store, and this request must name a broker",
           "Name one with ?broker= (command line: --broker): " + cluster.brokers() + ".");
     }
+  }
+
+  /** Some merge functions answer without any broker, as the overview does with the outage. */
+  private static boolean mergesDuringOutage(ClusterServer cluster, Route route) {
+    return route.merge().isPresent()
+        && cluster.placement().problems().stream().anyMatch(PlacementProblem::isOutage);
   }
 
   private void routeToBroker(
