@@ -4,7 +4,6 @@ import io.escrowmq.node.ClusterServer;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
-import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.placement.PlacementChange;
@@ -12,26 +11,19 @@ import jakarta.servlet.FilterChain;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Map;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
-import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
  * Has every live server try a database with its own settings before the database is added. A server
- * that cannot use a database of the shard map could not restart. The path is no route, so only
- * requests that {@link ForwardedRequestFilter} has verified reach it.
+ * that cannot use a database of the shard map could not restart.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 6)
-public final class NewDatabaseCheck extends OncePerRequestFilter {
+public final class NewDatabaseCheck extends InternalRouteFilter {
   private static final String PATH = "/internal/new-database";
   private static final String DATABASE = "database";
   private static final String CODE = "DATABASE_NOT_USABLE";
@@ -40,6 +32,7 @@ public final class NewDatabaseCheck extends OncePerRequestFilter {
   private final BrokerHttpClient client;
 
   NewDatabaseCheck(NodeLifecycle lifecycle, BrokerHttpClient client) {
+    super(PATH);
     this.lifecycle = lifecycle;
     this.client = client;
   }
@@ -51,14 +44,7 @@ public final class NewDatabaseCheck extends OncePerRequestFilter {
    */
   public void requireUsable(ClusterServer cluster, String database) {
     requireUsableHere(cluster, database);
-    PeerRequest request =
-        new PeerRequest(
-            "POST",
-            getServletContext().getContextPath() + PATH,
-            Map.of(DATABASE, List.of(database)),
-            Map.of(HttpHeaders.CONTENT_TYPE, MediaType.APPLICATION_JSON_VALUE),
-            InetAddress.getLoopbackAddress().getHostAddress(),
-            PeerHttpClientProvider.TIMEOUT);
+    PeerRequest request = requestWith(DATABASE, database, PeerHttpClientProvider.TIMEOUT);
     for (ServerState server : cluster.servers()) {
       if (!server.name().equals(cluster.serverName())) {
         requireAccepted(server, ask(cluster, server, request));
@@ -117,12 +103,6 @@ public final class NewDatabaseCheck extends OncePerRequestFilter {
         "OLDER_SERVER",
         "The server " + server.name() + " runs an older version, which has only one database",
         "Update all servers first: docs/operating/cluster.md#update-without-interruption.");
-  }
-
-  @Override
-  protected boolean shouldNotFilter(HttpServletRequest request) {
-    return !request.getRequestURI().equals(request.getContextPath() + PATH)
-        || !Boolean.TRUE.equals(request.getAttribute(RestCaller.FROM_PEER));
   }
 
   @Override

@@ -13,25 +13,19 @@ import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.net.InetAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
-import org.springframework.http.HttpHeaders;
-import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
-import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
  * Stores the audit records of a server without shards, such as log-ins, on the first broker that
- * responds. A record travels in the query, which {@link ForwardedRequestFilter} signs. The path is
- * no route, so no server signs a client's request for it.
+ * responds.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 6)
-public final class ServerAuditRelay extends OncePerRequestFilter {
+public final class ServerAuditRelay extends InternalRouteFilter {
   private static final String PATH = "/internal/audit";
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -42,6 +36,7 @@ public final class ServerAuditRelay extends OncePerRequestFilter {
   private final BrokerHttpClient client;
 
   ServerAuditRelay(NodeLifecycle lifecycle, BrokerHttpClient client) {
+    super(PATH);
     this.lifecycle = lifecycle;
     this.client = client;
   }
@@ -62,12 +57,6 @@ public final class ServerAuditRelay extends OncePerRequestFilter {
         .findFirst()
         .map(it -> it.operations().auditLog())
         .orElseGet(RemoteAuditLog::new);
-  }
-
-  @Override
-  protected boolean shouldNotFilter(HttpServletRequest request) {
-    return !request.getRequestURI().equals(request.getContextPath() + PATH)
-        || !Boolean.TRUE.equals(request.getAttribute(RestCaller.FROM_PEER));
   }
 
   @Override
@@ -102,14 +91,7 @@ public final class ServerAuditRelay extends OncePerRequestFilter {
       String json =
           JsonRequests.MAPPER.writeValueAsString(
               new RelayedRecord(author.user(), author.from(), reason, action, subject, details));
-      PeerRequest request =
-          new PeerRequest(
-              "POST",
-              getServletContext().getContextPath() + PATH,
-              Map.of("record", List.of(json)),
-              Map.of(HttpHeaders.CONTENT_TYPE, MediaType.APPLICATION_JSON_VALUE),
-              InetAddress.getLoopbackAddress().getHostAddress(),
-              TIMEOUT);
+      PeerRequest request = requestWith("record", json, TIMEOUT);
       ClusterServer cluster = (ClusterServer) lifecycle.require();
       if (cluster.brokers().stream()
           .noneMatch(it -> client.forward(cluster, it, request, new byte[0]).ok())) {
