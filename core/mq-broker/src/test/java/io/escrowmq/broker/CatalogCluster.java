@@ -2,6 +2,7 @@ package io.escrowmq.broker;
 
 import io.escrowmq.broker.catalog.ClusterCatalog;
 import io.escrowmq.broker.forwarding.ForwardCursorWatcher;
+import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.ShardSignals;
@@ -9,6 +10,7 @@ import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.tracing.SpanRecorder;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Registration;
@@ -19,6 +21,8 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.placement.PlacementReport;
+import io.escrowmq.spi.storage.rewind.RewindRows;
+import io.escrowmq.spi.storage.rewind.StoreRewind;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.tx.RandomBytesSource;
@@ -172,6 +176,22 @@ public final class CatalogCluster implements AutoCloseable {
   /** Runs an action while a later call waits. */
   public void after(long delayMs, Runnable action) {
     scheduler.after(delayMs, action);
+  }
+
+  /** Records a rewind in a backup, as a restore or a rescue does. */
+  Storage withDeclaredRewind(Storage backup) {
+    StoreRewind rewind = StoreRewind.atEndOf(backup.log(), 0, time().nowMs());
+    StoreWrites.inChunks(backup, List.copyOf(RewindRows.encode(rewind)));
+    return backup;
+  }
+
+  /** Returns the shards that recheck or park their work because of a rewind. */
+  List<Integer> guardedShards() {
+    Bytes row = Bytes.utf8("rewound-at");
+    return IntStream.range(0, stores.size())
+        .filter(it -> storage(it).tables().get(ShardHistory.TABLE, row).isPresent())
+        .boxed()
+        .toList();
   }
 
   private PeerShards peersOf(int self) {

@@ -5,16 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.incarnations.PeerRewinds;
-import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.recovery.RecoveryLog;
-import io.escrowmq.broker.runtime.StoreWrites;
-import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.rewind.RewindRows;
-import io.escrowmq.spi.storage.rewind.StoreRewind;
 import java.time.Duration;
-import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,16 +21,13 @@ final class RescuedShardTest {
   @BeforeEach
   void rescueShardOne() {
     cluster.recordsRewindsPerShard = true;
-    Storage survivor = cluster.backUp(1);
-    StoreRewind rewind = StoreRewind.atEndOf(survivor.log(), 0, cluster.time().nowMs());
-    StoreWrites.inChunks(survivor, List.copyOf(RewindRows.encode(rewind)));
-    cluster.restore(1, survivor);
+    cluster.restore(1, cluster.withDeclaredRewind(cluster.backUp(1)));
     cluster.pass(LONGER_THAN_ANY_POLL);
   }
 
   @Test
   void onlyTheRescuedShardParksItsWork() {
-    assertThat(guardedShards()).containsExactly(1);
+    assertThat(cluster.guardedShards()).containsExactly(1);
     assertThat(BrokerAdmin.of(cluster.broker(0)).recovery().list()).hasSize(1);
   }
 
@@ -54,14 +44,14 @@ final class RescuedShardTest {
   void aClientsProofOnAnotherShardStillGuardsAllShards() {
     proveRewind(2, cluster.time().nowMs());
 
-    assertThat(guardedShards()).containsExactly(0, 1, 2);
+    assertThat(cluster.guardedShards()).containsExactly(0, 1, 2);
   }
 
   @Test
   void aProofThatArrivesAfterADayGuardsItsOwnShard() {
     proveRewind(2, cluster.time().nowMs() - Duration.ofHours(25).toMillis());
 
-    assertThat(guardedShards()).containsExactly(1, 2);
+    assertThat(cluster.guardedShards()).containsExactly(1, 2);
   }
 
   private void proveRewind(int shard, long atMs) {
@@ -72,17 +62,5 @@ final class RescuedShardTest {
         .openRewind("proof", 0, atMs);
     cluster.start(shard);
     cluster.pass(LONGER_THAN_ANY_POLL);
-  }
-
-  private List<Integer> guardedShards() {
-    return IntStream.range(0, 3)
-        .filter(it ->
-            cluster
-                .storage(it)
-                .tables()
-                .get(ShardHistory.TABLE, Bytes.utf8("rewound-at"))
-                .isPresent())
-        .boxed()
-        .toList();
   }
 }

@@ -9,9 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.catalog.CatalogDraft;
 import io.escrowmq.broker.catalog.CatalogReader;
-import io.escrowmq.broker.incarnations.ShardHistory;
 import io.escrowmq.broker.recovery.RecoveryEvent;
-import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
@@ -23,8 +21,6 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
-import io.escrowmq.spi.storage.rewind.RewindRows;
-import io.escrowmq.spi.storage.rewind.StoreRewind;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -59,10 +55,10 @@ final class RestoredDatabaseTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 2})
   void aRewindGuardsOnlyTheShardsOfItsDatabase(int shard) {
-    cluster.restore(shard, declared(cluster.backUp(shard)));
+    cluster.restore(shard, cluster.withDeclaredRewind(cluster.backUp(shard)));
     cluster.pass(LONGER_THAN_ANY_POLL);
 
-    assertThat(guardedShards()).containsExactly(shard, shard + 1);
+    assertThat(cluster.guardedShards()).containsExactly(shard, shard + 1);
     assertThat(BrokerAdmin.of(cluster.broker(1)).recovery().list())
         .extracting(RecoveryEvent::subject)
         .containsExactly(shard == 0 ? "" : "second");
@@ -71,10 +67,10 @@ final class RestoredDatabaseTest {
   @Test
   void aRewindGuardsItsDatabaseWhileHomeIsDown() {
     cluster.unreadable.addAll(HOME);
-    cluster.restore(2, declared(cluster.backUp(2)));
+    cluster.restore(2, cluster.withDeclaredRewind(cluster.backUp(2)));
     cluster.pass(LONGER_THAN_ANY_POLL);
 
-    assertThat(guardedShards()).containsExactly(2, 3);
+    assertThat(cluster.guardedShards()).containsExactly(2, 3);
   }
 
   @Test
@@ -83,7 +79,7 @@ final class RestoredDatabaseTest {
     Storage other = cluster.backUp(1);
     revokeAndResize();
     cluster.unreadable.addAll(SECOND);
-    cluster.restore(0, declared(first));
+    cluster.restore(0, cluster.withDeclaredRewind(first));
     cluster.stop(0);
     cluster.unreadable.clear();
 
@@ -102,7 +98,8 @@ final class RestoredDatabaseTest {
         Map.of(first, cluster.backUp(first), first + 1, cluster.backUp(first + 1));
     revokeAndResize();
     cluster.unreadable.addAll(intact);
-    List.of(first, first + 1).forEach(it -> cluster.restore(it, declared(backups.get(it))));
+    List.of(first, first + 1)
+        .forEach(it -> cluster.restore(it, cluster.withDeclaredRewind(backups.get(it))));
     cluster.settle();
     restored.forEach(it -> assertThat(codeOf(() -> send(it))).isEqualTo(ErrorCode.NOT_SERVING));
 
@@ -173,24 +170,6 @@ final class RestoredDatabaseTest {
     assertThat(cluster.broker(shard).authority().principal("ann")).isEmpty();
     assertThat(cluster.broker(shard).topics().layout(QUEUE.topic()).orElseThrow().queues())
         .containsExactly(1, 1, 1, 1);
-  }
-
-  private List<Integer> guardedShards() {
-    return IntStream.range(0, 4)
-        .filter(it ->
-            cluster
-                .storage(it)
-                .tables()
-                .get(ShardHistory.TABLE, Bytes.utf8("rewound-at"))
-                .isPresent())
-        .boxed()
-        .toList();
-  }
-
-  private Storage declared(Storage backup) {
-    StoreRewind rewind = StoreRewind.atEndOf(backup.log(), 0, cluster.time().nowMs());
-    StoreWrites.inChunks(backup, List.copyOf(RewindRows.encode(rewind)));
-    return backup;
   }
 
   private static Tables unreadable() {
