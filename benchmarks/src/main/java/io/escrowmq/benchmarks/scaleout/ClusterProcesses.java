@@ -1,11 +1,20 @@
 package io.escrowmq.benchmarks.scaleout;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The running processes of a {@link ClusterTopology}. */
 interface ClusterProcesses extends AutoCloseable {
+
+  /**
+   * Starts the side with empty stores, and waits until it serves a topic that has one queue on each
+   * shard.
+   *
+   * @param home a new directory for data and logs
+   */
+  void start(Path home, String topic) throws IOException, InterruptedException;
 
   /** Returns the number of machines that have a budget. Each listens in its {@link PortBlock}. */
   int machines();

@@ -1,6 +1,5 @@
 package io.escrowmq.benchmarks.scaleout;
 
-import java.nio.file.Path;
 import java.util.List;
 
 /** The machines of one side of the comparison, and how they form clusters. */
@@ -29,11 +28,6 @@ interface ClusterTopology {
   /** Returns this topology with further arguments for every server. */
   ClusterTopology with(List<String> further);
 
-  /**
-   * Starts the side with empty stores, and waits until it serves a topic that has one queue on each
-   * shard.
-   *
-   * @param home a new directory for data and logs
-   */
-  ClusterProcesses start(Path home, String topic) throws Exception;
+  /** Returns the processes of a new side, which are not started yet. */
+  ClusterProcesses newProcesses();
 }

@@ -38,8 +38,8 @@ final class JdbcProcesses implements ClusterProcesses {
     this.topology = topology;
   }
 
-  /** Starts on the home database, and adds each other database as an operator would. */
-  void start(Path home, String topic) throws IOException, InterruptedException {
+  @Override
+  public void start(Path home, String topic) throws IOException, InterruptedException {
     for (int machine = 0; machine < machines(); machine++) {
       databases.add(DevPostgres.start(new PortBlock(machine).port(0), Map.of()));
     }
@@ -71,7 +71,7 @@ final class JdbcProcesses implements ClusterProcesses {
     server.changePlacement(
         "{\"kind\":\"GROW\",\"database\":\"%s\",\"shards\":%s}".formatted(name, totalShards));
     List<String> shards =
-        Poller.poll(GROWTH_TIMEOUT, cluster::serversOfShards, it -> it.size() == totalShards);
+        ServerPoller.poll(GROWTH_TIMEOUT, cluster::serversOfShards, it -> it.size() == totalShards);
     if (shards.size() != totalShards) {
       throw new IOException(
           "the cluster lists %s of %s shards".formatted(shards.size(), totalShards));

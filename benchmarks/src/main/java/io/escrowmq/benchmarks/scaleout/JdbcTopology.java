@@ -1,7 +1,5 @@
 package io.escrowmq.benchmarks.scaleout;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -26,14 +24,7 @@ record JdbcTopology(String name, Target target, int databases, List<String> sett
   }
 
   @Override
-  public JdbcProcesses start(Path home, String topic) throws IOException, InterruptedException {
-    JdbcProcesses processes = new JdbcProcesses(this);
-    try {
-      processes.start(home, topic);
-      return processes;
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      processes.close();
-      throw e;
-    }
+  public JdbcProcesses newProcesses() {
+    return new JdbcProcesses(this);
   }
 }

@@ -130,7 +130,7 @@ final class KeyedLoad implements AutoCloseable {
    * @throws IllegalStateException if a message is missing, damaged or out of order
    */
   long verify() throws IOException, InterruptedException {
-    Long _ = Poller.poll(TIMEOUT, ledger::outstanding, missing -> missing == 0);
+    Long _ = ServerPoller.poll(TIMEOUT, ledger::outstanding, missing -> missing == 0);
     return ledger.verify();
   }
 

@@ -29,7 +29,8 @@ final class RaftProcesses implements ClusterProcesses {
     this.clusters = Stream.generate(RigCluster::new).limit(topology.clusters()).toList();
   }
 
-  void start(Path home, String topic) throws IOException, InterruptedException {
+  @Override
+  public void start(Path home, String topic) throws IOException, InterruptedException {
     for (int machine = 0; machine < machines(); machine++) {
       clusters.get(machine / topology.members()).launch(home, machine, settings(machine));
     }

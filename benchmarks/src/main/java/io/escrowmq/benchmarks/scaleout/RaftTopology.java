@@ -1,7 +1,5 @@
 package io.escrowmq.benchmarks.scaleout;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -43,14 +41,7 @@ record RaftTopology(
   }
 
   @Override
-  public RaftProcesses start(Path home, String topic) throws IOException, InterruptedException {
-    RaftProcesses processes = new RaftProcesses(this);
-    try {
-      processes.start(home, topic);
-      return processes;
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      processes.close();
-      throw e;
-    }
+  public RaftProcesses newProcesses() {
+    return new RaftProcesses(this);
   }
 }

@@ -56,7 +56,7 @@ final class RigCluster implements AutoCloseable {
 
   /** See {@link ClusterProcesses#awaitHealthy}. */
   void awaitHealthy() throws IOException, InterruptedException {
-    String problem = Poller.poll(HEALTHY_TIMEOUT, this::problem, String::isEmpty);
+    String problem = ServerPoller.poll(HEALTHY_TIMEOUT, this::problem, String::isEmpty);
     if (!problem.isEmpty()) {
       throw new IllegalStateException(
           "the cluster was not healthy within %s s: %s"

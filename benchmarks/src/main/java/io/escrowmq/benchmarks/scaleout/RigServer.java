@@ -106,7 +106,7 @@ record RigServer(Process process, PortBlock ports, Path data, HttpClient http) {
         post("cluster/placement/changes", json).path("placement").path("version").asLong();
     Predicate<JsonNode> finished =
         report -> report.path("version").asLong() >= version && report.path("settled").asBoolean();
-    JsonNode last = Poller.poll(CHANGE_TIMEOUT, this::placement, finished);
+    JsonNode last = ServerPoller.poll(CHANGE_TIMEOUT, this::placement, finished);
     if (!finished.test(last)) {
       throw new IOException("the change " + json + " did not finish in time: " + last);
     }
@@ -122,7 +122,7 @@ record RigServer(Process process, PortBlock ports, Path data, HttpClient http) {
             .build();
     // The API asks for a retry while a shard changes its server, as it does in a new cluster.
     HttpResponse<String> response =
-        Poller.poll(
+        ServerPoller.poll(
             REQUEST_TIMEOUT,
             () -> http.send(request, HttpResponse.BodyHandlers.ofString()),
             it -> it.statusCode() != SERVICE_UNAVAILABLE);

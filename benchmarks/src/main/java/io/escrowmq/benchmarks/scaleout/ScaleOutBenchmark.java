@@ -98,7 +98,8 @@ public final class ScaleOutBenchmark {
     for (int turn = 1; turn <= options.turns(); turn++) {
       for (TopologySummary summary : summaries) {
         Path home = begin(turn, summary.topology().name());
-        try (ClusterProcesses processes = summary.topology().start(home, KeyedLoad.TOPIC)) {
+        try (ClusterProcesses processes = summary.topology().newProcesses()) {
+          processes.start(home, KeyedLoad.TOPIC);
           ThroughputResult result =
               withinBudgets(
                   namespace,
@@ -127,7 +128,8 @@ public final class ScaleOutBenchmark {
     List<MoveResult> runs = new ArrayList<>();
     for (int turn = 1; turn <= options.turns(); turn++) {
       Path home = begin(turn, "move");
-      try (RaftProcesses processes = MoveRun.topology(options).start(home, KeyedLoad.TOPIC)) {
+      try (RaftProcesses processes = MoveRun.topology(options).newProcesses()) {
+        processes.start(home, KeyedLoad.TOPIC);
         runs.add(
             withinBudgets(
                 namespace,

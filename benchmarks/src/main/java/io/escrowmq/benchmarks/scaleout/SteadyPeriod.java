@@ -24,9 +24,9 @@ final class SteadyPeriod {
    * @param begin starts a measurement; called again after each handover
    * @return the result of the last call of {@code begin}
    */
-  static <T> T await(ClusterProcesses processes, Duration length, Poller.Probe<T> begin)
+  static <T> T await(ClusterProcesses processes, Duration length, ServerPoller.Probe<T> begin)
       throws IOException, InterruptedException {
-    return Poller.poll(TIMEOUT, () -> attempt(processes, length, begin), Optional::isPresent)
+    return ServerPoller.poll(TIMEOUT, () -> attempt(processes, length, begin), Optional::isPresent)
         .orElseThrow(() ->
             new IllegalStateException(
                 "the shards kept changing their servers for %s minutes; is the machine overloaded?"
@@ -34,7 +34,7 @@ final class SteadyPeriod {
   }
 
   private static <T> Optional<T> attempt(
-      ClusterProcesses processes, Duration length, Poller.Probe<T> begin)
+      ClusterProcesses processes, Duration length, ServerPoller.Probe<T> begin)
       throws IOException, InterruptedException {
     List<String> servers = processes.serversOfShards();
     if (servers.contains("") || !stays(processes, servers, SETTLING_TIME)) {
@@ -47,6 +47,6 @@ final class SteadyPeriod {
   private static boolean stays(ClusterProcesses processes, List<String> servers, Duration length)
       throws IOException, InterruptedException {
     return servers.equals(
-        Poller.poll(length, processes::serversOfShards, now -> !now.equals(servers)));
+        ServerPoller.poll(length, processes::serversOfShards, now -> !now.equals(servers)));
   }
 }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.function.Predicate;
 
 /** The one way in which the rig waits for its servers. */
-final class Poller {
+final class ServerPoller {
 
   /** Long enough that the polls use a negligible part of a link budget. */
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -16,7 +16,7 @@ final class Poller {
     T read() throws IOException, InterruptedException;
   }
 
-  private Poller() {}
+  private ServerPoller() {}
 
   /** Returns the first value that meets the condition, or after the timeout the last value. */
   static <T> T poll(Duration timeout, Probe<T> probe, Predicate<T> condition)
