@@ -517,8 +517,12 @@ final class ClusterPortTest {
 
       own.outages.clear();
       own.takeOver(1);
+      JsonNode rest = client.get("checks/t?cursor=" + page.path("nextCursor").asString()).json();
+      assertThat(all(rest.path("transactions"), "handle"))
+          .map(id -> "transactions/" + id)
+          .containsExactly(paths.get("down"));
+      assertThat(rest.path("complete").asBoolean()).isTrue();
       client.done(paths.get("down") + "/commit", Map.of("group", "t", "messages", List.of(0)));
-      assertThat(client.get("checks/t").json().path("complete").asBoolean()).isTrue();
     }
   }
 

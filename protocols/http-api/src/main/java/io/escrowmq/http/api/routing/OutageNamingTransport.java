@@ -24,6 +24,12 @@ record OutageNamingTransport(ShardDirectory directory, ShardTransport transport)
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(named(shard, failure)));
   }
 
+  /** Whether a call has failed because the shard's database is unavailable. */
+  boolean isOutage(int shard, RuntimeException failure) {
+    return ShardResults.isUnavailable(failure)
+        && directory.unavailableDatabaseOf(shard).isPresent();
+  }
+
   private RuntimeException named(int shard, Throwable failure) {
     RuntimeException cause = ShardResults.unwrap(failure);
     return directory

@@ -5,8 +5,6 @@ import static io.escrowmq.http.api.routing.ShardResults.await;
 import io.escrowmq.http.api.HttpProblemException;
 import io.escrowmq.http.api.JsonRequests;
 import io.escrowmq.http.api.TransactionHandlers;
-import io.escrowmq.http.api.TransactionPage;
-import io.escrowmq.http.api.TransactionView;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.JointServices;
@@ -27,8 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntPredicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +38,10 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionRouter {
 
   private static final int CONFLICT = 409;
-  private static final Pattern CURSOR = Pattern.compile("(\\d{1,4})\\.(.+)?");
   private static final InetSocketAddress NO_ADDRESS = new InetSocketAddress(0);
 
   private final ShardDirectory directory;
-  private final ShardTransport transport;
+  private final OutageNamingTransport transport;
   private final TimeSource time;
 
   /** Runs calls on shards, with the caller's identity. */
@@ -94,7 +89,7 @@ public final class TransactionRouter {
       case TransactionCall.Messages it -> atHolder(it, it.id(), it.group());
       case TransactionCall.End it -> atHolder(it, it.id(), it.request().group());
       case TransactionCall.AnswerCheck it -> atHolder(it, it.handle(), it.group());
-      case TransactionCall.OpenChecks it -> openChecks(it);
+      case TransactionCall.OpenChecks it -> new OpenCheckLister(directory, transport).list(it);
       case TransactionCall.OpenRouted _,
           TransactionCall.Find _,
           TransactionCall.Locate _,
@@ -155,18 +150,13 @@ public final class TransactionRouter {
         int shard = lookup.getKey();
         boolean optional =
             homes.queuesOf(shard) == 0
-                && (ShardResults.has(e, ErrorCode.NOT_SERVING) || isOutage(shard, e));
+                && (ShardResults.has(e, ErrorCode.NOT_SERVING) || transport.isOutage(shard, e));
         if (!optional && !isUnknownToCaller(e)) {
           throw e;
         }
       }
     }
     return Optional.empty();
-  }
-
-  private boolean isOutage(int shard, RuntimeException failure) {
-    return ShardResults.isUnavailable(failure)
-        && directory.unavailableDatabaseOf(shard).isPresent();
   }
 
   private static boolean isUnknownToCaller(RuntimeException failure) {
@@ -315,63 +305,5 @@ public final class TransactionRouter {
       }
       throw e;
     }
-  }
-
-  /**
-   * Lists one shard after the other. A cursor is a shard's number, a dot, and that shard's cursor.
-   * The shards of an unavailable database are skipped, and the list then ends with an error.
-   */
-  private TransactionPage openChecks(TransactionCall.OpenChecks call) {
-    int shards = Math.max(1, directory.brokers().size());
-    Matcher position = CURSOR.matcher(Objects.requireNonNullElse(call.cursor(), "0."));
-    boolean valid = position.matches() && Integer.parseInt(position.group(1)) <= shards;
-    // Shard 0 refuses any other cursor, unless that shard has issued the cursor.
-    int shard = valid ? Integer.parseInt(position.group(1)) : 0;
-    String cursor = valid ? position.group(2) : call.cursor();
-    int limit = Objects.requireNonNullElse(call.limit(), TransactionHandlers.DEFAULT_LIMIT);
-    List<TransactionView> found = new ArrayList<>();
-    while (shard < shards) {
-      TransactionPage page =
-          pageOf(shard, new TransactionCall.OpenChecks(call.group(), limit - found.size(), cursor));
-      found.addAll(page.transactions());
-      cursor = page.nextCursor();
-      if (cursor != null) {
-        return new TransactionPage(found, false, shard + "." + cursor);
-      }
-      if (++shard < shards && found.size() >= limit) {
-        return new TransactionPage(found, false, shard + ".");
-      }
-    }
-    return lastPage(found, shards);
-  }
-
-  private TransactionPage pageOf(int shard, TransactionCall.OpenChecks call) {
-    try {
-      return await(transport.call(shard, call));
-    } catch (BrokerException | HttpProblemException e) {
-      if (isOutage(shard, e)) {
-        return new TransactionPage(List.of(), true, null);
-      }
-      throw e;
-    }
-  }
-
-  private TransactionPage lastPage(List<TransactionView> found, int shards) {
-    Optional<String> database =
-        IntStream.range(0, shards)
-            .mapToObj(directory::unavailableDatabaseOf)
-            .flatMap(Optional::stream)
-            .findFirst();
-    if (database.isEmpty()) {
-      return new TransactionPage(found, true, null);
-    }
-    if (!found.isEmpty()) {
-      return new TransactionPage(found, false, shards + ".");
-    }
-    throw new BrokerException(
-        ErrorCode.NOT_SERVING,
-        "further transactions cannot be listed, because database %s is unavailable"
-            .formatted(database.get()),
-        OutageNamingTransport.REMEDY);
   }
 }
