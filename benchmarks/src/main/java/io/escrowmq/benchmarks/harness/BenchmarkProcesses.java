@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Starts and observes the processes of a benchmark. */
@@ -30,8 +31,13 @@ public final class BenchmarkProcesses {
 
   /** Returns the CPU time of a process and its single-threaded children, in nanoseconds. */
   public static long cpuNanosWithChildren(ProcessHandle parent) {
+    return cpuNanosWithChildren(parent, _ -> true);
+  }
+
+  /** Like {@link #cpuNanosWithChildren(ProcessHandle)}, for the children that pass a test. */
+  public static long cpuNanosWithChildren(ProcessHandle parent, Predicate<ProcessHandle> counted) {
     return cpuNanos(parent)
-        + parent.children().mapToLong(BenchmarkProcesses::singleThreadNanos).sum();
+        + parent.children().filter(counted).mapToLong(BenchmarkProcesses::singleThreadNanos).sum();
   }
 
   /** Prefers the scheduler's count, because the times of a process are rounded to 10 ms. */

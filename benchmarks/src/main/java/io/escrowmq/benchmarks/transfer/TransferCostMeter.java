@@ -7,6 +7,7 @@ import io.escrowmq.benchmarks.harness.ClientLoad;
 import io.escrowmq.benchmarks.transfer.TransferSides.RunningSide;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -92,7 +93,7 @@ final class TransferCostMeter implements AutoCloseable {
       case APPLICATION_MICROS -> BenchmarkProcesses.ownCpuTime().toNanos() / 1_000;
       case APPLICATION_JIT_MICROS ->
           BenchmarkProcesses.compilerNanos(ProcessHandle.current()) / 1_000;
-      case DATABASE_MICROS -> BenchmarkProcesses.cpuNanosWithChildren(database) / 1_000;
+      case DATABASE_MICROS -> BenchmarkProcesses.cpuNanosWithChildren(database, it -> !isAutovacuumWorker(it)) / 1_000;
       case BROKER_MICROS -> broker == null ? 0 : BenchmarkProcesses.cpuNanos(broker) / 1_000;
       case BROKER_JIT_MICROS ->
           broker == null ? 0 : BenchmarkProcesses.compilerNanos(broker) / 1_000;
@@ -117,6 +118,20 @@ final class TransferCostMeter implements AutoCloseable {
   /** Runs a query on a connection whose traffic is not counted. */
   long number(String query, Object... values) {
     return Objects.requireNonNull(sql.queryForObject(query, Long.class, values));
+  }
+
+  /**
+   * A worker serves the tables of all sides at any time, and its time leaves the sum when the worker
+   * exits.
+   */
+  private static boolean isAutovacuumWorker(ProcessHandle process) {
+    try {
+      byte[] title = Files.readAllBytes(Path.of("/proc/" + process.pid(), "cmdline"));
+      return new String(title, StandardCharsets.ISO_8859_1).contains("autovacuum worker");
+    } catch (IOException e) {
+      // The process has exited, or the system is not Linux.
+      return false;
+    }
   }
 
   /** Returns the context switches of the whole machine, or 0 except on Linux. */
