@@ -151,6 +151,10 @@ public class EscrowTemplate {
     return SentPayload.of(payload, contentType, converter, converter.losses());
   }
 
+  boolean hasInterceptors() {
+    return !interceptors.isEmpty();
+  }
+
   void intercept(OutgoingMessage message, Object payload) {
     interceptors.forEach(one -> one.beforeSend(message, payload));
   }

@@ -126,6 +126,9 @@ public final class OutgoingMessage {
   }
 
   private static List<String> union(List<String> first, List<String> second) {
+    if (second.isEmpty()) {
+      return first;
+    }
     return Stream.concat(first.stream(), second.stream().filter(it -> !first.contains(it)))
         .toList();
   }
@@ -276,7 +279,9 @@ public final class OutgoingMessage {
     if (!replacesDeclaredKeys && sent.headers().keys().isEmpty()) {
       whole.keys = union(DECLARED_KEYS.of(content), keys);
     }
-    whole.intercept(content, sent.typeHeaders().keySet());
+    if (template.hasInterceptors()) {
+      whole.intercept(content, sent.typeHeaders().keySet());
+    }
     return new MessageDraft(
         topic,
         sent.body(),

@@ -11,6 +11,8 @@ public final class MessageValidator {
   /** The protocol's limit of 32,767 bytes, less the id and the properties that a broker adds. */
   private static final int MAX_PROPERTY_BYTES = 32_500;
 
+  private static final int MAX_BYTES_PER_CHAR = 3;
+
   private static final Duration MAX_DELAY = Duration.ofDays(365);
 
   private MessageValidator() {}
@@ -36,7 +38,8 @@ public final class MessageValidator {
    */
   public static void checkTransactional(String properties, long nowMs) {
     require(
-        properties.getBytes(StandardCharsets.UTF_8).length <= MAX_PROPERTY_BYTES,
+        properties.length() <= MAX_PROPERTY_BYTES / MAX_BYTES_PER_CHAR
+            || properties.getBytes(StandardCharsets.UTF_8).length <= MAX_PROPERTY_BYTES,
         "the tag, keys and headers exceed "
             + MAX_PROPERTY_BYTES
             + " bytes; move data into the body");

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * Encodes and decodes message properties in the wire format, {@code name 0x01 value 0x02 ...}, and
@@ -145,13 +146,24 @@ public final class PropertyCodec {
   /** Decodes all properties, in order, into a new mutable map. */
   public static Map<String, String> all(String text) {
     Map<String, String> all = new LinkedHashMap<>();
-    for (String property : text.split(String.valueOf(VALUE_END), -1)) {
-      int end = property.indexOf(NAME_END);
-      if (end > 0) {
-        all.put(property.substring(0, end), property.substring(end + 1));
-      }
-    }
+    forEach(text, all::put);
     return all;
+  }
+
+  /** Passes the name and value of each property to the action, in order. */
+  public static void forEach(String text, BiConsumer<String, String> action) {
+    int start = 0;
+    while (start < text.length()) {
+      int end = endOf(text, start);
+      int nameEnd = start;
+      while (nameEnd < end && text.charAt(nameEnd) != NAME_END) {
+        nameEnd++;
+      }
+      if (nameEnd > start && nameEnd < end) {
+        action.accept(text.substring(start, nameEnd), text.substring(nameEnd + 1, end));
+      }
+      start = end + 1;
+    }
   }
 
   /**

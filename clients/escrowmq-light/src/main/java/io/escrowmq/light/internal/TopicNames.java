@@ -1,17 +1,22 @@
 package io.escrowmq.light.internal;
 
-import java.util.regex.Pattern;
-
 /** The brokers' rules for the names of topics. */
 public final class TopicNames {
-  private static final Pattern CHARACTERS = Pattern.compile("[A-Za-z0-9_|%-]+");
+  private static final String SYMBOLS = "_|%-";
   private static final int MAX_LENGTH = 127;
 
   private TopicNames() {}
 
   /** Whether a name is not empty, and has only the characters that topics and groups allow. */
   public static boolean hasValidCharacters(String name) {
-    return CHARACTERS.matcher(name).matches();
+    for (int at = 0; at < name.length(); at++) {
+      char next = name.charAt(at);
+      if (next > Byte.MAX_VALUE
+          || !(Character.isLetterOrDigit(next) || SYMBOLS.indexOf(next) >= 0)) {
+        return false;
+      }
+    }
+    return !name.isEmpty();
   }
 
   /** Whether a name has 1 to 127 valid characters. */

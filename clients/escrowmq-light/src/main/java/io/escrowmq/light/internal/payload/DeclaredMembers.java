@@ -37,6 +37,10 @@ record DeclaredMembers(Map<String, String> fields, Set<String> names) {
     return BY_CLASS.get(value.getClass());
   }
 
+  static DeclaredMembers ofClass(Class<?> type) {
+    return BY_CLASS.get(type);
+  }
+
   /** Returns the normalized name of the field that would receive a member. */
   String fieldOf(String member) {
     return fields.getOrDefault(member, PayloadFields.normalized(member));

@@ -31,6 +31,15 @@ public final class RequiredPrimitives {
   private static final String REMEDY =
       "Accept a former name with @JsonAlias, give an optional member a type that can be null, or mark a computed field with @JsonIgnore";
 
+  /** The text with which the member of each primitive field begins, such as {@code "cents":}. */
+  private static final ClassValue<Optional<List<String>>> PRIMITIVE_MEMBERS =
+      new ClassValue<>() {
+        @Override
+        protected Optional<List<String>> computeValue(Class<?> type) {
+          return primitiveMembersOf(type);
+        }
+      };
+
   private static final Logger log = LoggerFactory.getLogger(RequiredPrimitives.class);
 
   private final List<String> missing = new ArrayList<>();
@@ -79,11 +88,50 @@ public final class RequiredPrimitives {
 
   private static Optional<List<String>> absent(
       String received, @Nullable Object value, @Nullable String rewritten) {
+    if (value != null && received.equals(rewritten) && isFlatAndComplete(received, value)) {
+      return Optional.empty();
+    }
     RequiredPrimitives search = new RequiredPrimitives();
     search.visit("", received.strip(), value, rewritten == null ? "" : rewritten);
     return search.missing.isEmpty()
         ? Optional.empty()
         : Optional.of(search.missing.stream().distinct().limit(MAX_REPORTED).toList());
+  }
+
+  /**
+   * Whether the library's own JSON of a value has no nested object, and names every primitive
+   * field. Most payloads pass this test, which needs no parser. False proves nothing.
+   */
+  private static boolean isFlatAndComplete(String json, Object value) {
+    if (json.lastIndexOf('{') != 0 || value instanceof Optional) {
+      return false;
+    }
+    List<String> members = PRIMITIVE_MEMBERS.get(value.getClass()).orElse(null);
+    if (members == null) {
+      return false;
+    }
+    for (String member : members) {
+      int at = json.indexOf(member);
+      if (at < 0 || json.charAt(at - 1) == '\\') {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns empty if an annotation gives the name of a primitive field to another field. */
+  private static Optional<List<String>> primitiveMembersOf(Class<?> type) {
+    List<String> members = new ArrayList<>();
+    for (Map.Entry<String, Field> field : PayloadFields.ofClass(type).entrySet()) {
+      String name = field.getValue().getName();
+      if (field.getValue().getType().isPrimitive()) {
+        if (!DeclaredMembers.ofClass(type).fieldOf(name).equals(field.getKey())) {
+          return Optional.empty();
+        }
+        members.add('"' + name + "\":");
+      }
+    }
+    return Optional.of(List.copyOf(members));
   }
 
   /** Visits a JSON value, whose Java value is null if no field has the member's name. */
@@ -104,7 +152,12 @@ public final class RequiredPrimitives {
           .forEach((key, json) ->
               visit(prefix + key + ".", json, values.get(key), entries.getOrDefault(key, "")));
     } else if (sent.startsWith("{")) {
-      visitObject(prefix, members(sent), value == null ? new Object() : value, members(written));
+      Map<String, String> members = members(sent);
+      visitObject(
+          prefix,
+          members,
+          value == null ? new Object() : value,
+          sent.equals(written) ? members : members(written));
     }
   }
 
@@ -186,6 +239,9 @@ public final class RequiredPrimitives {
       Object owner,
       Map<String, String> written,
       Map<String, Field> unmatched) {
+    if (sent.keySet().containsAll(written.keySet())) {
+      return;
+    }
     Map<String, String> unsent = new LinkedHashMap<>(written);
     unsent.keySet().removeAll(sent.keySet());
     boolean converts = sent.keySet().stream().anyMatch(name -> isInputOnly(name, owner, written));

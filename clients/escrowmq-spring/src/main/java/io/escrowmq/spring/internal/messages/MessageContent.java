@@ -45,6 +45,15 @@ public final class MessageContent {
             : official.properties());
   }
 
+  /** Adds the {@link #properties} to a map. */
+  void copyPropertiesTo(Map<String, Object> headers) {
+    if (official == null) {
+      PropertyCodec.forEach(Wire.stored(message).properties(), headers::put);
+    } else {
+      headers.putAll(official.properties());
+    }
+  }
+
   public String topic() {
     return official == null ? message.topic() : official.topic();
   }

@@ -33,7 +33,7 @@ public final class ReceivedHeaders extends MessageHeaders {
     delivery.put("topic", message.topic());
     delivery.put("messageId", message.received().id());
     delivery.put("attempt", message.received().attempt());
-    headers.putAll(message.properties());
+    message.copyPropertiesTo(headers);
     if (headers.keySet().containsAll(DELIVERY_HEADERS)
         && MESSAGE_ID.matcher("" + headers.get("messageId")).matches()) {
       // Older releases forward a received message with the headers of that delivery.

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
@@ -38,9 +39,19 @@ public record SentHeaders(@Nullable String tag, List<String> keys, Map<String, S
    * PLAIN_TYPES}.
    */
   static SentHeaders ofConverter(Message<?> converted) {
+    MessageHeaders headers = converted.getHeaders();
+    boolean plain =
+        headers.get(MessageHeaders.CONTENT_TYPE) instanceof MimeType known
+            && known.isPresentIn(PLAIN_TYPES);
+    if (plain
+        && headers.size() == 3
+        && headers.get(MessageHeaders.ID) instanceof UUID
+        && headers.get(MessageHeaders.TIMESTAMP) instanceof Long) {
+      // The headers of Spring's own converters, of which none is sent.
+      return new SentHeaders(null, List.of(), new LinkedHashMap<>());
+    }
     SentHeaders all = of(converted);
-    Object type = converted.getHeaders().get(MessageHeaders.CONTENT_TYPE);
-    if (type instanceof MimeType known && known.isPresentIn(PLAIN_TYPES)) {
+    if (plain) {
       all.properties().remove(MessageHeaders.CONTENT_TYPE);
     }
     return all;

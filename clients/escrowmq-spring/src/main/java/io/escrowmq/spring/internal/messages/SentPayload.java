@@ -51,6 +51,9 @@ public record SentPayload(ByteBuffer body, SentHeaders headers, Map<String, Stri
 
   private static SentPayload withTypeOf(
       ByteBuffer body, SentHeaders headers, Map<String, String> ofPayload) {
+    if (headers.properties().entrySet().containsAll(ofPayload.entrySet())) {
+      return new SentPayload(body, headers, ofPayload);
+    }
     Map<String, String> type = new HashMap<>(ofPayload);
     type.replaceAll(headers.properties()::getOrDefault);
     return new SentPayload(body, headers, type);

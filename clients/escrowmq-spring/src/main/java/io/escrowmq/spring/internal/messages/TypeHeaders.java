@@ -6,6 +6,7 @@ import static io.escrowmq.spring.internal.messages.PayloadType.HEADER;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The headers that name the type of a payload. The library sends the type name together with a
@@ -18,17 +19,30 @@ public final class TypeHeaders {
   /** Starts a class header that only repeats a declared name. No receiver takes it for a class. */
   private static final String DECLARED = "@";
 
+  private static final ClassValue<Map<String, String>> OF_CLASS =
+      new ClassValue<>() {
+        @Override
+        protected Map<String, String> computeValue(Class<?> type) {
+          Map<String, String> named = PayloadType.headersOf(type);
+          String name = named.get(HEADER);
+          return name == null || named.containsKey(CLASS_HEADER)
+              ? named
+              : Map.of(HEADER, name, CLASS_HEADER, DECLARED + name);
+        }
+      };
+
   private TypeHeaders() {}
 
   /** Returns the headers of a payload; none for arrays and the classes of the JDK. */
   static Map<String, String> of(Object payload, byte[] body) {
-    Map<String, String> ofClass = PayloadType.headersOf(payload.getClass());
-    if (ofClass.isEmpty()) {
+    Map<String, String> ofClass = OF_CLASS.get(payload.getClass());
+    Optional<String> arguments =
+        ofClass.isEmpty() ? Optional.empty() : TypeArguments.headerOf(payload, body);
+    if (arguments.isEmpty()) {
       return ofClass;
     }
     Map<String, String> headers = new HashMap<>(ofClass);
-    headers.computeIfAbsent(CLASS_HEADER, it -> DECLARED + ofClass.get(HEADER));
-    TypeArguments.headerOf(payload, body).ifPresent(it -> headers.put(TypeArguments.HEADER, it));
+    headers.put(TypeArguments.HEADER, arguments.get());
     return headers;
   }
 
@@ -57,8 +71,8 @@ public final class TypeHeaders {
 
   /** Completes the headers of an older sender, so that a copy of them is recognized too. */
   static void confirm(Map<String, Object> received) {
-    if (received.get(HEADER) instanceof String type) {
-      received.putIfAbsent(CLASS_HEADER, DECLARED + type);
+    if (received.get(HEADER) instanceof String type && received.get(CLASS_HEADER) == null) {
+      received.put(CLASS_HEADER, DECLARED + type);
     }
   }
 
