@@ -32,9 +32,11 @@ final class HandWrittenTables {
   private final boolean escrowOutbox;
 
   /** A row of the outbox. */
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Row(long id, byte[] body) {}
 
   /** A received transfer, with the body from which it was read. */
+  @SuppressWarnings("ArrayRecordComponent") // instances are never compared
   record Delivery(BankTransfer transfer, byte[] body) {}
 
   /** Creates the tables. */

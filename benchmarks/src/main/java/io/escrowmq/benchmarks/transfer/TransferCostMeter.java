@@ -93,7 +93,8 @@ final class TransferCostMeter implements AutoCloseable {
       case APPLICATION_MICROS -> BenchmarkProcesses.ownCpuTime().toNanos() / 1_000;
       case APPLICATION_JIT_MICROS ->
           BenchmarkProcesses.compilerNanos(ProcessHandle.current()) / 1_000;
-      case DATABASE_MICROS -> BenchmarkProcesses.cpuNanosWithChildren(database, it -> !isAutovacuumWorker(it)) / 1_000;
+      case DATABASE_MICROS ->
+          BenchmarkProcesses.cpuNanosWithChildren(database, it -> !isAutovacuumWorker(it)) / 1_000;
       case BROKER_MICROS -> broker == null ? 0 : BenchmarkProcesses.cpuNanos(broker) / 1_000;
       case BROKER_JIT_MICROS ->
           broker == null ? 0 : BenchmarkProcesses.compilerNanos(broker) / 1_000;
@@ -121,8 +122,8 @@ final class TransferCostMeter implements AutoCloseable {
   }
 
   /**
-   * A worker serves the tables of all sides at any time, and its time leaves the sum when the worker
-   * exits.
+   * A worker serves the tables of all sides at any time, and its time leaves the sum when the
+   * worker exits.
    */
   private static boolean isAutovacuumWorker(ProcessHandle process) {
     try {
