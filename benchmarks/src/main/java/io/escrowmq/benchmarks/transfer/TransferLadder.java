@@ -26,7 +26,7 @@ final class TransferLadder {
   private static final int WARM_UP_TURNS = 4;
 
   /** The rungs between the ends share nearly all of their code with one of the ends. */
-  private static final int WARM_UP_DIVISOR_BETWEEN_ENDS = 10;
+  private static final long WARM_UP_DIVISOR_BETWEEN_ENDS = 10;
 
   /** In the order of reading before a turn, so that the application's time omits the readings. */
   private static final List<Cost> COSTS =
