@@ -33,7 +33,10 @@ const lossOf = ({loss, unresolvedMessages, heldMessages}) => {
 };
 
 /** @param {RecoveryEvent} event */
-const adviceOf = ({kind, held, heldMessages}) => t(`recovery.advice.${heldMessages === 0 ? kind : held.SENDER_UNKNOWN ? 'SENDER_UNKNOWN' : 'NO_TRANSACTION'}`);
+const adviceOf = ({kind, subject, held, heldMessages}) => {
+  if (kind === 'SENDER_REWOUND' && subject === 'escrow_intake') return t('recovery.advice.HOME_INTAKE');
+  return t(`recovery.advice.${heldMessages === 0 ? kind : held.SENDER_UNKNOWN ? 'SENDER_UNKNOWN' : 'NO_TRANSACTION'}`);
+};
 
 /** @param {string} [at] */
 const timeOf = (at) => (at ? html`<${Timestamp} at=${at} />` : t('recovery.unknown'));

@@ -88,7 +88,9 @@ final class RestoredHomeIntakeTest {
     move();
     assertThat(consume()).containsExactly("kept", "new");
     assertThat(senderEvent().held()).isEqualTo(Map.of(HeldDelivery.Reason.NO_TRANSACTION, 2L));
-    assertThat(senderEvent().loss()).isEqualTo(RecoveryEvent.Loss.MESSAGES);
+    assertThat(senderEvent().loss())
+        .as("the messages that were stored at home are on no list")
+        .isEqualTo(RecoveryEvent.Loss.UNKNOWN);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.recovery.HeldDelivery;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryKind;
+import io.escrowmq.broker.recovery.RecoveryReport;
 import io.escrowmq.broker.recovery.RepairKind;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -72,6 +73,10 @@ public final class RecoveryInspection {
   public static String adviceFor(RecoveryEvent event) {
     if (event.held().containsKey(HeldDelivery.Reason.SENDER_UNKNOWN)) {
       return "Start the senders: an intact one releases its held messages. For a sender that will not return, compare them with its records, and release or discard them";
+    }
+    if (event.kind() == RecoveryKind.SENDER_REWOUND
+        && event.subject().equals(RecoveryReport.HOME_INTAKE)) {
+      return "If the restore included the application's tables, the listed messages have no debit: discard the held ones, and reconcile the delivered ones. If it included only the broker's schemas, the debits exist: release the held messages, and reverse nothing";
     }
     if (event.heldMessages() > 0) {
       return "The held messages have no debit. Discard them, or book their transactions again without sending and release them";

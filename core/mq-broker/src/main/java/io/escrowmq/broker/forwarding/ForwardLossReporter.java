@@ -7,6 +7,7 @@ import io.escrowmq.broker.recovery.MessageSummary;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryLog;
+import io.escrowmq.broker.recovery.RecoveryReport;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
 import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.StoreWrites;
@@ -29,8 +30,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ForwardLossReporter implements HomeIntakeSource {
 
-  /** The subject of the recovery event. */
-  private static final String SENDER = "escrow_intake";
+  private static final String SENDER = RecoveryReport.HOME_INTAKE;
+
+  private static final String PARTLY_LISTED =
+      "The list lacks the enqueued messages of this period that were stored in the home database. Their consumers may have processed them: compare the period with the sender's records.";
 
   private static final String NOT_LISTED =
       "The home database may have lost the transactions of this period's enqueued messages, which are too old to be listed. Reconcile the topics' messages with the sender's records.";
@@ -197,6 +200,10 @@ public final class ForwardLossReporter implements HomeIntakeSource {
                             .map(it -> it.withoutTransaction(storage, batch.storedAtMs())))
                     .toList()));
       }
+    }
+    if (first.isPresent()) {
+      var period = new UnrepairedPeriod(SENDER, fromMs, time.nowMs(), PARTLY_LISTED);
+      recovery.write(recovery.unrepaired(senderReport(fromMs, last), period));
     }
     return first;
   }

@@ -16,4 +16,8 @@ public record RecoveryReport(
     String name,
     long fromMs,
     long toMs,
-    long noticedAtMs) {}
+    long noticedAtMs) {
+
+  /** The subject of a restored sender whose transactions are in the broker's home database. */
+  public static final String HOME_INTAKE = "escrow_intake";
+}
