@@ -16,6 +16,11 @@ interface InFlightMessage {
 
   ServerChannel broker();
 
+  /** Returns the end of the message's queue when this client began to read the queue. */
+  default long firstNewOffset() {
+    return Received.Origin.UNKNOWN_OFFSET;
+  }
+
   /** Returns false if the message may have been delivered to another consumer in the meantime. */
   boolean isValid();
 

@@ -313,7 +313,11 @@ final class ListenerPool {
 
   Received received(InFlightMessage inFlightMessage, int localFailures) {
     Received.Origin origin =
-        new Received.Origin(clientContext, inFlightMessage.broker(), listening.isOrdered());
+        new Received.Origin(
+            clientContext,
+            inFlightMessage.broker(),
+            listening.isOrdered(),
+            inFlightMessage.firstNewOffset());
     return received(inFlightMessage.message(), origin, localFailures);
   }
 

@@ -70,6 +70,9 @@ final class QueueReader {
   private final CompletableFuture<Long> ended = new CompletableFuture<>();
   private volatile @Nullable ClientException lastFailure;
 
+  /** The end of the queue according to this reader's first response. */
+  private volatile long firstNewOffset = Received.Origin.UNKNOWN_OFFSET;
+
   /**
    * Creates a reader without starting it.
    *
@@ -197,9 +200,7 @@ final class QueueReader {
             ? PulledMessages.decode(
                 response.body(), queueOffsetTracker.next(), end, requested, readerCount.getAsInt())
             : new PulledMessages(new ArrayList<>(), end, 0);
-    boolean backlog =
-        response.fields().containsKey("maxOffset")
-            && pulled.endOffset() < response.number("maxOffset");
+    boolean backlog = pulled.endOffset() < readQueueEnd(response);
     if (!reservation.onResponse(pulled.sizeBytes(), backlog)) {
       return 0;
     }
@@ -212,6 +213,16 @@ final class QueueReader {
       listenerPool.acceptPulled(new Pull(messages, fetch), pulled.sizeBytes());
     }
     return response.code() == ProtocolCodes.NOT_FOUND ? EMPTY_PULL_BACKOFF_MS : 0;
+  }
+
+  /** Returns the end of the queue, or -1 if the response lacks it, and remembers the first. */
+  private long readQueueEnd(InboundFrame response) {
+    long end = response.fields().containsKey("maxOffset") ? response.number("maxOffset") : -1;
+    // The response to a failed or early pull may have the default 0.
+    if (end > 0 && firstNewOffset == Received.Origin.UNKNOWN_OFFSET) {
+      firstNewOffset = end;
+    }
+    return end;
   }
 
   private <T> void then(CompletableFuture<T> request, Consumer<T> next, Runnable retry) {
@@ -311,7 +322,7 @@ final class QueueReader {
     private final List<MessageView> messages;
     private final QueueOffsetTracker.Fetch fetch;
     private final Received.Origin origin =
-        new Received.Origin(clientContext, queueOwnership.broker(), isOrdered());
+        new Received.Origin(clientContext, queueOwnership.broker(), isOrdered(), firstNewOffset);
 
     Pull(List<MessageView> messages, QueueOffsetTracker.Fetch fetch) {
       this.messages = messages;
@@ -390,6 +401,11 @@ final class QueueReader {
     @Override
     public ServerChannel broker() {
       return queueOwnership.broker();
+    }
+
+    @Override
+    public long firstNewOffset() {
+      return firstNewOffset;
     }
 
     @Override

@@ -27,8 +27,17 @@ public final class Received {
   /**
    * The client that received the message, the broker that delivered it, and whether the
    * subscription is ordered.
+   *
+   * @param firstNewOffset the end of the queue when this client began to read the queue
    */
-  record Origin(ClientContext clientContext, ServerChannel broker, boolean ordered) {}
+  record Origin(
+      ClientContext clientContext, ServerChannel broker, boolean ordered, long firstNewOffset) {
+    static final long UNKNOWN_OFFSET = Long.MAX_VALUE;
+
+    Origin(ClientContext clientContext, ServerChannel broker, boolean ordered) {
+      this(clientContext, broker, ordered, UNKNOWN_OFFSET);
+    }
+  }
 
   Received(MessageView message, String topic, int attempt, @Nullable Origin origin) {
     this.message = message;
@@ -57,6 +66,18 @@ public final class Received {
 
   Optional<String> broker() {
     return Optional.ofNullable(origin).map(it -> it.broker().name());
+  }
+
+  /**
+   * Whether this is the first attempt at a message that entered its queue after this client had
+   * taken the queue over. Not part of the API.
+   */
+  public boolean isFirstRead() {
+    // Retry and dead-letter topics hold copies.
+    return origin != null
+        && offset() >= origin.firstNewOffset()
+        && attempt == 1
+        && !message.topic().startsWith("%");
   }
 
   boolean isOrdered() {
