@@ -31,7 +31,7 @@ class TransferCostIT {
   void onPostgres() throws Exception {
     assertThat(measure(BenchmarkDatabase.postgres()))
         .containsEntry("local", new Counts(8, 6, 2))
-        .containsEntry("outbox", new Counts(19, 10, 3))
+        .containsEntry("outbox", new Counts(18, 8, 3))
         .containsEntry("half", new Counts(12, 8, 2));
   }
 
@@ -40,8 +40,8 @@ class TransferCostIT {
   void onMySql() throws Exception {
     assertThat(measure(BenchmarkDatabase.mySql()))
         .containsEntry("local", new Counts(10, 10, 2))
-        .containsEntry("outbox", new Counts(19, 19, 3))
-        .containsEntry("half", new Counts(16, 16, 2));
+        .containsEntry("outbox", new Counts(18, 18, 4))
+        .containsEntry("half", new Counts(15, 15, 2));
   }
 
   private Map<String, Counts> measure(BenchmarkDatabase database) throws Exception {

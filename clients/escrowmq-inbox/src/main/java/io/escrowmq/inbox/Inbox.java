@@ -4,6 +4,7 @@ import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.GuardedInsert;
 import io.escrowmq.tables.internal.Sql;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -52,10 +53,17 @@ public final class Inbox {
   public static final int MAX_BATCH_SIZE = 1024;
 
   private final String table;
+  private final String guardedSql;
   private final Clock clock;
 
   private Inbox(String table, Clock clock) {
     this.table = table;
+    this.guardedSql =
+        "insert into "
+            + table
+            + " (consumer_group, message_key, processed_at_ms, content_hash) values ("
+            + GuardedInsert.guardedValue(table)
+            + ", ?, ?, ?)";
     this.clock = clock;
   }
 
@@ -259,6 +267,21 @@ public final class Inbox {
   public InboxBatch insertEach(Connection connection, String group, Map<String, byte[]> contents)
       throws SQLException {
     return write(connection, checkedEntries(connection, group, contents));
+  }
+
+  /**
+   * Returns the insert of a message's row on PostgreSQL, which fails for a duplicate. Not part of
+   * the API.
+   *
+   * @param expectedTable the qualified name of the table that the insert must reach
+   */
+  public GuardedInsert guardedInsert(
+      String group, String messageKey, byte[] content, String expectedTable) {
+    check("group", group);
+    check("message key", messageKey);
+    String hash = InboxEntry.hashOf(content);
+    return new GuardedInsert(
+        guardedSql, List.of(expectedTable, group, messageKey, clock.millis(), hash));
   }
 
   private InboxBatch write(Connection connection, List<InboxEntry> entries) throws SQLException {

@@ -25,9 +25,12 @@ record InboxEntry(String group, String messageKey, @Nullable String contentHash)
   }
 
   static InboxEntry of(String group, String messageKey, byte[] content) {
+    return new InboxEntry(group, messageKey, hashOf(content));
+  }
+
+  static String hashOf(byte[] content) {
     try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(content);
-      return new InboxEntry(group, messageKey, HexFormat.of().formatHex(hash));
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("the Java platform lacks SHA-256", e);
     }

@@ -13,6 +13,7 @@ import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.GuardedInsert;
 import io.escrowmq.tables.internal.KeepSentRow;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.TableLocator;
@@ -47,6 +48,7 @@ public final class OutboxTable {
   private final long keepSentMs;
   private final String insertInto;
   private final String insertReturning;
+  private final String guardedSql;
   private final SendGuard guard = new SendGuard();
 
   private record NewRow(String messageId, List<Object> values) {}
@@ -59,6 +61,8 @@ public final class OutboxTable {
         "insert into " + schema.qualify(ApplicationTable.OUTBOX) + " (" + COLUMNS + ") ";
     this.insertReturning =
         insertInto + VALUES + " returning id, " + TableLocator.locationByOid("tableoid");
+    String guarded = GuardedInsert.guardedValue(schema.qualify(ApplicationTable.OUTBOX));
+    this.guardedSql = insertInto + "values (" + guarded + PARAMETERS.substring(1) + ")";
   }
 
   /** Returns the table in the default schema of each connection. Executes no DDL. */
@@ -144,6 +148,20 @@ public final class OutboxTable {
     }
     SenderInsert.run(connection, insertInto + VALUES, row.values());
     return Optional.of(new OutboxReceipt(row.messageId(), location));
+  }
+
+  /**
+   * Like {@link #send}, but returns the insert for PostgreSQL instead of running it. The insert
+   * shares the message's body. Not part of the API.
+   *
+   * @param expectedTable the qualified name of the table that the insert must reach
+   */
+  public GuardedInsert guardedInsert(Connection connection, Outgoing message, String expectedTable)
+      throws SQLException {
+    guard.check(this, connection);
+    List<Object> values = new ArrayList<>(rowOf(message).values());
+    values.add(0, expectedTable);
+    return new GuardedInsert(guardedSql, values);
   }
 
   private Optional<OutboxReceipt> insertReturningLocation(

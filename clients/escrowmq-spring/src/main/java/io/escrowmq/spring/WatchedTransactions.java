@@ -5,6 +5,7 @@ import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
 import io.escrowmq.spring.internal.transactions.SilentRollbackDetector;
 import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
+import io.escrowmq.spring.internal.transactions.WatchedConnection;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.NativeDetector;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.ConfigurableTransactionManager;
@@ -35,8 +37,26 @@ public final class WatchedTransactions implements BeanPostProcessor {
 
   private static final String JTA = "org.springframework.transaction.jta.JtaTransactionManager";
 
+  private final boolean savesRoundTrips;
+
   /** Creates the post-processor for all transaction managers of an application. */
-  public WatchedTransactions() {}
+  public WatchedTransactions() {
+    this(false);
+  }
+
+  private WatchedTransactions(boolean savesRoundTrips) {
+    this.savesRoundTrips = savesRoundTrips;
+  }
+
+  /**
+   * Returns a post-processor that also watches the connections of JDBC transactions, so that outbox
+   * and inbox rows can share the round trip of the commit. A database's refusal of a row then fails
+   * a later statement or the commit, instead of the send. See "Round trips" in docs/spring.md.
+   */
+  public static WatchedTransactions savingRoundTrips() {
+    // A native image would need hints for the proxies and for the driver's accessors.
+    return new WatchedTransactions(!NativeDetector.inNativeImage());
+  }
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String name) {
@@ -49,6 +69,7 @@ public final class WatchedTransactions implements BeanPostProcessor {
           new ManagerListener(
               isGlobal(bean.getClass()) ? platform : null,
               hasPlainCommit(manager),
+              savesRoundTrips && isJdbc(manager) ? (DataSourceTransactionManager) manager : null,
               // A JPA manager finds its data source during its initialization.
               SingletonSupplier.of(() -> TransactionManagerSelector.dataSourceOf(platform))));
       manager.setTransactionExecutionListeners(listeners);
@@ -56,10 +77,15 @@ public final class WatchedTransactions implements BeanPostProcessor {
     return bean;
   }
 
+  /** A subclass may begin or commit in its own way. */
+  private static boolean isJdbc(ConfigurableTransactionManager manager) {
+    return manager.getClass() == JdbcTransactionManager.class
+        || manager.getClass() == DataSourceTransactionManager.class;
+  }
+
   /** Whether neither the manager nor one of its listeners can run a statement before a commit. */
   private static boolean hasPlainCommit(ConfigurableTransactionManager manager) {
-    return (manager.getClass() == JdbcTransactionManager.class
-            || manager.getClass() == DataSourceTransactionManager.class)
+    return isJdbc(manager)
         && manager.getTransactionExecutionListeners().stream()
             .map(it ->
                 ClassUtils.getMethodIfAvailable(
@@ -81,10 +107,15 @@ public final class WatchedTransactions implements BeanPostProcessor {
     return false;
   }
 
-  /** The listener of one manager, shared by all threads. */
+  /**
+   * The listener of one manager, shared by all threads.
+   *
+   * @param watchable the manager, if its connections are to be watched
+   */
   private record ManagerListener(
       @Nullable PlatformTransactionManager jta,
       boolean plainCommit,
+      @Nullable DataSourceTransactionManager watchable,
       Supplier<Optional<DataSource>> source)
       implements TransactionExecutionListener {
 
@@ -117,14 +148,23 @@ public final class WatchedTransactions implements BeanPostProcessor {
       if (failure != null) {
         PoolConsumer.afterCompletion(transaction);
       } else if (TransactionSynchronizationManager.isSynchronizationActive()) {
+        IdentityHashMap<Object, Boolean> before = outer == null ? new IdentityHashMap<>(0) : outer;
+        WatchedConnection watched = watch(transaction, before);
         TransactionSynchronizationManager.registerSynchronization(
-            new CurrentTransaction(
-                transaction, jta, plainCommit, outer == null ? new IdentityHashMap<>(0) : outer));
+            new CurrentTransaction(transaction, jta, plainCommit, watched, before));
         if (jta == null) {
           SilentRollbackDetector.onBegin(transaction.isReadOnly());
         }
         CommitVerifyingInvoker.onBegin(transaction.getTransactionName());
       }
+    }
+
+    private @Nullable WatchedConnection watch(
+        TransactionExecution transaction, IdentityHashMap<Object, Boolean> before) {
+      DataSource key = watchable == null ? null : watchable.getDataSource();
+      return key == null || transaction.isReadOnly()
+          ? null
+          : WatchedConnection.install(transaction, key, it -> !before.containsKey(it)).orElse(null);
     }
 
     /**

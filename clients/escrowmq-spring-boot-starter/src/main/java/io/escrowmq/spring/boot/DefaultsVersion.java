@@ -16,6 +16,7 @@ enum DefaultsVersion {
       "1.2",
       Default.withDatabase("transactions", "outbox"),
       Default.withDatabase("send.without-transaction", "refuse"),
+      Default.withDatabase("commit.save-round-trips", "true"),
       Default.withDatabase("inbox.clean", "true"),
       Default.withDatabase("listener.refuse-renames", "true"),
       Default.withDatabase("recovery.checkpoints", "true"),

@@ -243,8 +243,10 @@ public class EscrowAutoConfiguration {
    */
   @Bean
   @ConditionalOnMissingBean
-  static WatchedTransactions escrowWatchedTransactions() {
-    return new WatchedTransactions();
+  static WatchedTransactions escrowWatchedTransactions(Environment environment) {
+    return VersionedDefaults.isOn(environment, "commit.save-round-trips")
+        ? WatchedTransactions.savingRoundTrips()
+        : new WatchedTransactions();
   }
 
   /**

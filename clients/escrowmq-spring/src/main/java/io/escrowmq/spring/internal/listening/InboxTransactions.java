@@ -1,19 +1,18 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.Inbox;
-import io.escrowmq.inbox.InboxBatch;
 import io.escrowmq.light.Wire;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.spring.internal.transactions.DeferrableTable;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
+import io.escrowmq.spring.internal.transactions.WatchedConnection;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Runs listener methods in transactions that record their messages in the inbox. Thread-safe. */
 public final class InboxTransactions {
@@ -34,12 +34,14 @@ public final class InboxTransactions {
   private final DatabaseAccess database;
   private final MethodTransaction defaultTransaction;
   private final Inbox inbox;
+  private final DeferrableTable deferrable;
   private volatile boolean ready;
 
   InboxTransactions(OnceInDatabase once) {
     this.defaultTransaction = once.transaction();
     this.database = defaultTransaction.database();
     this.inbox = database.schema().name().map(Inbox::inSchema).orElseGet(Inbox::create);
+    this.deferrable = new DeferrableTable(database, "escrow_inbox");
   }
 
   /**
@@ -79,17 +81,64 @@ public final class InboxTransactions {
       List<IncomingMessage> messages,
       ListenerAttempt attempt)
       throws Exception {
+    return call(transaction, method, new InboxRows(inbox, group, messages, null), attempt);
+  }
+
+  /**
+   * Like {@link #call}, for a message that cannot have been delivered before. Its row may wait for
+   * the commit. If the message is a duplicate after all, the method's effects are rolled back, and
+   * its failure is not reported.
+   */
+  @Nullable Object callFirstDelivery(
+      MethodTransaction transaction,
+      ListenerMethod method,
+      String group,
+      List<IncomingMessage> messages,
+      ListenerAttempt attempt)
+      throws Exception {
+    // An interceptor's transaction commits later, and could not be repeated here.
+    boolean joins = TransactionSynchronizationManager.isActualTransactionActive();
+    InboxRows rows = new InboxRows(inbox, group, messages, joins ? null : deferrable);
+    try {
+      return call(transaction, method, rows, attempt);
+    } catch (Exception | Error e) { // any exception of the application
+      if (!rows.isUnwritten() || (!rows.hasFailedDeferredInsert() && isNew(rows, e))) {
+        throw e;
+      }
+      log.info(
+          "{} has rolled {} back, and looks it up in the inbox: {}",
+          group,
+          messages.get(0).id(),
+          e.toString());
+    }
+    deferrable.pause();
+    attempt.reset();
+    return call(transaction, method, group, messages, attempt);
+  }
+
+  /** Returns false for a duplicate, which a method may well refuse, and if the check fails. */
+  private boolean isNew(InboxRows rows, Throwable failure) {
+    try {
+      return !findNew(rows).isEmpty();
+    } catch (SQLException | RuntimeException e) {
+      failure.addSuppressed(e);
+      return false;
+    }
+  }
+
+  private @Nullable Object call(
+      MethodTransaction transaction, ListenerMethod method, InboxRows rows, ListenerAttempt attempt)
+      throws Exception {
     GroupSession session = attempt.session();
     if (session == null) {
       return run(
           transaction,
-          group,
-          messages,
+          rows,
           attempt,
-          connection -> callUnprocessed(connection, method, group, messages, attempt));
+          connection -> callUnprocessed(connection, method, rows, attempt));
     }
     Map<String, List<String>> keys =
-        messages.stream()
+        rows.messages().stream()
             .collect(
                 Collectors.groupingBy(
                     it -> Wire.broker(it.content().received()).orElseThrow(),
@@ -104,14 +153,12 @@ public final class InboxTransactions {
       Object answer =
           run(
               transaction,
-              group,
-              messages,
+              rows,
               attempt,
               connection -> {
                 checkpointed.begin(connection, keys.keySet());
-                Optional<Object> result =
-                    callUnprocessed(connection, deriving, group, messages, attempt);
-                checkpointed.verify(connection, keys);
+                Optional<Object> result = callUnprocessed(connection, deriving, rows, attempt);
+                checkpointed.verify(WatchedConnection.forQueries(connection), keys);
                 return result;
               });
       if (attempt.isInDoubt()) { // the transaction manager has no callbacks
@@ -129,8 +176,7 @@ public final class InboxTransactions {
 
   private @Nullable Object run(
       MethodTransaction transaction,
-      String group,
-      List<IncomingMessage> messages,
+      InboxRows rows,
       ListenerAttempt attempt,
       MethodTransaction.Work<Optional<Object>> work)
       throws Exception {
@@ -144,7 +190,7 @@ public final class InboxTransactions {
           .orElse(null);
     } catch (SQLException | RuntimeException e) {
       attempt.onTransactionFailure(e);
-      if (attempt.isInDoubt() && areProcessed(group, messages, e)) {
+      if (attempt.isInDoubt() && !rows.isUnwritten() && areProcessed(rows, e)) {
         attempt.markCommitted();
       }
       throw e;
@@ -152,23 +198,19 @@ public final class InboxTransactions {
   }
 
   private Optional<Object> callUnprocessed(
-      Connection connection,
-      ListenerMethod method,
-      String group,
-      List<IncomingMessage> messages,
-      ListenerAttempt attempt)
+      Connection connection, ListenerMethod method, InboxRows rows, ListenerAttempt attempt)
       throws Exception {
-    InboxBatch rows = recordInInbox(connection, group, messages);
+    List<IncomingMessage> messages = rows.messages();
+    Set<String> newIds = new HashSet<>(recordInInbox(connection, rows));
     if (!ready && !database.listsTenants()) {
       ready = true;
     }
-    Set<String> newIds = new HashSet<>(rows.newKeys());
     List<IncomingMessage> unprocessed = new ArrayList<>(messages);
     unprocessed.removeIf(it -> !newIds.remove(it.id())); // a batch may contain a message twice
     if (unprocessed.size() < messages.size()) {
       log.debug(
           "{} has already processed {} of these messages: {}",
-          group,
+          rows.group(),
           messages.size() - unprocessed.size(),
           messages);
     }
@@ -183,21 +225,13 @@ public final class InboxTransactions {
 
   /**
    * Returns whether the messages are in the inbox after a commit has thrown; the commit may have
-   * succeeded and only its response been lost. The check inserts the rows and rolls back, because
-   * an insert, unlike a query, waits for a commit in progress.
+   * succeeded and only its response been lost.
    *
    * @return false also if the check itself fails
    */
-  private boolean areProcessed(String group, List<IncomingMessage> messages, Exception failure) {
-    PlatformTransactionManager manager = defaultTransaction.manager();
+  private boolean areProcessed(InboxRows rows, Exception failure) {
     try {
-      TransactionStatus status = manager.getTransaction(defaultTransaction.definition());
-      try {
-        return database.inTransaction(
-            connection -> recordInInbox(connection, group, messages).newKeys().isEmpty());
-      } finally {
-        manager.rollback(status);
-      }
+      return findNew(rows).isEmpty();
     } catch (SQLException | RuntimeException e) {
       failure.addSuppressed(
           new IllegalStateException("the outcome of the transaction is unknown", e));
@@ -205,18 +239,21 @@ public final class InboxTransactions {
     }
   }
 
-  private InboxBatch recordInInbox(
-      Connection connection, String group, List<IncomingMessage> messages) throws SQLException {
-    Map<String, byte[]> bodies = new HashMap<>();
-    for (IncomingMessage message : messages) {
-      byte[] other = bodies.put(message.id(), message.body());
-      if (other != null && !Arrays.equals(other, message.body())) {
-        // One by one, the first message is processed, and the second is refused by the inbox.
-        throw new IllegalStateException("two different messages have the id " + message.id());
-      }
-    }
+  /** Inserts the rows and rolls back: an insert, unlike a query, waits for a commit in progress. */
+  private Set<String> findNew(InboxRows rows) throws SQLException {
+    PlatformTransactionManager manager = defaultTransaction.manager();
+    TransactionStatus status = manager.getTransaction(defaultTransaction.definition());
     try {
-      return inbox.insertEach(connection, group, bodies);
+      InboxRows trial = new InboxRows(inbox, rows.group(), rows.messages(), null);
+      return database.inTransaction(connection -> recordInInbox(connection, trial));
+    } finally {
+      manager.rollback(status);
+    }
+  }
+
+  private Set<String> recordInInbox(Connection connection, InboxRows rows) throws SQLException {
+    try {
+      return rows.insert(connection);
     } catch (SQLException e) {
       ready = false;
       throw e;

@@ -82,6 +82,13 @@ final class ListenerAttempt implements PassiveCallback {
     return outage;
   }
 
+  /** Forgets a transaction that is known to have rolled back. */
+  void reset() {
+    called = false;
+    committing = false;
+    outage = false;
+  }
+
   /** Called in the transaction, when only the commit remains. */
   void watchCommit() {
     committing = true;

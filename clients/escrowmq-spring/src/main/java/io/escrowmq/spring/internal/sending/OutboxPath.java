@@ -2,7 +2,6 @@ package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.DaemonThreads;
-import io.escrowmq.outbox.OutboxReceipt;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.spring.BusinessDatabase;
@@ -12,8 +11,13 @@ import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.transactions.DeferrableTable;
+import io.escrowmq.spring.internal.transactions.DeferredStatement;
+import io.escrowmq.spring.internal.transactions.WatchedConnection;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.internal.DatabaseLogin;
+import io.escrowmq.tables.internal.GuardedInsert;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,6 +60,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private final SharedClient client;
   private final BusinessDatabase database;
   private final OutboxTable table;
+  private final DeferrableTable deferrable;
   private final boolean selected;
   private final boolean active;
   private final Lock locating = new ReentrantLock();
@@ -76,6 +81,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     this.database = database;
     OutboxTable limited = settings.maxBodyBytes().map(located::withMaxBodyBytes).orElse(located);
     this.table = settings.keepSent().map(limited::keepingSent).orElse(limited);
+    this.deferrable = new DeferrableTable(database.access(), TABLE);
     this.active = settings.relay();
     this.selected = settings.transactions() == TransactionMode.OUTBOX;
   }
@@ -91,7 +97,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     return new Participant() {
       @Override
       public void add(MessageDraft message) {
-        for (ServedTable served : byLocation.getOrDefault(insert(message).location(), List.of())) {
+        for (ServedTable served : byLocation.getOrDefault(insert(message), List.of())) {
           served.start().ifPresent(relays::add);
         }
       }
@@ -106,19 +112,16 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     };
   }
 
-  private OutboxReceipt insert(MessageDraft message) {
+  /** Writes or defers the message's row, and returns the location of its table. */
+  private String insert(MessageDraft message) {
     try {
       return database
           .access()
           .write(connection -> {
-            DatabaseLogin login = DatabaseLogin.of(connection);
-            return table
-                .sendIfServed(connection, message.outgoing(), it -> isServed(new Place(it, login)))
-                .orElseThrow(() ->
-                    new IllegalStateException(
-                        message
-                            + " was sent into a table escrow_outbox that no relay serves: list the"
-                            + " transaction's tenant in an EscrowTenants bean (docs/spring.md, Tenants)"));
+            Optional<String> location = defer(connection, message);
+            return location.isPresent()
+                ? location.get()
+                : WatchedConnection.runPlain(connection, it -> insertNow(it, message));
           });
     } catch (SQLException | IllegalArgumentException e) {
       if (e instanceof SQLException cause && SqlErrors.isMissingTable(cause)) {
@@ -127,6 +130,37 @@ final class OutboxPath implements CommitPath, AutoCloseable {
       throw new SendFailedException(
           message + " could not be written to escrow_outbox: " + e.getMessage(), e);
     }
+  }
+
+  private Optional<String> defer(Connection connection, MessageDraft message) throws SQLException {
+    WatchedConnection watched = WatchedConnection.of(connection).orElse(null);
+    if (watched == null) {
+      return Optional.empty();
+    }
+    DeferrableTable.Target target = deferrable.targetOn(watched).orElse(null);
+    if (target == null) {
+      return Optional.empty();
+    }
+    String location = target.login().server() + " " + target.container();
+    if (!isKnown(new Place(location, target.login()))) {
+      deferrable.pause();
+      return Optional.empty();
+    }
+    GuardedInsert row = table.guardedInsert(watched.target(), message.outgoing(), target.name());
+    watched.defer(DeferredStatement.inOrder(row, deferrable::onFailure));
+    return Optional.of(location);
+  }
+
+  private String insertNow(Connection connection, MessageDraft message) throws SQLException {
+    DatabaseLogin login = DatabaseLogin.of(connection);
+    return table
+        .sendIfServed(connection, message.outgoing(), it -> isServed(new Place(it, login)))
+        .orElseThrow(() ->
+            new IllegalStateException(
+                message
+                    + " was sent into a table escrow_outbox that no relay serves: list the"
+                    + " transaction's tenant in an EscrowTenants bean (docs/spring.md, Tenants)"))
+        .location();
   }
 
   /** Looks for a new tenant on another thread, which, like a relay, has no current tenant. */

@@ -40,6 +40,7 @@ public final class CurrentTransaction implements PassiveCallback, PriorityOrdere
   private final TransactionExecution execution;
   private final @Nullable PlatformTransactionManager jta;
   private final boolean plainCommit;
+  private final @Nullable WatchedConnection watched;
   private final IdentityHashMap<Object, Boolean> boundBefore;
   private final Set<Object> resources = Collections.newSetFromMap(new IdentityHashMap<>(2));
   private final Map<Object, Object> boundByKey =
@@ -73,16 +74,19 @@ public final class CurrentTransaction implements PassiveCallback, PriorityOrdere
    *
    * @param jta the manager, if databases enlist in its transactions automatically
    * @param plainCommit whether only synchronizations can run statements during the commit
+   * @param watched the connection, if statements can wait for its commit
    * @param boundBefore the thread's earlier resources, and whether an outer transaction has each
    */
   public CurrentTransaction(
       TransactionExecution execution,
       @Nullable PlatformTransactionManager jta,
       boolean plainCommit,
+      @Nullable WatchedConnection watched,
       IdentityHashMap<Object, Boolean> boundBefore) {
     this.execution = execution;
     this.jta = jta;
     this.plainCommit = plainCommit;
+    this.watched = watched;
     this.boundBefore = boundBefore;
     resources.addAll(boundByKey.values());
     boundByKey.values().removeIf(boundBefore::containsKey);
@@ -280,6 +284,17 @@ public final class CurrentTransaction implements PassiveCallback, PriorityOrdere
   @Override
   public int getOrder() {
     return Ordered.HIGHEST_PRECEDENCE;
+  }
+
+  @Override
+  public void suspend() {
+    try {
+      if (watched != null) {
+        watched.beforeSuspend();
+      }
+    } catch (SQLException e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
   }
 
   @Override

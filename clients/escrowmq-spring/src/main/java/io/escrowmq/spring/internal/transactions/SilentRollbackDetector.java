@@ -31,7 +31,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  *   <li>PostgreSQL aborts the transaction after any error, and turns the commit into a rollback.
  *       The driver knows that state, and any further statement reveals it.
  *   <li>MariaDB and MySQL roll back after a deadlock, and run later statements in a new
- *       transaction. A savepoint from before the error is then missing.
+ *       transaction. A savepoint from before the error is then missing. A {@link WatchedConnection}
+ *       sets the savepoint only before a call whose rollback it could miss.
  * </ul>
  *
  * <p>One instance belongs to one transaction, and is confined to its thread.
@@ -48,6 +49,8 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
   private final Optional<CurrentTransaction> transaction = CurrentTransaction.find();
   private final Set<Connection> withSavepoint = Collections.newSetFromMap(new IdentityHashMap<>(2));
   private final Set<LazyTarget> lazyTargets = new HashSet<>();
+  private final IdentityHashMap<Connection, DeferredStatement> deferredSavepoints =
+      new IdentityHashMap<>(2);
   private boolean required;
 
   private SilentRollbackDetector() {}
@@ -198,8 +201,30 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
   private void setSavepoint(Connection connection) throws SQLException {
     if (!connection.getAutoCommit()) {
       withSavepoint.add(DataSourceUtils.getTargetConnection(connection));
-      execute(connection, SAVEPOINT);
+      cancelSavepoint(connection);
+      Optional<WatchedConnection> watched =
+          WatchedConnection.of(connection).filter(WatchedConnection::canDeferPrecaution);
+      if (watched.isPresent()) {
+        DeferredStatement savepoint = DeferredStatement.precaution(it -> execute(it, SAVEPOINT));
+        deferredSavepoints.put(connection, watched.get().defer(savepoint));
+      } else {
+        execute(connection, SAVEPOINT);
+      }
     }
+  }
+
+  /** Returns whether the savepoint was still deferred, which shows an intact transaction. */
+  private boolean cancelSavepoint(Connection connection) {
+    DeferredStatement savepoint = deferredSavepoints.remove(connection);
+    return savepoint != null && WatchedConnection.of(connection).orElseThrow().cancel(savepoint);
+  }
+
+  private static boolean mayBeAborted(Connection connection) throws SQLException {
+    Optional<WatchedConnection> watched = WatchedConnection.of(connection);
+    return watched.isPresent()
+        ? watched.get().isAborted()
+        : Dialect.of(connection) == Dialect.POSTGRESQL
+            && PostgresTransactionMark.mayBeAborted(connection);
   }
 
   /**
@@ -218,9 +243,10 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
       try {
         Connection connection = holder.getConnection();
         if (last && hasSavepoint(connection)) {
-          execute(connection, "release " + SAVEPOINT);
-        } else if (Dialect.of(connection) == Dialect.POSTGRESQL
-            && PostgresTransactionMark.mayBeAborted(connection)) {
+          if (!cancelSavepoint(connection)) {
+            execute(connection, "release " + SAVEPOINT);
+          }
+        } else if (mayBeAborted(connection)) {
           execute(connection, "select 1");
         }
       } catch (SQLException e) {
@@ -251,12 +277,12 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
   }
 
   static boolean restartsSilently(Connection connection) throws SQLException {
-    return Dialect.of(connection) == Dialect.MYSQL;
+    return Dialect.of(WatchedConnection.forQueries(connection)) == Dialect.MYSQL;
   }
 
-  private static void execute(Connection connection, String sql) throws SQLException {
+  private static boolean execute(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      statement.execute(sql);
+      return statement.execute(sql);
     }
   }
 }
