@@ -28,6 +28,12 @@ final class DatabaseFaults {
   private final Set<Thread> programThreads = ConcurrentHashMap.newKeySet();
   private final ReadWriteLock borrowing = new ReentrantReadWriteLock();
 
+  private final SocketFaults sockets = new SocketFaults(this);
+
+  SocketFaults sockets() {
+    return sockets;
+  }
+
   /** Plans the crash. Each commit counts as two events: one before it, and one after it. */
   void crashAtCommitEvent(int event) {
     commitEventsLeft.set(event);
@@ -51,6 +57,16 @@ final class DatabaseFaults {
       public Connection getConnection() throws SQLException {
         Connection connection = borrow(pool);
         return (Connection) new FaultyConnection(connection).proxy(Connection.class, connection);
+      }
+    };
+  }
+
+  /** Like {@link #wrap}, for a pool whose connections have the faults in their sockets. */
+  DataSource wrapBorrowing(DataSource pool) {
+    return new DelegatingDataSource(pool) {
+      @Override
+      public Connection getConnection() throws SQLException {
+        return borrow(pool);
       }
     };
   }
@@ -82,7 +98,7 @@ final class DatabaseFaults {
     return proxy == other;
   }
 
-  private void requireAlive() throws SQLException {
+  void requireAlive() throws SQLException {
     if (crashed.isDone()) {
       throw stopAfterCrash();
     }
@@ -95,7 +111,7 @@ final class DatabaseFaults {
     return new SQLException("the instance has crashed", "08006");
   }
 
-  private void onCommitEvent() throws SQLException {
+  void onCommitEvent() throws SQLException {
     if (commitEventsLeft.decrementAndGet() == 0) {
       crashed.complete(true);
     }

@@ -80,6 +80,17 @@ record Program(Kind kind, int choice, List<Program> body) {
     return new Program(kind, random.nextInt(1_000), body);
   }
 
+  /** Whether a before-commit callback can roll the connection back without Spring's knowledge. */
+  boolean rollsBackSilentlyInCallback() {
+    return kind == Kind.BEFORE_COMMIT
+        ? contains(Kind.SILENT_ROLLBACK)
+        : body.stream().anyMatch(Program::rollsBackSilentlyInCallback);
+  }
+
+  private boolean contains(Kind wanted) {
+    return kind == wanted || body.stream().anyMatch(it -> it.contains(wanted));
+  }
+
   @Override
   public String toString() {
     return kind + "(" + choice + ")" + (body.isEmpty() ? "" : body);

@@ -62,6 +62,7 @@ final class ProgramInterpreter {
   private final List<String> bufferedNotices = new ArrayList<>();
 
   private String name = "";
+  private int savepoints;
 
   /** The transaction in which a statement runs. */
   private record Scope(int depth, TransactionStatus status) {}
@@ -89,11 +90,21 @@ final class ProgramInterpreter {
     name = programName;
     sent.clear();
     bufferedNotices.clear();
+    faults.sockets().cancelBreaks();
     newTransaction(program, 0);
     if (!faults.crashed().isDone()) {
       notices.addAll(bufferedNotices);
     }
     return List.copyOf(sent);
+  }
+
+  /** Runs statements in the transaction of a listener, and lets their failure propagate. */
+  void runInListener(String programName, List<Program> statements) {
+    name = programName;
+    faults.sockets().cancelBreaks();
+    new TransactionTemplate(manager)
+        .executeWithoutResult(
+            status -> statements.forEach(it -> execute(it, new Scope(0, status))));
   }
 
   private void execute(Program statement, Scope scope) {
@@ -123,11 +134,16 @@ final class ProgramInterpreter {
     statement.body().forEach(it -> execute(it, scope));
   }
 
-  /** Sends before it writes the row, so that a refused send leaves neither message nor row. */
+  /** Only the row of a send that comes last can wait for the commit. */
   private Booking book(int choice, Scope scope) {
     Booking booking = lock(choice, scope);
-    send(booking, "");
-    write(booking);
+    if (application.settings().savesRoundTrips() && choice % 4 != 0) {
+      write(booking);
+      send(booking, "");
+    } else {
+      send(booking, "");
+      write(booking);
+    }
     return booking;
   }
 
@@ -213,7 +229,7 @@ final class ProgramInterpreter {
 
   private void newTransaction(Program statement, int depth) {
     Integer outer = TenantApplication.TENANT.get();
-    TenantApplication.TENANT.set(statement.choice() % TENANTS);
+    TenantApplication.TENANT.set(statement.choice() % application.settings().tenantUrls().size());
     transaction(Propagation.REQUIRES_NEW, statement, depth, false);
     TenantApplication.TENANT.set(outer);
   }
@@ -240,9 +256,21 @@ final class ProgramInterpreter {
 
   private void savepoint(Program statement, Scope scope, boolean fails) {
     entities.ifPresent(EntityManager::flush);
-    Savepoint savepoint = onConnection(Connection::setSavepoint);
+    Runnable undo;
+    if (statement.choice() % 3 == 0) {
+      String savepoint = "savepoint program_" + savepoints++;
+      sql.execute(savepoint);
+      undo =
+          () -> {
+            sql.execute("rollback to " + savepoint);
+            entities.ifPresent(EntityManager::clear);
+          };
+    } else {
+      Savepoint savepoint = onConnection(Connection::setSavepoint);
+      undo = () -> rollBack(Optional.of(savepoint));
+    }
     if (!catching(() -> executeBody(statement, scope)) || fails) {
-      rollBack(Optional.of(savepoint));
+      undo.run();
     }
   }
 
@@ -259,8 +287,13 @@ final class ProgramInterpreter {
   }
 
   private void breakAtCommit(boolean afterCommitting) {
-    onConnection(it -> it.unwrap(DatabaseFaults.FaultyConnection.class))
-        .breakAtCommit(afterCommitting);
+    if (application.settings().savesRoundTrips()) {
+      sql.execute("select 1");
+      faults.sockets().breakAtCommit(afterCommitting);
+    } else {
+      onConnection(it -> it.unwrap(DatabaseFaults.FaultyConnection.class))
+          .breakAtCommit(afterCommitting);
+    }
   }
 
   private <T> T onConnection(ConnectionCallback<T> action) {

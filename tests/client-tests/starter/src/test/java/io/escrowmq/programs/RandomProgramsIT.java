@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.mariadb.DevMySql;
+import io.escrowmq.dev.postgres.DevPgBouncer;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.server.process.ServerCommand;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.TestServer;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,13 +28,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +72,7 @@ final class RandomProgramsIT {
 
   private final Queue<String> delivered = new ConcurrentLinkedQueue<>();
   private final Queue<TenantApplication> instances = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger commitsWithRows = new AtomicInteger();
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   @BeforeAll
@@ -109,6 +115,53 @@ final class RandomProgramsIT {
     run("postgres_" + mode, mode, shared.postgres()::url);
   }
 
+  @Test
+  @Tag("campaign")
+  void savingRoundTripsOnPostgres(TestServer.Running shared) {
+    runSaving("postgres_saving", shared.postgres().url("postgres_saving"));
+  }
+
+  @Test
+  @Tag("campaign")
+  void savingRoundTripsBehindPgBouncer(TestServer.Running shared) throws IOException {
+    try (DevPgBouncer pooler = pooler(shared, "pooled_saving")) {
+      runSaving("pooled_saving", pooler.url());
+    }
+  }
+
+  /** Starts a pooler for a new database, because PgBouncer refuses a schema in the URL. */
+  static DevPgBouncer pooler(TestServer.Running shared, String database) throws IOException {
+    if (DevPgBouncer.program().isEmpty()) {
+      System.out.println("left out: the programs behind a pooler need pgbouncer");
+      Assumptions.abort("needs pgbouncer");
+    }
+    sql(shared.bank()).execute("create database " + database);
+    return new DevPgBouncer(shared.bank().replaceFirst("/\\w+\\?", "/" + database + "?"), 30);
+  }
+
+  @Test
+  @Tag("mariadb")
+  void savingRoundTripsOnMariaDb() {
+    try (DevMariaDb database = DevMariaDb.start()) {
+      runSaving("mariadb_saving", database.url("mariadb_saving"));
+    }
+  }
+
+  @Test
+  @Tag("mysql")
+  void savingRoundTripsOnMySql() {
+    try (DevMySql database = DevMySql.start("--transaction-isolation=READ-COMMITTED")) {
+      database.execute("create database mysql_saving");
+      runSaving("mysql_saving", database.adminUrl("mysql_saving"));
+    }
+  }
+
+  private void runSaving(String name, String url) {
+    run(new TenantApplication.Settings(name, server.nameServer(), "outbox", List.of(url), true));
+    System.out.printf("%s: %d commits with their outbox rows%n", name, commitsWithRows.get());
+    assertThat(commitsWithRows.get() > 0).isEqualTo(url.contains("postgresql"));
+  }
+
   @ParameterizedTest
   @Tag("mariadb")
   @ValueSource(strings = {"outbox", "half"})
@@ -140,10 +193,14 @@ final class RandomProgramsIT {
         IntStream.range(0, ProgramInterpreter.TENANTS)
             .mapToObj(it -> urlOfSchema.apply(name + it))
             .toList();
+    run(new TenantApplication.Settings(name, server.nameServer(), mode, urls, false));
+  }
+
+  private void run(TenantApplication.Settings settings) {
+    String name = settings.name();
+    List<String> urls = settings.tenantUrls();
     urls.forEach(RandomProgramsIT::createTables);
     server.request("POST", "/api/v1/topics", "{\"name\":\"" + name + "\",\"queues\":1}");
-    TenantApplication.Settings settings =
-        new TenantApplication.Settings(name, server.nameServer(), mode, urls);
     try (EscrowClient client = EscrowClient.at(server.nameServer()).start()) {
       client.listen(Listening.to(name, name).byQueue().ordered(), it -> delivered.add(it.text()));
       CompletableFuture<?> jpa =
@@ -154,7 +211,7 @@ final class RandomProgramsIT {
       assertAll(
           () -> verify(name, urls),
           this::verifyNoticesArriveOnce,
-          () -> verifyNoticesFollowBookings(mode));
+          () -> verifyNoticesFollowBookings(settings.mode()));
     } finally {
       instances.forEach(TenantApplication::close);
     }
@@ -164,8 +221,9 @@ final class RandomProgramsIT {
   private TenantApplication runInstances(TenantApplication.Settings settings, boolean jpa) {
     Random random = new Random(2 * SEED + (jpa ? 1 : 0));
     for (int round = 0; ; round++) {
-      TenantApplication instance =
-          new TenantApplication(settings, jpa, round % 2 == 0, round % 4 >= 2);
+      // A lazy connection saves no round trips.
+      boolean lazy = settings.savesRoundTrips() ? round % 8 == 1 : round % 4 >= 2;
+      TenantApplication instance = new TenantApplication(settings, jpa, round % 2 == 0, lazy);
       instances.add(instance);
       List<ProgramInterpreter> interpreters =
           IntStream.of(0, 1)
@@ -194,6 +252,7 @@ final class RandomProgramsIT {
           CompletableFuture.allOf(workers.toArray(CompletableFuture<?>[]::new));
       CompletableFuture.anyOf(finished, instance.faults().crashed()).join();
       assertThat(instance.faults().crashed().isDone()).as("crashed").isEqualTo(crashes);
+      commitsWithRows.addAndGet(instance.faults().sockets().commitsWithInsert("escrow_outbox"));
       if (!crashes) {
         return instance;
       }
@@ -291,7 +350,7 @@ final class RandomProgramsIT {
         .toList();
   }
 
-  private static void createTables(String url) {
+  static void createTables(String url) {
     sql(url)
         .batchUpdate(
             Booking.DDL,

@@ -32,6 +32,7 @@ final class TenantApplication implements AutoCloseable {
 
   private final AnnotationConfigApplicationContext context =
       new AnnotationConfigApplicationContext();
+  private final Settings settings;
   private final DatabaseFaults faults = new DatabaseFaults();
   private final List<HikariDataSource> pools = new ArrayList<>();
 
@@ -39,8 +40,11 @@ final class TenantApplication implements AutoCloseable {
    * The settings that all instances share.
    *
    * @param name the name of the application and of its topic
+   * @param savesRoundTrips whether the application has {@code defaults=1.2}, one unlisted tenant,
+   *     and its faults in the sockets
    */
-  record Settings(String name, String server, String mode, List<String> tenantUrls) {}
+  record Settings(
+      String name, String server, String mode, List<String> tenantUrls, boolean savesRoundTrips) {}
 
   record Committed(Runnable action) {}
 
@@ -58,15 +62,27 @@ final class TenantApplication implements AutoCloseable {
     }
   }
 
-  TenantApplication(Settings settings, boolean jpa, boolean autoCommit, boolean lazy) {
+  TenantApplication(
+      Settings settings,
+      boolean jpa,
+      boolean autoCommit,
+      boolean lazy,
+      ProgramListener... listeners) {
+    this.settings = settings;
     Map<String, DataSource> tenants = new TreeMap<>();
     for (String url : settings.tenantUrls()) {
       HikariDataSource pool = new HikariDataSource();
-      pool.setJdbcUrl(url);
+      if (settings.savesRoundTrips()) {
+        pool.setDataSource(faults.sockets().driver(url));
+      } else {
+        pool.setJdbcUrl(url);
+      }
       pool.setAutoCommit(autoCommit);
       pool.setMinimumIdle(0);
       pool.setMaximumPoolSize(20); // more than the programs and the starter's threads can hold
-      tenants.put("tenant" + pools.size(), faults.wrap(pool));
+      tenants.put(
+          "tenant" + pools.size(),
+          settings.savesRoundTrips() ? faults.wrapBorrowing(pool) : faults.wrap(pool));
       pools.add(pool);
     }
     context.registerBean(
@@ -74,7 +90,12 @@ final class TenantApplication implements AutoCloseable {
         () -> lazy ? new LazyConnectionDataSourceProxy(routing(tenants)) : routing(tenants));
     context.registerBean(TransactionalEventListenerFactory.class);
     context.registerBean(EventListeners.class);
-    context.registerBean(EscrowTenants.class, () -> EscrowTenants.of(tenants));
+    if (!settings.savesRoundTrips()) {
+      context.registerBean(EscrowTenants.class, () -> EscrowTenants.of(tenants));
+    }
+    for (ProgramListener listener : listeners) {
+      context.registerBean(ProgramListener.class, () -> listener);
+    }
     if (jpa) {
       context.registerBean(
           LocalContainerEntityManagerFactoryBean.class, this::entityManagerFactory);
@@ -88,6 +109,7 @@ final class TenantApplication implements AutoCloseable {
     TestPropertyValues.of(
             "spring.application.name=" + settings.name(),
             "escrowmq.client.servers=" + settings.server(),
+            "escrowmq.client.defaults=" + (settings.savesRoundTrips() ? "1.2" : "1.1"),
             "escrowmq.client.transactions=" + settings.mode(),
             "escrowmq.client.create-tables=always")
         .applyTo(context);
@@ -123,6 +145,10 @@ final class TenantApplication implements AutoCloseable {
 
   void publish(Object event) {
     context.publishEvent(event);
+  }
+
+  Settings settings() {
+    return settings;
   }
 
   DatabaseFaults faults() {
