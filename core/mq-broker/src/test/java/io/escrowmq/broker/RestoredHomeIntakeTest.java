@@ -269,6 +269,30 @@ final class RestoredHomeIntakeTest {
     assertThat(senderEvent().heldMessages()).isEqualTo(1);
   }
 
+  @Test
+  void aTargetWithALaterBackupThanHomeListsTheDifference() {
+    Backup backup = backUp();
+    enqueue("lost", 0);
+    move();
+    Storage target = cluster.backUp(1);
+    enqueue("lost by both", 0);
+    move();
+
+    cluster.stop(1);
+    restore(backup);
+    enqueue("new", 0);
+    move();
+    cluster.pass(Duration.ofMinutes(2));
+    cluster.start(1);
+    cluster.restore(1, target);
+    connect(1);
+    cluster.pass(Duration.ofSeconds(3));
+
+    // The fixture's backups have only tables, so the listed message has no keys.
+    assertThat(senderEvent().unresolvedMessages()).isEqualTo(1);
+    assertThat(consume()).containsExactly("new");
+  }
+
   private void discardAndClose(long count) {
     RecoveryEvents home = BrokerAdmin.of(cluster.broker(0)).recovery();
     String id = senderEvent().id();
