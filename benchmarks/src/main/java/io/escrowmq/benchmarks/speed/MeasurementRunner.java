@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
@@ -96,9 +97,21 @@ final class MeasurementRunner {
    */
   private void runUntilCompiled(ComparedServer side, List<Workload> workloads) throws Exception {
     long minNanos = options.seconds("warm-seconds").toNanos() * side.broker().processes().size();
+    runUntilCompiled(side, workloads, minNanos, 2 * minNanos);
+  }
+
+  /** Continues a warm-up while the JIT compilers are busy, for at most the given time. */
+  void finishWarmUp(ComparedServer side, List<Workload> workloads, Duration limit)
+      throws Exception {
+    runUntilCompiled(side, workloads, 0, limit.toNanos());
+  }
+
+  private void runUntilCompiled(
+      ComparedServer side, List<Workload> workloads, long minNanos, long maxNanos)
+      throws Exception {
     long startNanos = System.nanoTime();
     boolean compiling = true;
-    for (int i = 0; System.nanoTime() - startNanos < minNanos + (compiling ? minNanos : 0); i++) {
+    for (int i = 0; System.nanoTime() - startNanos < (compiling ? maxNanos : minNanos); i++) {
       ResourceUsage usage =
           turn(side, workloads.get(i % workloads.size()), WARM_UP_TURN, () -> {}).sent().usage();
       compiling = usage.compilerNanos() > usage.serverNanos() * MAX_WARM_COMPILER_SHARE;
@@ -154,10 +167,7 @@ final class MeasurementRunner {
   List<ThroughputResult> alternate(List<ComparedServer> sides, Workload workload) throws Exception {
     List<ThroughputResult> results =
         alternate(
-            sides,
-            options.number("turns"),
-            side -> turn(side, workload, options.seconds("seconds"), this::flush),
-            ThroughputResult::plus);
+            sides, options.number("turns"), side -> turn(side, workload), ThroughputResult::plus);
     for (int i = 0; i < sides.size(); i++) {
       topRates.put(new RateKey(sides.get(i), workload), results.get(i).sent().perSecond());
     }
@@ -208,6 +218,50 @@ final class MeasurementRunner {
    */
   private void flush() throws IOException {
     PageCache.flush(directory);
+  }
+
+  /** Measures one round at the maximum send rate, and the read of its messages. */
+  ThroughputResult turn(ComparedServer side, Workload workload) throws Exception {
+    return turn(side, workload, options.seconds("seconds"), this::flush);
+  }
+
+  /**
+   * Sends and reads the workloads alternately for the given time, and returns one result for each.
+   * The servers get no pause in which their JIT compilers could catch up. The topics are discarded
+   * only at the end, so that their deletion competes with no measurement.
+   */
+  List<ThroughputResult> withoutPauses(
+      ComparedServer side, List<Workload> workloads, Duration length) throws Exception {
+    Map<Workload, ThroughputResult> results = new HashMap<>();
+    List<TopicSpec> used = new ArrayList<>();
+    UsageMeter meter = new UsageMeter(side.broker());
+    long deadline = System.nanoTime() + length.toNanos();
+    while (used.size() < workloads.size() || System.nanoTime() - deadline < 0) {
+      Workload workload = workloads.get(used.size() % workloads.size());
+      TopicSpec topic = createTopic(side, workload.bodyBytes(), workload.goal());
+      used.add(topic);
+      Measurement sent = sendAtOnce(side, workload, topic);
+      Measurement read = read(side, new Backlog(topic, 1 + sent.messages()), _ -> {});
+      results.merge(workload, new ThroughputResult(sent, read), ThroughputResult::plus);
+    }
+    for (TopicSpec topic : used) {
+      side.broker().discard(topic);
+    }
+    meter.awaitQuiet();
+    return workloads.stream().map(it -> Objects.requireNonNull(results.get(it))).toList();
+  }
+
+  /** Connects with one unmeasured send, and then measures a round of sends. */
+  private Measurement sendAtOnce(ComparedServer side, Workload workload, TopicSpec topic)
+      throws Exception {
+    UsageMeter meter = new UsageMeter(side.broker());
+    try (SendLoad load = workload.open(side.broker(), topic)) {
+      long _ = load.run(NO_TIME_LIMIT, 1);
+      ResourceUsage before = meter.now();
+      long startNanos = System.nanoTime();
+      long messages = load.run(options.seconds("seconds"), maxTurnMessages(topic));
+      return new Measurement(messages, System.nanoTime() - startNanos, meter.now().since(before));
+    }
   }
 
   private ThroughputResult turn(

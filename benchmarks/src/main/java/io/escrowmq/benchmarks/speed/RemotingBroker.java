@@ -18,9 +18,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
@@ -45,6 +48,7 @@ final class RemotingBroker implements MeasuredBroker {
   private final DefaultMQProducer admin;
   private final String brokerAddress;
   private final LightClients producer;
+  private final Set<Long> stoppedPids = new HashSet<>();
 
   /** A separate client for consuming, so that sends do not queue behind responses to pulls. */
   private final LightClients consumer;
@@ -96,14 +100,14 @@ final class RemotingBroker implements MeasuredBroker {
                 "server: " + String.join(" ", arguments.getFirst()).replace("--escrowmq.", "")),
             members.stream().map(ServerProcess::pid).toList(),
             folder,
-            members.getFirst().nameServer(),
+            members.stream().map(ServerProcess::nameServer).collect(Collectors.joining(";")),
             Optional.of(members.getFirst()),
             () ->
                 members.forEach(extraFlags.isEmpty() ? ServerProcess::kill : ServerProcess::stop)));
   }
 
   static RemotingBroker rocketMq(Path jars, Path folder) throws Exception {
-    List<String> flags = ServerFlags.broker();
+    List<String> flags = ServerFlags.forPeer(ServerFlags.broker());
     RocketMqProcess process =
         new RocketMqProcess(jars, folder, true, RocketMqProcess.Kind.BROKER, flags);
     return connect(
@@ -226,6 +230,7 @@ final class RemotingBroker implements MeasuredBroker {
   @Override
   public List<ProcessHandle> processes() {
     return servers.pids().stream()
+        .filter(pid -> !stoppedPids.contains(pid))
         .map(pid ->
             ProcessHandle.of(pid)
                 .orElseThrow(() -> new IllegalStateException(name() + " has exited")))
@@ -266,6 +271,25 @@ final class RemotingBroker implements MeasuredBroker {
   @Override
   public void discard(TopicSpec topic) {
     // There is nothing to do: all topics share one log, and only retention frees its space.
+  }
+
+  @Override
+  public void stopLeader(TopicSpec topic) throws Exception {
+    stoppedPids.add(firstEscrowMq().pid());
+    firstEscrowMq().stop();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (true) {
+      try {
+        OfficialProducers.clientOf(admin).updateTopicRouteInfoFromNameServer(topic.name());
+        long _ = storedMessages(topic);
+        return;
+      } catch (MQClientException | IllegalStateException notYet) {
+        if (System.nanoTime() - deadline > 0) {
+          throw notYet;
+        }
+        TimeUnit.MILLISECONDS.sleep(20);
+      }
+    }
   }
 
   @Override

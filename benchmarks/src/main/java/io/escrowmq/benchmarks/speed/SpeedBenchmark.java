@@ -33,7 +33,8 @@ public final class SpeedBenchmark {
                              rate and latency with --backlog-mb unread, beside a new store
             flood            a quiet client's latency and errors while another client floods, with and without a quota, beside Kafka;
                              compares the numbers of acknowledged and stored messages instead of reading them back
-            replicas         three replicating servers with default settings beside three Kafka brokers, for each of --sizes
+            replicas         three replicating servers with default settings beside three Kafka brokers: sending and reading each of --sizes
+                             in the first seconds of new processes and warm, and reading after a failover
             empty            latency at --rate on a new store with default settings, beside Kafka: the median of the turns,
                              each second's slowest send, and the sends over 20 ms in seconds without a stall of the machine
             cold             the same while a consumer reads --cold-mb from the disk, and that consumer's rate
@@ -42,9 +43,10 @@ public final class SpeedBenchmark {
         --rocketmq DIR       single, batches: the jars of Apache RocketMQ
         --baseline-jar JAR   send, tail, curve, single, batches, flood: an mq-server.jar as a further side, without --set and --server-flags
         --mosquitto FILE     light: the Mosquitto program as a further side
-        --turns N            turns of each side in a measurement (default 3; empty, cold: 5; fresh: 10); --kafka-every N: fresh runs Kafka in every Nth turn
+        --turns N            turns of each side in a measurement (default 3; replicas, empty, cold: 5; fresh: 10); --kafka-every N: fresh runs Kafka in every Nth turn
         --seconds N          length of a turn at the top rate (default 2); --latency-seconds: at a fixed rate (default 4; empty: 10; fresh: 20)
         --warm-seconds N     warm-up of each server process for each kind of load (default 10, longer while the JIT compiler is busy; empty, cold: 30)
+        --first-seconds N    replicas: the measured start of new processes (default 30); the warm-up continues for at most as long again
         --sizes N,M          body sizes in bytes of send (default 100,1024,8192) and replicas (100,1024); --size: of most other parts (default 1024)
         --top-rate N         tail, curve, topics, backlog: messages per second that count as 100 % (default: EscrowMQ's, measured)
         --rate N             empty, cold, fresh: messages per second (default 10000)
@@ -135,7 +137,7 @@ public final class SpeedBenchmark {
       case "topics" -> new BacklogBenchmark(run).manyTopics();
       case "flood" -> new FloodBenchmark(run).compare();
       case "backlog" -> new BacklogBenchmark(run).backlog();
-      case "replicas" -> new ThroughputBenchmark(run).replicas();
+      case "replicas" -> new ReplicaBenchmark(run).compare();
       case "empty" -> new FixedRateBenchmark(run).emptyStore();
       case "cold" -> new FixedRateBenchmark(run).coldRead();
       case "fresh" -> new FreshProcessBenchmark(run).compare();

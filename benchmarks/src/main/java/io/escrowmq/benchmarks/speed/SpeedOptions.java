@@ -62,6 +62,7 @@ record SpeedOptions(Map<String, String> values) {
           Map.entry("seconds", new NumberOption(1, 2)),
           Map.entry("latency-seconds", new NumberOption(1, 4)),
           Map.entry("warm-seconds", new NumberOption(0, 10)),
+          Map.entry("first-seconds", new NumberOption(1, 30)),
           Map.entry("idle-seconds", new NumberOption(0, 10)),
           Map.entry("turns", new NumberOption(1, 3)),
           Map.entry("kafka-every", new NumberOption(1, 1)),

@@ -4,12 +4,11 @@ import io.escrowmq.benchmarks.engines.DiskBaseline;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Runs {@code ./mq bench speed --what send,single,batches,cluster,replicas}, which compares the
- * maximum send rates of servers.
+ * Runs {@code ./mq bench speed --what send,single,batches,cluster}, which compares the maximum send
+ * rates of servers.
  */
 record ThroughputBenchmark(SpeedRun run) {
 
@@ -94,23 +93,6 @@ record ThroughputBenchmark(SpeedRun run) {
     run.sides().rocketMq().ifPresent(sides::add);
     run.sides().baseline().ifPresent(sides::add);
     return sides;
-  }
-
-  void replicas() throws Exception {
-    run.sides().stopAllExcept(List.of());
-    List<ComparedServer> sides = new ArrayList<>(List.of(run.sides().defaultCluster()));
-    run.sides().kafkaCluster(false).ifPresent(sides::add);
-    run.sides().kafkaCluster(true).ifPresent(sides::add);
-    List<Workload> workloads =
-        run.options().withDefaults(Map.of("sizes", "100,1024")).sizes().stream()
-            .map(Workload::pipelined)
-            .toList();
-    run.runner().warmUp(sides, workloads);
-    for (Workload workload : workloads) {
-      Measurement sent = run.compareRates(sides, workload).getFirst().sent();
-      run.print("  EscrowMQ's leader: %,.0f ns%n", sent.perMessage(sent.usage().leaderNanos()));
-    }
-    run.sides().stopAllExcept(List.of());
   }
 
   void cluster() throws Exception {

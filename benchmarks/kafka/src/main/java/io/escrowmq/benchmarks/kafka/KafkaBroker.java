@@ -9,6 +9,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Formats a new KRaft storage directory, and runs a Kafka broker on it until standard input ends.
+ * SIGTERM stops the broker gracefully.
  */
 public final class KafkaBroker {
   static final String STARTED = "the broker has started";
@@ -22,7 +23,9 @@ public final class KafkaBroker {
       String[] format = {"format", "--cluster-id=" + arguments[1], "--config", arguments[0]};
       if (StorageTool.execute(format, System.out) == 0) {
         KafkaConfig settings = KafkaConfig.fromProps(Utils.loadProps(arguments[0]));
-        new KafkaRaftServer(settings, Time.SYSTEM).startup();
+        KafkaRaftServer server = new KafkaRaftServer(settings, Time.SYSTEM);
+        Runtime.getRuntime().addShutdownHook(new Thread(server::shutdown));
+        server.startup();
         System.out.println(STARTED);
         System.in.transferTo(OutputStream.nullOutputStream());
       }

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -38,6 +39,7 @@ final class KafkaCluster implements AutoCloseable {
   private final Path folder;
   private final String address;
   private final List<Process> brokers = new ArrayList<>();
+  private final Set<Process> stopped = new HashSet<>();
   private final Admin admin;
 
   /**
@@ -133,7 +135,7 @@ final class KafkaCluster implements AutoCloseable {
   }
 
   List<ProcessHandle> handles() {
-    return brokers.stream().map(Process::toHandle).toList();
+    return brokers.stream().filter(it -> !stopped.contains(it)).map(Process::toHandle).toList();
   }
 
   /** Returns the configuration of a client of this cluster. */
@@ -187,6 +189,19 @@ final class KafkaCluster implements AutoCloseable {
 
   static List<TopicPartition> partitions(String topic, int count) {
     return IntStream.range(0, count).mapToObj(i -> new TopicPartition(topic, i)).toList();
+  }
+
+  /** Stops the leader of the topic's first partition with a controlled shutdown. */
+  void stopLeader(String topic) throws ExecutionException, InterruptedException {
+    TopicDescription description =
+        admin.describeTopics(List.of(topic)).allTopicNames().get().values().iterator().next();
+    int node = description.partitions().getFirst().leader().id();
+    // Process.destroy would also close the standard input, which halts the broker.
+    brokers.get(node).toHandle().destroy();
+    if (!brokers.get(node).waitFor(START_TIMEOUT)) {
+      throw new IllegalStateException("the Kafka broker did not stop; see " + log(node));
+    }
+    stopped.add(brokers.get(node));
   }
 
   void deleteTopic(String topic) throws ExecutionException, InterruptedException {

@@ -126,6 +126,13 @@ public final class KafkaMeasuredBroker implements MeasuredBroker {
   }
 
   @Override
+  public void stopLeader(TopicSpec topic) throws ExecutionException, InterruptedException {
+    broker.stopLeader(topic.name());
+    // The admin client retries until every partition has a leader.
+    long _ = storedMessages(topic);
+  }
+
+  @Override
   public void close() {
     broker.close();
   }

@@ -41,7 +41,7 @@ public interface MeasuredBroker extends BrokerClients, AutoCloseable {
   /** Returns the relevant settings as lines to print with the results. */
   List<String> settings();
 
-  /** Returns the server processes, the leader first. */
+  /** Returns the running server processes, the leader first. */
   List<ProcessHandle> processes();
 
   /** Returns the directory that contains the stored messages. */
@@ -61,6 +61,12 @@ public interface MeasuredBroker extends BrokerClients, AutoCloseable {
    * retention.
    */
   void discard(TopicSpec topic) throws Exception;
+
+  /**
+   * Gracefully stops the replicating server that leads the topic's first queue, and waits until the
+   * other servers serve the topic.
+   */
+  void stopLeader(TopicSpec topic) throws Exception;
 
   /** Stops the product. */
   @Override
