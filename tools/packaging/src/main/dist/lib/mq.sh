@@ -14,6 +14,14 @@ SERVER_FLAGS="$JAVA_FLAGS -XX:MaxTenuringThreshold=1 -XX:G1PeriodicGCInterval=60
 # G1 marks the heap when 60 % of it is old, and then leaves 60 % free (see StartupHeapShrinker). With its defaults, G1 marks a small
 # heap after every third collection, and each marking includes a pause of 20 ms.
 SERVER_FLAGS="$SERVER_FLAGS -XX:-G1UseAdaptiveIHOP -XX:InitiatingHeapOccupancyPercent=60"
+# An array of half a region or more makes G1 start a marking, which slows down the next call of every compiled method. The chunks of a
+# replicated log have up to 2 MB. A heap below 200 MB would have too few regions of this size.
+case "-Xmx${MQ_HEAP:-1g} ${MQ_JAVA_OPTS:-}" in
+  *-Xmx[0-9][0-9][mM]* | *-Xmx1[0-9][0-9][mM]*) ;;
+  *) SERVER_FLAGS="$SERVER_FLAGS -XX:G1HeapRegionSize=4m" ;;
+esac
+# With its defaults, the optimizing JIT compiler inlines the same large methods into many callers, and needs over twice the processor time.
+SERVER_FLAGS="$SERVER_FLAGS -XX:InlineSmallCode=1000 -XX:FreqInlineSize=100"
 # Only on Linux: huge pages save a tenth of the CPU time per transactional message, and trimming returns the native memory that the
 # JIT compiler and RocksDB have freed.
 [ "$(uname)" != Linux ] || SERVER_FLAGS="$SERVER_FLAGS -XX:+UseTransparentHugePages -XX:TrimNativeHeapInterval=5000"

@@ -65,7 +65,7 @@ final class SeataProcesses implements SagaBenchmark.SagaRunner, AutoCloseable {
 
   private ProcessBuilder java(String... arguments) {
     List<String> command = new ArrayList<>(List.of(BenchmarkProcesses.jdkTool("java")));
-    command.addAll(ServerFlags.broker());
+    command.addAll(ServerFlags.forPeer(ServerFlags.broker()));
     command.add("--add-opens=java.base/java.lang=ALL-UNNAMED");
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command).directory(folder.toFile());

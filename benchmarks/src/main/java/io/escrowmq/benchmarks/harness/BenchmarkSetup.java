@@ -55,13 +55,14 @@ public record BenchmarkSetup(
   public void describeMachine() throws IOException {
     Files.createDirectories(directory);
     print(
-        "machine: %d cores, %s %s, JDK %s, directory on %s%nJVM flags of every broker: %s%n",
+        "machine: %d cores, %s %s, JDK %s, directory on %s%nJVM flags of every broker: %s%nonly of EscrowMQ: %s%n",
         Runtime.getRuntime().availableProcessors(),
         System.getProperty("os.name"),
         System.getProperty("os.version"),
         Runtime.version(),
         Files.getFileStore(directory).type(),
-        String.join(" ", ServerFlags.broker()));
+        String.join(" ", ServerFlags.forPeer(ServerFlags.broker())),
+        String.join(" ", ServerFlags.escrowMqOnly()));
   }
 
   public String option(String name, String defaultValue) {

@@ -46,11 +46,11 @@ public final class RocketMqProcess implements AutoCloseable {
    * Starts the name server and the broker and waits until both accept connections.
    *
    * <p>RocketMQ runs with its defaults, with four exceptions. It queues a send for up to 5 s, as
-   * EscrowMQ does, instead of rejecting it after 200 ms. It has the same JVM flags as EscrowMQ. Its
-   * {@code transactionOpBatchInterval} is 30 s instead of 3 s, because in version 5.5.0 a thread
-   * starts to spin once there has been no transaction for that long (apache/rocketmq issue 10966).
-   * Check-backs start after 10 minutes instead of 6 s, so that they do not run during other
-   * measurements.
+   * EscrowMQ does, instead of rejecting it after 200 ms. It has the JVM flags of {@link
+   * ServerFlags#forPeer}. Its {@code transactionOpBatchInterval} is 30 s instead of 3 s, because in
+   * version 5.5.0 a thread starts to spin once there has been no transaction for that long
+   * (apache/rocketmq issue 10966). Check-backs start after 10 minutes instead of 6 s, so that they
+   * do not run during other measurements.
    *
    * @param flags the flags of the broker's JVM
    * @param synced true to acknowledge a send after the flush (SYNC_FLUSH), false to acknowledge it
@@ -167,7 +167,7 @@ public final class RocketMqProcess implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(BenchmarkProcesses.jdkTool("java"));
     command.addAll(MODULE_ACCESS_FLAGS);
-    command.addAll(flags);
+    command.addAll(ServerFlags.forPeer(flags));
     command.add("-Drocketmq.home.dir=" + home);
     command.add("-Duser.home=" + home);
     command.addAll(List.of("-cp", jars + "/*", mainClass));

@@ -1,6 +1,7 @@
 package io.escrowmq.benchmarks.streams;
 
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
+import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.benchmarks.streams.shared.Conditions;
 import io.escrowmq.benchmarks.streams.shared.Contender;
 import io.escrowmq.benchmarks.streams.shared.Job;
@@ -64,6 +65,7 @@ final class EscrowContender implements Contender {
     settings.add("storage.durability=" + (conditions.synced() ? "durable" : "written"));
     settings.addAll(conditions.words("set"));
     List<String> flags = flags("server-flags");
+    flags.addAll(0, ServerFlags.escrowMqOnly());
     // The server has its own logging configuration.
     flags.removeIf(flag -> flag.startsWith("-Dlogback."));
     this.server =

@@ -159,7 +159,7 @@ public final class StreamsBenchmark {
     Contender.Provider provider = providers.get(started.size());
     setup.print("%n%s, %s%n", provider.name(), durability);
     Path folder = Files.createDirectories(setup.folder("streams"));
-    List<String> flags = ServerFlags.broker();
+    List<String> flags = new ArrayList<>(ServerFlags.forPeer(ServerFlags.broker()));
     flags.add("-Djava.io.tmpdir=" + folder);
     flags.add(KafkaModule.loggingFlag());
     Conditions conditions =

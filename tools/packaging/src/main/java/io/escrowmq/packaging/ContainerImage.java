@@ -51,6 +51,9 @@ final class ContainerImage {
           "G1PeriodicGCInterval=60000",
           "-G1UseAdaptiveIHOP",
           "InitiatingHeapOccupancyPercent=60",
+          "G1HeapRegionSize=4m",
+          "InlineSmallCode=1000",
+          "FreqInlineSize=100",
           "+UseTransparentHugePages",
           "TrimNativeHeapInterval=5000");
 

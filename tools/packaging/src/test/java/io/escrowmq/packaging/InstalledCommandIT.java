@@ -169,6 +169,9 @@ final class InstalledCommandIT {
     "server, MQ_JAVA_OPTS, -XX:+UseParallelGC -XX:InitialTenuringThreshold=5, InitialTenuringThreshold, 5",
     "server, MQ_JAVA_OPTS, -Xms32m, MaxHeapSize, 1073741824",
     "server, MQ_JAVA_OPTS, -Dunrelated=true, InitiatingHeapOccupancyPercent, 60",
+    "server, MQ_JAVA_OPTS, -XX:+UseG1GC, G1HeapRegionSize, 4194304",
+    "server, MQ_JAVA_OPTS, -XX:+UseG1GC -Xmx64m, G1HeapRegionSize, 1048576",
+    "server, JDK_JAVA_OPTIONS, -XX:FreqInlineSize=325, FreqInlineSize, 325",
     "server --small, MQ_JAVA_OPTS, -XX:+UseG1GC, UseG1GC, true",
     "status, MQ_JAVA_OPTS, -Xms256m, MaxHeapSize, 268435456"
   })
