@@ -27,13 +27,15 @@ enum Rung {
   CONTAINER,
   /** The starter's transaction with its inbox row replaces the hand-written transaction. */
   LISTENER_HOOKS,
-  /** The listener writes checkpoints. This is the side {@code outbox}. */
+  /** The listener writes checkpoints. */
   CHECKPOINTS,
+  /** Each insert shares the round trip of its commit. This is the side {@code outbox}. */
+  ROUND_TRIPS,
   /** The application has an {@code ObservationRegistry}, which neither compared side has. */
   OBSERVATIONS;
 
   /** The rung that equals the side {@code outbox}. */
-  static final Rung PRODUCT = CHECKPOINTS;
+  static final Rung PRODUCT = ROUND_TRIPS;
 
   /** Whether this rung has the part that another rung introduces. */
   boolean includes(Rung other) {

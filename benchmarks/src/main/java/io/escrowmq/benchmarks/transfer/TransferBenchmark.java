@@ -28,7 +28,7 @@ public final class TransferBenchmark {
                              and outbox-jdbc (the broker's store is in the database); on request also enqueue on
                              PostgreSQL, and outbox-no-repairs (no kept batches and checkpoints). All use the defaults 1.2
         --rung NAMES         ladder: hand-written, inbox-table, outbox-table, client, relay, kept-batches, conversion,
-                             send-hooks, container, listener-hooks, checkpoints, observations (default all)
+                             send-hooks, container, listener-hooks, checkpoints, round-trips, observations
         --seconds N          measured time of each side in each part, in five turns (default 8); a ratio is their median
         --warm-seconds N     warm-up of each side (default 16)
         --rows N             drain: waiting outbox rows (default 1000000)

@@ -53,6 +53,7 @@ final class TransferSides implements AutoCloseable {
   static final String NO_REPAIRS_SUFFIX = "-no-repairs";
 
   private static final String CHECKPOINTS = "escrowmq.client.recovery.checkpoints";
+  private static final String SAVE_ROUND_TRIPS = "escrowmq.client.commit.save-round-trips";
 
   private final BenchmarkSetup setup;
   private final BenchmarkDatabase database;
@@ -136,11 +137,13 @@ final class TransferSides implements AutoCloseable {
       registry.observationConfig().observationHandler(_ -> true);
       beans.add(registry);
     }
-    return withStarter(
-        bank,
-        server,
-        beans,
-        rung.includes(Rung.CHECKPOINTS) ? Map.of() : Map.of(CHECKPOINTS, false));
+    Map<String, Object> settings =
+        Map.of(
+            CHECKPOINTS,
+            rung.includes(Rung.CHECKPOINTS),
+            SAVE_ROUND_TRIPS,
+            rung.includes(Rung.ROUND_TRIPS));
+    return withStarter(bank, server, beans, settings);
   }
 
   private Bank newBank(String name) {
