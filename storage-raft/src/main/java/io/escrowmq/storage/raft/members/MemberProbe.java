@@ -140,12 +140,24 @@ public record MemberProbe(MemberTransport transport) {
     boolean _ = isStandby(server);
   }
 
-  private boolean hasStore(Endpoint added, int shards) throws IOException {
+  /**
+   * Whether any shard has data on the server. A server opens its shards independently, and a shard
+   * that is still opening cannot respond. That failure counts only if no other shard has data.
+   */
+  boolean hasStore(Endpoint added, int shards) throws IOException {
+    IOException failure = null;
     for (int shard = 0; shard < shards; shard++) {
-      History history = transport.history(added, shard, REQUEST_TIMEOUT);
-      if (history.entries() || history.ready()) {
-        return true;
+      try {
+        History history = transport.history(added, shard, REQUEST_TIMEOUT);
+        if (history.entries() || history.ready()) {
+          return true;
+        }
+      } catch (MemberTransport.ReportedException e) {
+        failure = e;
       }
+    }
+    if (failure != null) {
+      throw failure;
     }
     return false;
   }

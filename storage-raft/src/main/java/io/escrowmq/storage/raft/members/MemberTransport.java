@@ -74,6 +74,15 @@ public final class MemberTransport implements AutoCloseable {
     byte[] handle(MemberCall call) throws IOException;
   }
 
+  /** The member has responded, but with an error. */
+  static final class ReportedException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private ReportedException(String message) {
+      super(message);
+    }
+  }
+
   /**
    * Creates a transport that can send requests immediately, and serves requests after {@link
    * #listen}. {@code authentication} is empty only in tests.
@@ -146,7 +155,7 @@ public final class MemberTransport implements AutoCloseable {
     }
     byte[] body = Arrays.copyOfRange(bytes, 1, bytes.length);
     if (bytes[0] != DONE) {
-      throw new IOException(
+      throw new ReportedException(
           "member " + member + " reported an error: " + new String(body, StandardCharsets.UTF_8));
     }
     return body;
