@@ -92,7 +92,7 @@ final class CommitLogRuntime implements AutoCloseable {
       scheduler.repeat(
           "checking the disk",
           DiskMonitor.POLL_INTERVAL_MS,
-          new DiskMonitor(device, files.pressure(), files.views()));
+          new DiskMonitor(device, files.pressure(), files.views(), kind.log()));
       scheduler.repeat(
           "deleting old spare files",
           SPARE_CHECK_INTERVAL_MS,

@@ -4,18 +4,36 @@ import io.escrowmq.rocksdb.files.BackgroundScheduler;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.commitlog.log.DiskPressure;
 import io.escrowmq.storage.commitlog.log.LogDevice;
+import io.escrowmq.storage.commitlog.log.LogKind;
 import io.escrowmq.storage.commitlog.views.LogViews;
 import java.io.IOException;
 
 /** A background task that syncs written but unsynced data, and samples the free disk space. */
-record DiskMonitor(LogDevice device, DiskPressure pressure, LogViews views)
-    implements BackgroundScheduler.PeriodicTask {
+final class DiskMonitor implements BackgroundScheduler.PeriodicTask {
 
   static final long POLL_INTERVAL_MS = 500;
 
+  /** A replica's writes are durable in its consensus log, and a server can have many replicas. */
+  private static final int POLLS_PER_REPLICA_SYNC = 10;
+
+  private final LogDevice device;
+  private final DiskPressure pressure;
+  private final LogViews views;
+  private final int pollsPerSync;
+  private long polls;
+
+  DiskMonitor(LogDevice device, DiskPressure pressure, LogViews views, LogKind kind) {
+    this.device = device;
+    this.pressure = pressure;
+    this.views = views;
+    this.pollsPerSync = kind == LogKind.REPLICATED ? POLLS_PER_REPLICA_SYNC : 1;
+  }
+
   @Override
   public void run() throws IOException {
-    if (device.durable() < device.written() && device.failure().isEmpty()) {
+    if (++polls % pollsPerSync == 0
+        && device.durable() < device.written()
+        && device.failure().isEmpty()) {
       device.force();
     }
     pressure.sample();

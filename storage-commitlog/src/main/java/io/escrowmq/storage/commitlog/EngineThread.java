@@ -28,8 +28,11 @@ final class EngineThread implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(EngineThread.class);
 
-  /** The maximum time that the thread sleeps while nothing is in flight. */
+  /** The maximum time that the thread sleeps while it has unfinished work. */
   static final long IDLE_NANOS = 20_000_000;
+
+  /** The same without unfinished work. A server has one such thread for each replica. */
+  private static final long DORMANT_NANOS = 500_000_000;
 
   private static final long ALIVE_CHECK_MS = 20;
   private static final long NANOS_PER_MS = 1_000_000;
@@ -216,12 +219,21 @@ final class EngineThread implements AutoCloseable {
       signal.await(() -> hasWork() || files.preallocator().isReady(), sequencer.idleNanos());
       files.stalls().end(StallCause.ALLOCATION, start);
     } else {
-      signal.await(this::hasWork, sequencer.idleNanos());
+      signal.await(this::hasWork, isDormant() ? DORMANT_NANOS : sequencer.idleNanos());
     }
     if (!hasWork()) {
       sequencer.onIdle();
     }
     admission.retry();
+  }
+
+  /** Whether only a signal, or the end of the checkpoint interval, can give the thread work. */
+  private boolean isDormant() {
+    return committer.isIdle()
+        && sequencer.idleNanos() == IDLE_NANOS
+        && !admission.isShortOfSpace()
+        && !isCheckpointOverdue()
+        && !isIntervalElapsed();
   }
 
   private boolean isFinished() {
@@ -268,9 +280,7 @@ final class EngineThread implements AutoCloseable {
   }
 
   private void checkpointIfDue() {
-    boolean overdue =
-        committer.applied() - checkpointed >= files.options().checkpointLogBytes()
-            || views.needsCheckpoint();
+    boolean overdue = isCheckpointOverdue();
     if (!overdue && !isIntervalElapsed()
         || device.failure().isPresent()
         || views.store().isFlushing()) {
@@ -283,6 +293,11 @@ final class EngineThread implements AutoCloseable {
       checkpointNow(false);
     }
     files.stalls().end(StallCause.CHECKPOINT, start);
+  }
+
+  private boolean isCheckpointOverdue() {
+    return committer.applied() - checkpointed >= files.options().checkpointLogBytes()
+        || views.needsCheckpoint();
   }
 
   /** Returns whether the checkpoint interval has elapsed and the store has changed. */

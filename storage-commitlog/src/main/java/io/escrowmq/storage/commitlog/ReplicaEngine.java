@@ -141,12 +141,16 @@ public final class ReplicaEngine implements AutoCloseable {
     runtime.thread().device().fail(cause);
   }
 
-  /** Syncs the written data if at least the given number of bytes are unsynced. */
-  public void sync(long minBytes) {
+  public long unsyncedBytes() {
     LogDevice device = runtime.thread().device();
-    if (device.written() - device.durable() >= minBytes && device.failure().isEmpty()) {
-      device.force();
-    }
+    return device.written() - device.durable();
+  }
+
+  /** Syncs the written data. Returns false if the log has failed. */
+  public boolean sync() {
+    LogDevice device = runtime.thread().device();
+    device.force();
+    return device.failure().isEmpty();
   }
 
   /**

@@ -2,8 +2,8 @@ package io.escrowmq.rocksdb.files;
 
 import io.escrowmq.spi.storage.engine.Threads;
 import java.io.IOException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +13,7 @@ public final class BackgroundScheduler implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundScheduler.class);
 
-  private final ScheduledExecutorService worker;
+  private final ScheduledThreadPoolExecutor worker;
 
   @FunctionalInterface
   public interface PeriodicTask {
@@ -26,8 +26,16 @@ public final class BackgroundScheduler implements AutoCloseable {
    */
   public BackgroundScheduler(String engine, int maxThreads) {
     worker =
-        Executors.newScheduledThreadPool(
-            maxThreads, Thread.ofPlatform().daemon().name(engine + "-keeper-", 0).factory());
+        new ScheduledThreadPoolExecutor(
+            maxThreads,
+            Thread.ofPlatform().daemon().name(engine + "-keeper-", 0).factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
+    worker.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+  }
+
+  /** Runs a task once after a delay in milliseconds, unless the scheduler is closed by then. */
+  public void runAfter(long delayMs, Runnable task) {
+    var _ = worker.schedule(task, delayMs, TimeUnit.MILLISECONDS);
   }
 
   /**

@@ -48,13 +48,12 @@ public final class ReplicaStore implements AutoCloseable {
 
   private static final long OUTCOME_TIMEOUT_NANOS = 2_500_000_000L;
   private static final long OUTCOME_POLL_INTERVAL_MS = 100;
-  private static final long SYNC_BYTES = 8L << 20;
-  private static final long SYNC_INTERVAL_MS = 200;
 
   private final ReplicaEngine engine;
   private final ReplicatingOutput output;
   private final TimeSource time;
   private final BackgroundScheduler scheduler = new BackgroundScheduler("commitlog-replica", 2);
+  private final ReplicaSyncScheduler syncs;
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile ReplicaCheckpoint checkpoint;
 
@@ -67,11 +66,8 @@ public final class ReplicaStore implements AutoCloseable {
    */
   private long steppedDownNanos;
 
-  /**
-   * Whether writes of the ended leadership may still be pending. While this is false, an idle
-   * engine thread is not woken to check for timeouts.
-   */
-  private volatile boolean awaitsOutcomes;
+  /** Whether writes of the ended leadership may be pending. Confined to the engine thread. */
+  private boolean awaitsOutcomes;
 
   private ReplicaStore(StorageSettings settings, StorageContext context) {
     ReplicatingOutput[] made = new ReplicatingOutput[1];
@@ -86,11 +82,7 @@ public final class ReplicaStore implements AutoCloseable {
     LogViews.Checkpoint opened = engine.opened();
     this.last = opened.appliedEntry();
     this.checkpoint = checkpointAt(last);
-    scheduler.repeat(
-        "failing writes with an unknown outcome",
-        OUTCOME_POLL_INTERVAL_MS,
-        this::failTimedOutWrites);
-    scheduler.repeat("syncing the log", SYNC_INTERVAL_MS, () -> engine.sync(SYNC_BYTES));
+    this.syncs = new ReplicaSyncScheduler(engine, scheduler);
   }
 
   /**
@@ -426,6 +418,7 @@ public final class ReplicaStore implements AutoCloseable {
       engine.fail(e);
       throw output.failure().orElseThrow();
     }
+    syncs.onWritten();
     if (decoded) {
       log.prepareNextSegment();
     }
@@ -445,7 +438,10 @@ public final class ReplicaStore implements AutoCloseable {
   private void stepDown() {
     if (output.isLeading()) {
       steppedDownNanos = time.nanos();
-      awaitsOutcomes = true;
+      if (!awaitsOutcomes) {
+        awaitsOutcomes = true;
+        pollOutcomes();
+      }
     }
     engine.dropAfter(output.stepDown(), ReplicatingOutput.notLeader());
   }
@@ -461,15 +457,17 @@ public final class ReplicaStore implements AutoCloseable {
     }
   }
 
+  private void pollOutcomes() {
+    scheduler.runAfter(OUTCOME_POLL_INTERVAL_MS, () -> engine.post(this::failTimedOutWrites));
+  }
+
   private void failTimedOutWrites() {
+    awaitsOutcomes = output.hasPendingEpoch() && !output.isLeading();
     if (awaitsOutcomes) {
-      engine.post(() -> {
-        if (!output.hasPendingEpoch() || output.isLeading()) {
-          awaitsOutcomes = false;
-        } else if (time.nanos() - steppedDownNanos >= OUTCOME_TIMEOUT_NANOS) {
-          engine.failWithUnknownOutcome(ReplicatingOutput.unknownOutcome());
-        }
-      });
+      pollOutcomes();
+      if (time.nanos() - steppedDownNanos >= OUTCOME_TIMEOUT_NANOS) {
+        engine.failWithUnknownOutcome(ReplicatingOutput.unknownOutcome());
+      }
     }
   }
 
