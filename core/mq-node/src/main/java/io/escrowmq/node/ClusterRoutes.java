@@ -103,7 +103,7 @@ final class ClusterRoutes implements Routes {
     this.local = local;
     this.directory =
         new CatalogShardDirectory(
-            this, catalog, store, shard -> settings.nodes().of(shard, false).broker().name());
+            this, catalog, store, shard -> settings.nodes().broker(shard).name());
     this.locator = new BrokerLocator(store, time, this::unreachable);
   }
 
@@ -414,7 +414,7 @@ final class ClusterRoutes implements Routes {
   }
 
   private BrokerSettings brokerSettings(int shard) {
-    return settings.nodes().of(shard, false).broker();
+    return settings.nodes().broker(shard);
   }
 
   private StoredTopics stored(int shard) {

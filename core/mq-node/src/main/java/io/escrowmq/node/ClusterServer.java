@@ -283,7 +283,7 @@ public final class ClusterServer implements RunningServer {
 
   /** Returns the broker name of a shard. */
   public String brokerOf(int shard) {
-    return cluster.nodes().of(shard, false).broker().name();
+    return cluster.nodes().broker(shard).name();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.escrowmq.node;
 
+import io.escrowmq.broker.settings.BrokerSettings;
 import java.time.Duration;
 import java.util.Map;
 
@@ -38,5 +39,10 @@ public record ClusterSettings(
      * to be in use.
      */
     NodeSettings of(int shard, boolean anyPort);
+
+    /** Returns the settings of a shard's broker. Called for every route and every name lookup. */
+    default BrokerSettings broker(int shard) {
+      return of(shard, false).broker();
+    }
   }
 }

@@ -123,19 +123,27 @@ public final class NodeSettingsFactory {
         // and can use several databases (ServerCheck).
         readable + "/" + HexFormat.of().formatHex(RandomBytesSource.system().bytes(6)),
         cluster.lease(),
-        (shard, anyPort) -> shardNode(settings, node, shard, anyPort),
+        new ShardNodes(settings, node),
         PROTOCOLS.optionsAt(ListenerPlace.FRONT, plan(settings)));
   }
 
-  private static NodeSettings shardNode(
-      EscrowSettings settings, NodeSettings node, int shard, boolean anyPort) {
-    ListenerPlace place = new ListenerPlace(1 + shard, shard, anyPort);
-    return node.withIntakes(
-            IntakeSettingsFactory.ofShard(node.intakes(), shard, settings.cluster().shards()))
-        .withBroker(node.broker().withName(node.broker().name() + "-" + shard))
-        .withProtocols(PROTOCOLS.optionsAt(place, plan(settings)))
-        .withSite(node.site().ofShard(shard))
-        .withShutdownGrace(Duration.ofSeconds(5));
+  private record ShardNodes(EscrowSettings settings, NodeSettings node)
+      implements ClusterSettings.ShardNodeSettings {
+    @Override
+    public BrokerSettings broker(int shard) {
+      return node.broker().withName(node.broker().name() + "-" + shard);
+    }
+
+    @Override
+    public NodeSettings of(int shard, boolean anyPort) {
+      ListenerPlace place = new ListenerPlace(1 + shard, shard, anyPort);
+      return node.withIntakes(
+              IntakeSettingsFactory.ofShard(node.intakes(), shard, settings.cluster().shards()))
+          .withBroker(broker(shard))
+          .withProtocols(PROTOCOLS.optionsAt(place, plan(settings)))
+          .withSite(node.site().ofShard(shard))
+          .withShutdownGrace(Duration.ofSeconds(5));
+    }
   }
 
   /** Returns the settings of the store, which has its own subdirectory of the data directory. */
