@@ -15,12 +15,14 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import io.escrowmq.storage.raft.library.MemberOptions;
+import io.escrowmq.storage.raft.library.MemberTimers;
 import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import io.escrowmq.storage.raft.members.LeaderFitnessReport;
 import io.escrowmq.storage.raft.members.MemberState;
 import io.escrowmq.storage.raft.members.MemberTransport;
 import io.escrowmq.storage.raft.placement.ShardPlacement;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,6 +90,11 @@ final class ShardMember implements OpenMember {
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
     ShardMember member =
         new ShardMember(settings, node, store, machine, electionTuner, memberContext.clock());
+    // A new group elects its preferred leader, because moving a shard takes much longer.
+    MemberTimers.setCandidacyDelayed(
+        node.getNodeId(),
+        !self.equals(settings.preferred())
+            && Files.notExists(RaftNodeLifecycle.votes(settings.directory())));
     RaftNodeLifecycle.start(node, options, initialVoters, machine, machine::failure);
     return member;
   }
@@ -185,7 +192,8 @@ final class ShardMember implements OpenMember {
             .<StorageException>map(it -> it)
             .or(store.current()::full)
             .or(() -> ReplicaFiles.logDiskFull(settings)));
-    electionTuner.adapt(lateMs, fitness().acceptsMessages());
+    boolean mayLead = end() > 0 || settings.preferred().equals(node.getNodeId().getPeerId());
+    electionTuner.adapt(lateMs, mayLead && fitness().acceptsMessages());
     checkpointScheduler.writeIfDue(machine.bytesApplied());
   }
 
@@ -237,10 +245,10 @@ final class ShardMember implements OpenMember {
    * possible, because JRaft has not yet reported the start of the leadership.
    */
   private void stepDownIfDiskFull() {
-    if (settings.stores().size() > 1
-        && machine.proposer() == null
+    if (machine.proposer() == null
         && node.isLeader(false)
-        && diskFull().isPresent()) {
+        && diskFull().isPresent()
+        && settings.stores().size() > 1) {
       log.info(
           "{} elected this member, but its disk is full: it steps down so that another member"
               + " can lead",
