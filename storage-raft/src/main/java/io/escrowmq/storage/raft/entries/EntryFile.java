@@ -20,11 +20,13 @@ final class EntryFile implements Closeable {
   private static final int MAX_GROWTH_BYTES = 4 * 1024 * 1024;
 
   /**
-   * After a write of at least this size, no space is preallocated with zeros. Preallocation saves
-   * the next sync an update of the file's size, but that update is cheaper than writing this many
-   * bytes twice.
+   * While the writes have this average size, no space is preallocated with zeros. Preallocation
+   * saves the next sync an update of the file's size, but that update is cheaper than writing this
+   * many bytes twice. A single small write does not decide, because it would preallocate megabytes.
    */
-  private static final int LARGE_WRITE_BYTES = 128 * 1024;
+  private static final int LARGE_WRITE_BYTES = 64 * 1024;
+
+  private static final int AVERAGED_WRITES = 8;
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(MIN_GROWTH_BYTES);
 
@@ -36,6 +38,7 @@ final class EntryFile implements Closeable {
   private final List<Long> marked = new ArrayList<>();
   private long end = FileHeader.PAGE_BYTES;
   private long size;
+  private long averageWriteBytes;
 
   EntryFile(Path path, DiskFile file, FileHeader header) throws IOException {
     this.path = path;
@@ -135,7 +138,8 @@ final class EntryFile implements Closeable {
   void write(ByteBuffer records, long position) throws IOException {
     long after = position + records.remaining();
     file.write(records, position);
-    if (after > size && after - position < LARGE_WRITE_BYTES) {
+    averageWriteBytes += (after - position - averageWriteBytes) / AVERAGED_WRITES;
+    if (after > size && Math.max(after - position, averageWriteBytes) < LARGE_WRITE_BYTES) {
       extend(after);
     }
     size = Math.max(size, after);

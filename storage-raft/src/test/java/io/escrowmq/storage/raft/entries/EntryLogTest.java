@@ -83,7 +83,7 @@ final class EntryLogTest {
       List<EntryData> entries = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         int limit = random.nextInt(20) == 0 ? 30_000 : 2_000;
-        // A write of 128 KiB or more extends the file without zeros.
+        // Large writes extend the file without zeros.
         byte[] bytes = new byte[random.nextInt(random.nextInt(100) == 0 ? 300_000 : limit)];
         random.nextBytes(bytes);
         entries.add(new EntryData(bytes, random.nextInt(10) == 0));
@@ -194,6 +194,18 @@ final class EntryLogTest {
       }
     }
     assertThat(files()).hasSizeLessThan(10);
+  }
+
+  @Test
+  void aSmallEntryAmongLargeOnesPreallocatesNothing() throws IOException {
+    try (EntryLog log = EntryLog.open(Disk.real(), folder, 64 << 20)) {
+      for (int i = 0; i < 8; i++) {
+        log.append(List.of(new EntryData(new byte[500_000], false)));
+      }
+      log.append(List.of(new EntryData(new byte[10_000], false)));
+
+      assertThat(Files.size(folder.resolve("1.entries"))).isLessThan(4_100_000);
+    }
   }
 
   @Test
