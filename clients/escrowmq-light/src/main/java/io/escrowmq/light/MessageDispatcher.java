@@ -368,7 +368,9 @@ final class MessageDispatcher {
             if (route == null) {
               onFailed(sends, Objects.requireNonNull(failure));
             } else {
-              SendRouter.byQueue(sends, route).forEach(some -> request(some, route));
+              for (List<PendingSend> ofQueue : SendRouter.byQueue(sends, route)) {
+                group.requestsOf(ofQueue).forEach(some -> request(some, route));
+              }
             }
           });
     }

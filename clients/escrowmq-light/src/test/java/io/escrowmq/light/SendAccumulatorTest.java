@@ -59,6 +59,42 @@ final class SendAccumulatorTest {
   }
 
   @Test
+  void aGroupWithKeysFillsSeveralRequests() {
+    for (int i = 0; i < 40_000; i++) {
+      accumulator.add(new Numbered("k" + i, i, 10), null);
+    }
+    List<SendGroup<Numbered>> groups = accumulator.takeReady();
+
+    assertThat(groups).map(group -> group.sends().size()).containsExactly(1, 1, 8 * 4_096);
+    SendGroup<Numbered> full = groups.get(2);
+    assertThat(full.requestsOf(full.sends())).hasSize(8).allMatch(it -> it.size() == 4_096);
+    assertThat(full.requestsOf(full.sends().subList(0, 100))).hasSize(1);
+  }
+
+  @Test
+  void theMessagesOfAKeyAreNeverInTwoRequests() {
+    for (String key : List.of("other", "another", "a", "b", "c")) {
+      accumulator.add(new Numbered(key, 0, 10), null);
+    }
+    Map.of("a", 3_000, "b", 3_000, "c", 5_000)
+        .forEach((key, count) -> {
+          for (int i = 1; i <= count; i++) {
+            accumulator.add(new Numbered(key, i, 10), null);
+          }
+        });
+    SendGroup<Numbered> other = accumulator.takeReady().get(0);
+    accumulator.onStored(other, other.sends());
+    SendGroup<Numbered> firsts = accumulator.takeReady().get(0);
+    accumulator.onStored(firsts, firsts.sends());
+    SendGroup<Numbered> released = accumulator.takeReady().get(0);
+
+    assertThat(released.requestsOf(released.sends()))
+        .allMatch(request -> request.stream().map(send -> send.key).distinct().count() == 1)
+        .map(List::size)
+        .containsExactly(3_000, 3_000, 4_096);
+  }
+
+  @Test
   void overdueGroupsStopHoldingBackTheOpenGroup() {
     add(5);
     accumulator.sweep(clock.nanos());

@@ -280,7 +280,7 @@ public final class SendAccumulator<T extends QueuedSend> {
 
   /**
    * Called when the request of {@code last} has ended. Moves the waiting sends with the same
-   * ordering key into one group, as many as fit.
+   * ordering key into one group, as many as fit into the group and into one request.
    */
   private void release(T last) {
     KeyState<T> state = stateOf(last);
@@ -295,8 +295,10 @@ public final class SendAccumulator<T extends QueuedSend> {
       return;
     }
     SendGroup<T> group = keyed.add(first);
+    RecordBatchEncoder.RequestSize request = new RecordBatchEncoder.RequestSize();
+    request.tryAdd(first);
     for (T next = state.waiting.peek();
-        next != null && mayJoin(next) && group.tryAdd(next);
+        next != null && mayJoin(next) && request.tryAdd(next) && group.tryAdd(next);
         next = state.waiting.peek()) {
       state.waiting.remove();
       state.inGroups++;
