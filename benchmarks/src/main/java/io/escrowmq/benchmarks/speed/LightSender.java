@@ -14,17 +14,19 @@ import org.jspecify.annotations.Nullable;
 /** Sends through the light client. */
 final class LightSender implements MessageSender {
   private final EscrowClient client;
-  private final String topic;
-  private final Supplier<byte[]> bodies;
+  private final Supplier<Outgoing> messages;
 
   LightSender(EscrowClient client, TopicSpec topic) {
     this(client, topic.name(), constant(topic.body()));
   }
 
   LightSender(EscrowClient client, String topic, Supplier<byte[]> bodies) {
+    this(client, () -> Outgoing.to(topic, bodies.get()));
+  }
+
+  LightSender(EscrowClient client, Supplier<Outgoing> messages) {
     this.client = client;
-    this.topic = topic;
-    this.bodies = bodies;
+    this.messages = messages;
   }
 
   private static Supplier<byte[]> constant(byte[] body) {
@@ -33,7 +35,7 @@ final class LightSender implements MessageSender {
 
   @Override
   public @Nullable CompletableFuture<Sent> trySend() {
-    CompletableFuture<Sent> sent = client.sendAsync(Outgoing.to(topic, bodies.get()));
+    CompletableFuture<Sent> sent = client.sendAsync(messages.get());
     boolean busy =
         sent.isCompletedExceptionally()
             && sent.exceptionNow() instanceof ClientException failure
@@ -53,7 +55,7 @@ final class LightSender implements MessageSender {
 
   @Override
   public void sendAndWait() {
-    client.send(Outgoing.to(topic, bodies.get()));
+    client.send(messages.get());
   }
 
   @Override

@@ -35,6 +35,8 @@ public final class SpeedBenchmark {
                              compares the numbers of acknowledged and stored messages instead of reading them back
             replicas         three replicating servers with default settings beside three Kafka brokers: sending and reading each of --sizes
                              in the first seconds of new processes and warm, and reading after a failover
+            shards           CPU time for each message of three replicating servers with 24 shards beside 3: at the top rate, in turns of
+                             --turn-messages (default 1000000), and at --rate; with and without ordering keys; 5 turns by default
             empty            latency at --rate on a new store with default settings, beside Kafka: the median of the turns,
                              each second's slowest send, and the sends over 20 ms in seconds without a stall of the machine
             cold             the same while a consumer reads --cold-mb from the disk, and that consumer's rate
@@ -138,6 +140,7 @@ public final class SpeedBenchmark {
       case "flood" -> new FloodBenchmark(run).compare();
       case "backlog" -> new BacklogBenchmark(run).backlog();
       case "replicas" -> new ReplicaBenchmark(run).compare();
+      case "shards" -> new ShardsBenchmark(run).compare();
       case "empty" -> new FixedRateBenchmark(run).emptyStore();
       case "cold" -> new FixedRateBenchmark(run).coldRead();
       case "fresh" -> new FreshProcessBenchmark(run).compare();

@@ -32,6 +32,7 @@ record SpeedOptions(Map<String, String> values) {
           "backlog",
           "flood",
           "replicas",
+          "shards",
           "empty",
           "cold",
           "fresh");
@@ -67,6 +68,7 @@ record SpeedOptions(Map<String, String> values) {
           Map.entry("turns", new NumberOption(1, 3)),
           Map.entry("kafka-every", new NumberOption(1, 1)),
           Map.entry("size", new NumberOption(1, 1_024)),
+          Map.entry("turn-messages", new NumberOption(1, 1_000_000)),
           Map.entry("top-rate", new NumberOption(0, 0)),
           Map.entry("rate", new NumberOption(1, 10_000)),
           Map.entry("light-rate", new NumberOption(1, 2_000)),
