@@ -108,6 +108,26 @@ final class PostgresRoundTripsIT {
 
   @Test
   @Tag("campaign")
+  void aMessageThatMayHaveBeenDeliveredIsLookedUpFirst() {
+    start("redelivered", "");
+    List<String> calls = new CopyOnWriteArrayList<>();
+    app.onMessage(calls::add);
+
+    app.whilePaused(() -> sendTwice("waiting"));
+    assertThat(app.received()).containsExactly("waiting");
+    app.inTransaction(() -> {
+      app.send("restored");
+      app.sql.update(
+          "update escrow_outbox set created_at_ms = created_at_ms - 60000 where id = lastval()");
+      app.sql.update(COPY_ROW);
+    });
+
+    assertThat(app.received()).containsExactlyInAnyOrder("waiting", "restored");
+    assertThat(calls).containsExactly("waiting", "restored");
+  }
+
+  @Test
+  @Tag("campaign")
   void aMethodThatRefusesADuplicateHasNotFailed() {
     start("refusing", "");
     app.onMessage(_ -> app.book(1));

@@ -1,10 +1,13 @@
 package io.escrowmq.spring.boot;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.spring.EscrowListener;
+import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.TestServer;
 import java.time.Duration;
@@ -84,6 +87,14 @@ final class RoundTripsApplication implements AutoCloseable {
 
   void send(String text) {
     context.getBean(EscrowTemplate.class).to(name).orderingKey("all").send(text);
+  }
+
+  /** Stores the messages of an action in the queue while the listener does not own the queue. */
+  void whilePaused(Runnable action) {
+    context.getBean(EscrowListeners.class).pause(name);
+    action.run();
+    assertThat(context.getBean(Outbox.class).flush(AWAIT_TIMEOUT)).isZero();
+    context.getBean(EscrowListeners.class).resume(name);
   }
 
   void book(int id) {
