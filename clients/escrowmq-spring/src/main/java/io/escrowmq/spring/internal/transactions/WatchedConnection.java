@@ -182,8 +182,10 @@ public final class WatchedConnection {
       return;
     }
     if (isAborted()) {
-      // Every savepoint is older than the pending statements, so a rollback would undo them.
-      dropPending();
+      // Every savepoint is older than the pending outbox rows, so a rollback would undo them. An
+      // inbox row stays and fails below, because a duplicate may have caused the error.
+      pending.stream().filter(DeferredStatement::keepsOrder).forEach(DeferredStatement::drop);
+      pending.removeIf(DeferredStatement::keepsOrder);
     }
     for (DeferredStatement statement : List.copyOf(pending)) {
       if (filter.test(statement)) {

@@ -241,6 +241,26 @@ final class PostgresRoundTripsIT {
     assertRefusedAtTheSend();
   }
 
+  @Test
+  @Tag("campaign")
+  void aDuplicateBeginsNoOtherTransactionAfterACaughtError() {
+    start("refunding", "");
+    app.onMessage(text -> {
+      try {
+        app.book(text.length());
+      } catch (DuplicateKeyException e) {
+        app.inTransaction(() -> app.send("refund"));
+        throw e;
+      }
+    });
+
+    sendTwice("paid");
+
+    app.received(); // a refund would precede the next marker
+    assertThat(app.received()).containsExactly("paid");
+    assertThat(app.failures).isEmpty();
+  }
+
   private void assertRefusedAtTheSend() {
     app.sql.execute("alter table escrow_outbox add check (body <> 'refused')");
     assertThatThrownBy(() -> app.inTransaction(() -> bookAndSend(1, "refused")))
