@@ -136,7 +136,7 @@ final class InboxRows {
    * and the method may have received a duplicate.
    */
   boolean isUnwritten() {
-    return deferred != null && deferred.state() != State.SENT;
+    return deferred != null && deferred.state() != State.SENT && deferred.state() != State.IN_DOUBT;
   }
 
   boolean hasFailedDeferredInsert() {

@@ -18,8 +18,10 @@ public final class DeferredStatement {
   public enum State {
     /** The statement waits. The transaction has not ended since the statement was deferred. */
     PENDING,
-    /** The statement has run, or has been sent with a commit that may have succeeded. */
+    /** The statement has run. */
     SENT,
+    /** The statement has been sent with a commit that has thrown, and may have succeeded. */
+    IN_DOUBT,
     /** The statement, or another one in its round trip, has failed. Nothing is committed. */
     FAILED,
     /** The transaction has ended without the statement. */
@@ -85,6 +87,10 @@ public final class DeferredStatement {
       throw e;
     }
     state = State.SENT;
+  }
+
+  void markInDoubt() {
+    state = State.IN_DOUBT;
   }
 
   void markSent() {

@@ -253,10 +253,11 @@ public final class WatchedConnection {
       GuardedInsert insert = Objects.requireNonNull(statement.insert());
       sql.append(insert.sql()).append("; ");
       values.addAll(insert.values());
-      statement.markSent();
+      statement.markInDoubt();
     }
     try {
       Sql.on(target).run(sql + "commit", PreparedStatement::execute, values.toArray());
+      statements.forEach(DeferredStatement::markSent);
     } catch (SQLException e) {
       // After a failed insert, PostgreSQL skips the commit, and reports an aborted transaction. Any
       // other failure belongs to the commit, and may leave its outcome unknown.

@@ -261,6 +261,30 @@ final class PostgresRoundTripsIT {
     assertThat(app.failures).isEmpty();
   }
 
+  @Test
+  @Tag("campaign")
+  void aListenerThatCatchesTheFailureOfItsOwnCommitIsRetried() {
+    start("committing", "");
+    app.sql.execute("create table once (id int unique deferrable initially deferred)");
+    app.onMessage(_ -> {
+      app.book(1);
+      if (app.failures.isEmpty()) {
+        app.sql.update("insert into once values (1), (1)");
+        ConnectionCallback<?> commit =
+            it -> {
+              it.commit();
+              return true;
+            };
+        assertThatThrownBy(() -> app.sql.execute(commit)).isInstanceOf(DuplicateKeyException.class);
+      }
+    });
+
+    app.inTransaction(() -> app.send("paid"));
+
+    assertThat(app.received()).containsExactly("paid");
+    assertThat(app.bookings()).containsExactly(1);
+  }
+
   private void assertRefusedAtTheSend() {
     app.sql.execute("alter table escrow_outbox add check (body <> 'refused')");
     assertThatThrownBy(() -> app.inTransaction(() -> bookAndSend(1, "refused")))
