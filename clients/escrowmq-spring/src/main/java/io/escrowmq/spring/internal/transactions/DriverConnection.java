@@ -26,6 +26,7 @@ record DriverConnection(Connection physical, boolean isPostgres) {
 
   private static final ClassValue<Optional<Method>> STATE = accessor("getTransactionState");
   private static final ClassValue<Optional<Method>> AUTOSAVE = accessor("getAutosave");
+  private static final ClassValue<Optional<Method>> QUERY_MODE = accessor("getPreferQueryMode");
 
   private static ClassValue<Optional<Method>> accessor(String name) {
     return new ClassValue<>() {
@@ -44,10 +45,13 @@ record DriverConnection(Connection physical, boolean isPostgres) {
     Connection physical = pooled.unwrap(Connection.class);
     String type = physical.getClass().getName();
     DriverConnection found = new DriverConnection(physical, type.equals(POSTGRES));
-    // With autosave, the driver undoes a failed insert, and lets the transaction continue.
+    // With autosave, the driver undoes a failed insert, and lets the transaction continue. With
+    // simple queries, it sends the commit after a failed insert, which hides what has failed.
     boolean known =
         found.isPostgres
-            ? found.read(AUTOSAVE).equals("NEVER") && !found.read(STATE).isEmpty()
+            ? found.read(AUTOSAVE).equals("NEVER")
+                && found.read(QUERY_MODE).startsWith("EXTENDED")
+                && !found.read(STATE).isEmpty()
             : MYSQL.contains(type);
     return known ? Optional.of(found) : Optional.empty();
   }

@@ -285,6 +285,13 @@ final class PostgresRoundTripsIT {
     assertThat(app.bookings()).containsExactly(1);
   }
 
+  @Test
+  @Tag("campaign")
+  void withSimpleQueriesTheSendReportsARefusal() {
+    start("simple", "&preferQueryMode=simple");
+    assertRefusedAtTheSend();
+  }
+
   private void assertRefusedAtTheSend() {
     app.sql.execute("alter table escrow_outbox add check (body <> 'refused')");
     assertThatThrownBy(() -> app.inTransaction(() -> bookAndSend(1, "refused")))
