@@ -6,7 +6,10 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,10 @@ final class SenderInsert {
   private static final String AFTER =
       "; do last_insert_id(@escrow_caller_id); set @escrow_caller_id = null";
 
+  /** By physical connection, because MariaDB's driver builds the URL by reflection at each call. */
+  private static final Map<Connection, Boolean> KEEPS_LAST_ID =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   private SenderInsert() {}
 
   /** Returns whether the statement has inserted a row. */
@@ -32,8 +39,7 @@ final class SenderInsert {
       throws SQLException {
     Sql sql = Sql.on(connection);
     DatabaseMetaData server = connection.getMetaData();
-    if (Dialect.of(connection) != Dialect.MYSQL
-        || !String.valueOf(server.getURL()).contains(KEEP_LAST_ID)) {
+    if (Dialect.of(connection) != Dialect.MYSQL || !keepsLastId(server)) {
       return sql.update(insert, values.toArray()) > 0;
     }
     if (countsRowsOfBlocks(server.getDatabaseProductVersion())) {
@@ -41,6 +47,17 @@ final class SenderInsert {
       return sql.update(block, values.toArray()) > 0;
     }
     return sql.run(BEFORE + insert + AFTER, SenderInsert::secondCount, values.toArray()) > 0;
+  }
+
+  private static boolean keepsLastId(DatabaseMetaData server) throws SQLException {
+    // Spring's proxies unwrap to themselves, but return the metadata of their target.
+    Connection physical = server.getConnection().unwrap(Connection.class);
+    Boolean keeps = KEEPS_LAST_ID.get(physical);
+    if (keeps == null) {
+      keeps = String.valueOf(server.getURL()).contains(KEEP_LAST_ID);
+      KEEPS_LAST_ID.put(physical, keeps);
+    }
+    return keeps;
   }
 
   /** MariaDB has compound statements since 10.1, and counts their rows since 10.3. */
