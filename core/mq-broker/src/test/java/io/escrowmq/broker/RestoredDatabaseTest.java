@@ -88,6 +88,25 @@ final class RestoredDatabaseTest {
     assertCurrent(1);
   }
 
+  @Test
+  void aShardThatIsAddedBeforeHomeIsRepairedHasTheRevocationAndTheResize() {
+    Storage first = cluster.backUp(0);
+    Storage other = cluster.backUp(1);
+    revokeAndResize();
+    cluster.unreadable.addAll(Set.of(1, 2, 3));
+    cluster.restore(0, first);
+    cluster.stop(0);
+    cluster.restore(1, other);
+    cluster.stop(1);
+    cluster.unreadable.clear();
+    cluster.databases.put(4, "second");
+
+    MessageBroker added = cluster.addShard();
+
+    assertThat(added.authority().principal("ann")).isEmpty();
+    assertThat(added.topics().layout(QUEUE.topic()).orElseThrow().queues()).startsWith(1, 1, 1, 1);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aRestoredDatabaseServesOnlyAfterItHasReadAnotherOne(boolean home) {

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Compares a shard's catalog with the copies in the other databases before the shard serves. A
@@ -32,8 +33,8 @@ final class RestoredCopyCheck {
   }
 
   /**
-   * Returns the newest copy in another database if it is newer than the shard's applied version;
-   * otherwise, and after {@link #onApplied}, an inactive image.
+   * Returns the newest copy if it is newer than the shard's applied version; otherwise, with one
+   * database, and after {@link #onApplied}, an inactive image.
    *
    * @throws StorageException if the shard has recorded a rewind, and no other database is readable
    */
@@ -48,8 +49,7 @@ final class RestoredCopyCheck {
       return CatalogImage.NONE;
     }
     Tables own = shards.tables(peers.self());
-    List<Optional<ShardStatus>> readable =
-        elsewhere.stream().flatMap(it -> shards.tryRead(it, ShardStatus::read).stream()).toList();
+    List<Optional<ShardStatus>> readable = statuses(elsewhere);
     uncomparedRewindMs = uncomparedRewindMs(own);
     if (readable.isEmpty() && uncomparedRewindMs > 0) {
       throw StorageException.retriable(
@@ -58,13 +58,23 @@ final class RestoredCopyCheck {
           "Start another database of the cluster. The shard serves once it has read that database.");
     }
     ShardStatus applied = ShardStatus.read(own).orElse(ShardStatus.of(peers.self(), 0, 0, true));
-    return readable.stream()
+    // If the other database is the restored one, only a neighbour has what this shard has missed.
+    List<Integer> neighbours =
+        IntStream.range(1, peers.count())
+            .filter(it -> it != peers.self() && peers.sharesDatabaseWith(it))
+            .boxed()
+            .toList();
+    return Stream.concat(readable.stream(), statuses(neighbours).stream())
         .flatMap(Optional::stream)
         .filter(it -> applied.catalogId() == 0 || applied.catalogId() == it.catalogId())
         .filter(it -> it.appliedVersion() > applied.appliedVersion())
         .max(Comparator.comparingLong(ShardStatus::appliedVersion))
         .map(it -> new CatalogReader(() -> shards.tables(it.shard())).refresh())
         .orElse(CatalogImage.NONE);
+  }
+
+  private List<Optional<ShardStatus>> statuses(List<Integer> of) {
+    return of.stream().flatMap(it -> shards.tryRead(it, ShardStatus::read).stream()).toList();
   }
 
   /** Returns the time of the last rewind that the shard has not compared yet, or 0. */
