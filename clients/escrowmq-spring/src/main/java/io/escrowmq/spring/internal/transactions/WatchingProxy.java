@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Array;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -13,7 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the calls of a connection, or of its statements or metadata, to a {@link
+ * Reports the calls of a connection, or of its statements, results or metadata, to a {@link
  * WatchedConnection}.
  */
 final class WatchingProxy implements InvocationHandler {
@@ -33,17 +34,25 @@ final class WatchingProxy implements InvocationHandler {
   /** The SQL of a prepared statement. */
   private final @Nullable Object sql;
 
+  /** The proxy of the statement that has produced a result set. */
+  private final @Nullable Object producer;
+
   private WatchingProxy(
-      WatchedConnection watched, Object target, @Nullable Object connection, @Nullable Object sql) {
+      WatchedConnection watched,
+      Object target,
+      @Nullable Object connection,
+      @Nullable Object sql,
+      @Nullable Object producer) {
     this.watched = watched;
     this.target = target;
     this.connection = connection;
     this.sql = sql;
+    this.producer = producer;
   }
 
   static Connection create(WatchedConnection watched) {
     return (Connection)
-        new WatchingProxy(watched, watched.target(), null, null).as(Connection.class);
+        new WatchingProxy(watched, watched.target(), null, null, null).as(Connection.class);
   }
 
   static @Nullable WatchedConnection watchedBehind(Connection connection) {
@@ -92,12 +101,36 @@ final class WatchingProxy implements InvocationHandler {
         if (connection == null) {
           return onConnection(proxy, method, arguments);
         }
-        if (method.getName().startsWith("execute")) {
-          return execute(method, arguments, first == null ? sql : first);
-        }
+        return watch(
+            proxy,
+            method,
+            method.getName().startsWith("execute")
+                ? execute(method, arguments, first == null ? sql : first)
+                : call(method, arguments));
       }
     }
     return call(method, arguments);
+  }
+
+  /** Wraps a returned object that leads to the connection, or else ends the watch. */
+  private @Nullable Object watch(Object proxy, Method method, @Nullable Object result)
+      throws SQLException {
+    Class<?> type = method.getReturnType();
+    if (result == null || type.isPrimitive()) {
+      return result;
+    }
+    if (type == Statement.class && producer != null) {
+      return producer;
+    }
+    if (type == ResultSet.class || type == Statement.class) {
+      Object source = target instanceof Statement ? proxy : null;
+      return new WatchingProxy(watched, result, connection, null, source).as(type);
+    }
+    // Applications cast cursors and arrays to the driver's classes.
+    if (result instanceof ResultSet || result instanceof Array) {
+      watched.stopWatching();
+    }
+    return result;
   }
 
   private @Nullable Object onConnection(Object proxy, Method method, Object @Nullable [] arguments)
@@ -107,7 +140,7 @@ final class WatchingProxy implements InvocationHandler {
       case "prepareStatement", "prepareCall", "createStatement", "getMetaData" -> {
         Object created = Objects.requireNonNull(call(method, arguments));
         Object text = arguments == null ? null : arguments[0];
-        return new WatchingProxy(watched, created, proxy, text).as(method.getReturnType());
+        return new WatchingProxy(watched, created, proxy, text, null).as(method.getReturnType());
       }
       case "commit" -> {
         watched.commit();
@@ -129,7 +162,7 @@ final class WatchingProxy implements InvocationHandler {
         }
       }
     }
-    return call(method, arguments);
+    return watch(proxy, method, call(method, arguments));
   }
 
   private static boolean isPassive(String name) {
