@@ -313,6 +313,9 @@ public final class CurrentTransaction implements PassiveCallback, PriorityOrdere
     if (!completed) {
       completed = true;
       inDoubt = (inDoubt || status == STATUS_UNKNOWN) && !discardWrites();
+      if (watched != null) {
+        watched.afterCompletion();
+      }
       outer = completing(any -> true).orElse(null);
       COMPLETING.set(this);
     }

@@ -78,6 +78,11 @@ public final class DeferredStatement {
     return keepsOrder;
   }
 
+  /** Returns whether the transaction has run ahead of this insert, and may be a duplicate's. */
+  boolean isInboxRow() {
+    return insert != null && !keepsOrder;
+  }
+
   void runAlone(Connection connection) throws SQLException {
     state = State.FAILED;
     try {

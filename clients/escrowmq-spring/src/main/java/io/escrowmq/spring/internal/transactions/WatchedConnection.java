@@ -32,12 +32,19 @@ public final class WatchedConnection {
   /** Each number of inserts is another entry in the driver's cache of statements. */
   private static final int MAX_PENDING = 8;
 
+  /** The SQLSTATE class "transaction rollback". */
+  private static final String ROLLED_BACK = "40000";
+
   private final Connection target;
   private final DriverConnection driver;
   private final List<DeferredStatement> pending = new ArrayList<>(2);
   private boolean watching = true;
 
-  /** The failure of a deferred statement, which prevents the commit. */
+  /**
+   * The failure of a deferred statement, or the loss of an inbox row. It prevents further
+   * statements and commits until the manager has ended the transaction, because an application that
+   * calls {@code rollback()} itself could otherwise commit the work of a duplicate.
+   */
   private @Nullable SQLException failure;
 
   private WatchedConnection(Connection target, DriverConnection driver) {
@@ -234,6 +241,9 @@ public final class WatchedConnection {
         insertAndCommit(inserts);
       }
     } catch (SQLException e) {
+      if (failure == null && inserts.stream().anyMatch(DeferredStatement::isInboxRow)) {
+        failure = e;
+      }
       try {
         rollback();
       } catch (SQLException broken) {
@@ -270,8 +280,15 @@ public final class WatchedConnection {
   }
 
   void rollback() throws SQLException {
+    if (failure == null && pending.stream().anyMatch(DeferredStatement::isInboxRow)) {
+      failure = new SQLException("the transaction was rolled back", ROLLED_BACK);
+    }
     onEnd();
     target.rollback();
+  }
+
+  /** Called when the manager has ended the transaction, before the application's callbacks. */
+  void afterCompletion() {
     failure = null;
   }
 
