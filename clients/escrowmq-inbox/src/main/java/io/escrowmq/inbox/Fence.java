@@ -264,11 +264,23 @@ public final class Fence {
       values.add(mark);
     }
     if (Sql.on(connection).update(sql, values.toArray()) != 1) {
-      throw new SQLException(
-          "the transaction of the step "
-              + stepId
-              + " was rolled back: a step must neither commit nor roll back, nor continue after a deadlock");
+      throw rolledBack(stepId);
     }
+  }
+
+  /** Throws if a rollback has undone the state that the transaction has written. */
+  public void verify(Connection connection, String stepId, State written) throws SQLException {
+    String sql = "select state from " + table + " where step_id = ?";
+    if (!Sql.on(connection).texts(sql, stepId).contains(written.name())) {
+      throw rolledBack(stepId);
+    }
+  }
+
+  private static SQLException rolledBack(String stepId) {
+    return new SQLException(
+        "the transaction of the step "
+            + stepId
+            + " was rolled back: a step must neither commit nor roll back, nor continue after a deadlock");
   }
 
   static String storedAnswer(Row row) {

@@ -71,8 +71,9 @@ public final class InboxRow {
             + " where consumer_group = ? and message_key = ? and processed_at_ms = ?";
     // In a serializable PostgreSQL transaction, the query does not read the table, because that
     // read would make the transactions of different messages conflict. The query still detects an
-    // aborted transaction, in which every statement fails.
-    return dialect == Dialect.POSTGRESQL
+    // aborted transaction, in which every statement fails. A lost mark is rare and suggests a
+    // rollback, so the table is then read at every level.
+    return dialect == Dialect.POSTGRESQL && mark == null
         ? "select case when current_setting('transaction_isolation') = 'serializable' then 1 else ("
             + count
             + ") end"

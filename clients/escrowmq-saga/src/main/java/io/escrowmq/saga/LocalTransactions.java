@@ -2,6 +2,7 @@ package io.escrowmq.saga;
 
 import io.escrowmq.inbox.Fence;
 import java.sql.Connection;
+import java.sql.SQLException;
 import javax.sql.DataSource;
 
 /**
@@ -14,6 +15,13 @@ public interface LocalTransactions {
   interface Work<T> {
     /** Does the work. It must neither commit nor roll back. */
     T on(Connection connection) throws Exception;
+
+    /**
+     * Throws if the transaction has been rolled back since the work. An implementation of {@link
+     * LocalTransactions} that runs other code between the work and the commit should call this
+     * method last.
+     */
+    default void verify(Connection connection) throws SQLException {}
 
     /**
      * Ends the timeout of the step's attempt, which also covers the commit. An implementation of

@@ -119,6 +119,11 @@ final class StepAttempt {
             }
 
             @Override
+            public void verify(Connection connection) throws SQLException {
+              work.verify(connection);
+            }
+
+            @Override
             public void afterCompletion() {
               stopWatching();
             }

@@ -394,7 +394,24 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
   private Fence.Row inTransaction(
       StepAttempt attempt, Purpose purpose, LocalTransactions.Work<Fence.Row> work)
       throws Exception {
-    return attempt.inTransaction(database.orElseThrow(), purpose, work);
+    return attempt.inTransaction(
+        database.orElseThrow(),
+        purpose,
+        new LocalTransactions.Work<>() {
+          private Fence.State state = Fence.State.NEW;
+
+          @Override
+          public Fence.Row on(Connection connection) throws Exception {
+            Fence.Row row = work.on(connection);
+            state = row.state();
+            return row;
+          }
+
+          @Override
+          public void verify(Connection connection) throws SQLException {
+            fence().verify(connection, attempt.command().text("id"), state);
+          }
+        });
   }
 
   private static int nonce() {

@@ -111,6 +111,8 @@ public final class Ledger {
                     throw new IllegalStateException("the service fails");
                   }))
               .hasMessage("the service fails");
+      case ROLLBACK -> rollBackAndContinue(cell);
+      case ROLLBACK_IN_CALLBACK -> beforeCommit(() -> rollBackAndContinue(cell));
       case ROLLBACK_ONLY -> {
         book(cell.name(), "fee");
         TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
@@ -120,6 +122,16 @@ public final class Ledger {
         throw new IllegalStateException("interrupted");
       }
     }
+  }
+
+  private void rollBackAndContinue(Cell cell) {
+    sql.execute(
+        (ConnectionCallback<?>)
+            it -> {
+              it.rollback();
+              return true;
+            });
+    book(cell.name(), "fee");
   }
 
   static void beforeCommit(Runnable callback) {

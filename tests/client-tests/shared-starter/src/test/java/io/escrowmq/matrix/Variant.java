@@ -36,6 +36,8 @@ final class Variant {
     CAUGHT_SQL_ERROR,
     CAUGHT_SQL_ERROR_IN_CALLBACK,
     CAUGHT_FAILURE_OF_SERVICE,
+    ROLLBACK,
+    ROLLBACK_IN_CALLBACK,
     ROLLBACK_ONLY,
     INTERRUPT
   }
@@ -118,6 +120,9 @@ final class Variant {
         of("").failing(Fault.CAUGHT_SQL_ERROR).withRowOnly(),
         of("@Transactional").failing(Fault.CAUGHT_SQL_ERROR_IN_CALLBACK),
         of("").failing(Fault.CAUGHT_FAILURE_OF_SERVICE).withRowOnly(),
+        of("").failing(Fault.ROLLBACK).withRowOnly(),
+        of(SERIALIZABLE).failing(Fault.ROLLBACK).withRowOnly(),
+        of("").failing(Fault.ROLLBACK_IN_CALLBACK).withRowOnly(),
         of("@Transactional").failing(Fault.ROLLBACK_ONLY),
         of("@Transactional").failing(Fault.INTERRUPT));
   }

@@ -182,11 +182,20 @@ public final class InboxTransactions {
       throws Exception {
     try {
       return transaction
-          .run(connection -> {
-            Optional<Object> result = work.on(connection);
-            attempt.watchCommit();
-            return result;
-          })
+          .run(
+              new MethodTransaction.Work<Optional<Object>>() {
+                @Override
+                public Optional<Object> on(Connection connection) throws Exception {
+                  Optional<Object> result = work.on(connection);
+                  attempt.watchCommit();
+                  return result;
+                }
+
+                @Override
+                public void verify(Connection connection) throws SQLException {
+                  rows.verify(connection);
+                }
+              })
           .orElse(null);
     } catch (SQLException | RuntimeException e) {
       attempt.onTransactionFailure(e);

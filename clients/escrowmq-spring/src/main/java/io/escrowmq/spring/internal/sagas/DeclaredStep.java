@@ -9,6 +9,8 @@ import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Map;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -70,17 +72,26 @@ public record DeclaredStep(
         MethodTransaction transaction = transactions.getOrDefault(purpose, usual);
         return (purpose == Purpose.FENCE ? fences : calls)
             .call(() ->
-                transaction.runAlone(connection -> {
-                  // Registered only if needed, because any callback costs two statements on MySQL.
-                  if (!annotation.attemptTimeout().isEmpty()
-                      && TransactionSynchronizationManager.isSynchronizationActive()) {
-                    TransactionSynchronizationManager.registerSynchronization(
-                        new CompletionCallback(work));
-                  }
-                  return work.on(connection);
-                }));
+                transaction.runAlone(new StepWork<>(work, !annotation.attemptTimeout().isEmpty())));
       }
     };
+  }
+
+  private record StepWork<T>(LocalTransactions.Work<T> work, boolean hasTimeout)
+      implements MethodTransaction.Work<T> {
+    @Override
+    public T on(Connection connection) throws Exception {
+      // Registered only if needed, because any callback costs two statements on MySQL.
+      if (hasTimeout && TransactionSynchronizationManager.isSynchronizationActive()) {
+        TransactionSynchronizationManager.registerSynchronization(new CompletionCallback(work));
+      }
+      return work.on(connection);
+    }
+
+    @Override
+    public void verify(Connection connection) throws SQLException {
+      work.verify(connection);
+    }
   }
 
   /** Ends the attempt's timeout before the application's after-commit callbacks run. */

@@ -32,6 +32,9 @@ public record MethodTransaction(
   @FunctionalInterface
   public interface Work<T> {
     T on(Connection connection) throws Exception;
+
+    /** Throws if the transaction has lost the row of the finished work. */
+    default void verify(Connection connection) throws SQLException {}
   }
 
   /**
@@ -57,7 +60,9 @@ public record MethodTransaction(
     try {
       requireIsolation(status);
       result = database.inTransaction(connection -> runWatched(work, connection));
-      SilentRollbackDetector.verifiedSoFar(status.isNewTransaction());
+      if (!SilentRollbackDetector.verifiedSoFar(status.isNewTransaction())) {
+        RowRecheck.schedule(database, work, !status.isNewTransaction());
+      }
     } catch (Failure e) {
       rollBack(status, e.cause);
       throw e.cause;

@@ -153,8 +153,9 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
    * check just before the commit if other code could still break the transaction.
    *
    * @param commitFollows false if the caller has joined the transaction
+   * @return false if a later rollback without an error would go unnoticed
    */
-  static void verifiedSoFar(boolean commitFollows) throws SQLException {
+  static boolean verifiedSoFar(boolean commitFollows) throws SQLException {
     boolean settled =
         commitFollows
             && CurrentTransaction.find().filter(CurrentTransaction::hasPlainCommit).isPresent()
@@ -170,7 +171,9 @@ public final class SilentRollbackDetector implements TransactionSynchronization 
         }
       }
       verifier.schedule();
+      return !verifier.withSavepoint.isEmpty();
     }
+    return settled;
   }
 
   private static Optional<SilentRollbackDetector> find() {

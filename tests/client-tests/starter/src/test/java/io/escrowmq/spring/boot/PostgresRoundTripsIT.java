@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TestServer;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.jdbc.PgConnection;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataIntegrityViolationException;
@@ -21,6 +24,8 @@ import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.StatementCallback;
 import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Outbox and inbox rows that wait for the commit give the results of rows that do not. */
@@ -70,6 +75,30 @@ final class PostgresRoundTripsIT {
     });
 
     assertThat(app.received()).containsExactly("kept");
+  }
+
+  @Test
+  @Tag("campaign")
+  void aRollbackOnTheConnectionOfAResultDropsAWaitingRow() {
+    start("results", "");
+    List<ConnectionCallback<ResultSet>> results =
+        List.of(
+            it -> it.createStatement().executeQuery("select 1"),
+            it -> it.getMetaData().getSchemas(),
+            it -> it.createArrayOf("int", new Integer[] {1}).getResultSet(),
+            it -> {
+              it.createStatement().execute("declare own cursor for select 1");
+              ResultSet cursors = it.createStatement().executeQuery("select 'own'::refcursor");
+              assertThat(cursors.next()).isTrue();
+              return (ResultSet) cursors.getObject(1);
+            });
+    for (ConnectionCallback<ResultSet> result : results) {
+      ConnectionCallback<?> undone =
+          it -> sendAndUndo(result.doInConnection(it).getStatement().getConnection());
+      app.inTransaction(() -> app.sql.execute(undone));
+    }
+
+    assertThat(app.received()).isEmpty();
   }
 
   private Savepoint sendAndUndo(Connection connection) throws SQLException {
@@ -270,12 +299,8 @@ final class PostgresRoundTripsIT {
       app.book(1);
       if (app.failures.isEmpty()) {
         app.sql.update("insert into once values (1), (1)");
-        ConnectionCallback<?> commit =
-            it -> {
-              it.commit();
-              return true;
-            };
-        assertThatThrownBy(() -> app.sql.execute(commit)).isInstanceOf(DuplicateKeyException.class);
+        assertThatThrownBy(() -> onConnection(Connection::commit))
+            .isInstanceOf(DuplicateKeyException.class);
       }
     });
 
@@ -283,6 +308,103 @@ final class PostgresRoundTripsIT {
 
     assertThat(app.received()).containsExactly("paid");
     assertThat(app.bookings()).containsExactly(1);
+  }
+
+  @Test
+  @Tag("campaign")
+  void aDuplicateCommitsNothingAfterItsOwnRollback() {
+    start("undoing", "");
+    app.onMessage(_ -> {
+      try {
+        app.book(1);
+      } catch (DuplicateKeyException e) {
+        onConnection(Connection::rollback);
+        app.inTransaction(() -> app.book(2));
+      }
+    });
+    sendTwice("paid");
+
+    assertThat(app.received()).containsExactly("paid");
+    assertThat(app.bookings()).containsExactly(1);
+    assertThat(app.failures).isEmpty();
+  }
+
+  @Test
+  @Tag("campaign")
+  void aDuplicateCannotRepeatItsOwnCommit() {
+    start("repeating", "");
+    Runnable bookAndCommit =
+        () -> {
+          app.book(app.bookings().size());
+          onConnection(Connection::commit);
+        };
+    app.onMessage(_ -> {
+      try {
+        bookAndCommit.run();
+      } catch (DataAccessException e) {
+        bookAndCommit.run();
+      }
+    });
+    sendTwice("paid");
+
+    assertThat(app.received()).containsExactly("paid");
+    assertThat(app.bookings()).hasSize(1);
+    assertThat(app.failures).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("campaign")
+  void aListenerWhoseCallbackRollsBackIsRetried(boolean saving) {
+    start("callback_" + saving, "", "escrowmq.client.commit.save-round-trips=" + saving);
+    app.onMessage(_ -> {
+      app.book(1);
+      if (app.failures.isEmpty()) {
+        beforeCommit(() -> onConnection(Connection::rollback));
+      }
+    });
+
+    app.inTransaction(() -> app.send("paid"));
+
+    assertThat(app.received()).containsExactly("paid");
+    assertThat(app.bookings()).containsExactly(1);
+    assertThat(app.failures).singleElement().asString().contains("was rolled back");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  @Tag("campaign")
+  void aListenerWhoseCallbackCommitsHasNotFailed(boolean saving) {
+    start("early_" + saving, "", "escrowmq.client.commit.save-round-trips=" + saving);
+    app.onMessage(_ -> beforeCommit(() -> onConnection(Connection::commit)));
+
+    app.inTransaction(() -> app.send("paid"));
+
+    assertThat(app.received()).containsExactly("paid");
+    assertThat(app.failures).isEmpty();
+  }
+
+  private static void beforeCommit(Runnable action) {
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void beforeCommit(boolean readOnly) {
+            action.run();
+          }
+        });
+  }
+
+  private interface ConnectionAction {
+    void run(Connection connection) throws SQLException;
+  }
+
+  private void onConnection(ConnectionAction action) {
+    app.sql.execute(
+        (ConnectionCallback<?>)
+            it -> {
+              action.run(it);
+              return true;
+            });
   }
 
   @Test
