@@ -40,7 +40,7 @@ final class CommitLogRuntime implements AutoCloseable {
   private final BatchSubmitter batchSubmitter;
   private final CommitLogReader log;
   private final CommitLogMaintenance maintenance;
-  private final CommitLogSnapshots snapshots;
+  private final DiskMonitor diskMonitor;
   private final BackgroundScheduler scheduler = new BackgroundScheduler("commitlog", 4);
 
   /**
@@ -87,12 +87,9 @@ final class CommitLogRuntime implements AutoCloseable {
       SegmentRetention retention = retention(settings, context, output);
       maintenance =
           new CommitLogMaintenance(files, thread, frameRingBuffer, admission, retention, records);
-      snapshots = new CommitLogSnapshots(files, thread, maintenance);
       thread.start();
-      scheduler.repeat(
-          "checking the disk",
-          DiskMonitor.POLL_INTERVAL_MS,
-          new DiskMonitor(device, files.pressure(), files.views(), kind.log()));
+      diskMonitor = new DiskMonitor(device, files.pressure(), files.views(), kind.log());
+      scheduler.repeat("checking the disk", DiskMonitor.POLL_INTERVAL_MS, diskMonitor);
       scheduler.repeat(
           "deleting old spare files",
           SPARE_CHECK_INTERVAL_MS,
@@ -123,6 +120,10 @@ final class CommitLogRuntime implements AutoCloseable {
     return files;
   }
 
+  DiskMonitor diskMonitor() {
+    return diskMonitor;
+  }
+
   EngineThread thread() {
     return thread;
   }
@@ -143,11 +144,11 @@ final class CommitLogRuntime implements AutoCloseable {
         views.tables(),
         new CommitLogIndex(views.keys(), log, records),
         maintenance,
-        snapshots);
+        snapshots());
   }
 
   CommitLogSnapshots snapshots() {
-    return snapshots;
+    return new CommitLogSnapshots(files, thread, maintenance);
   }
 
   @Override

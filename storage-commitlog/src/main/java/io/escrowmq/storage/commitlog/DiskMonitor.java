@@ -19,7 +19,7 @@ final class DiskMonitor implements BackgroundScheduler.PeriodicTask {
   private final LogDevice device;
   private final DiskPressure pressure;
   private final LogViews views;
-  private final int pollsPerSync;
+  private volatile int pollsPerSync;
   private long polls;
 
   DiskMonitor(LogDevice device, DiskPressure pressure, LogViews views, LogKind kind) {
@@ -27,6 +27,11 @@ final class DiskMonitor implements BackgroundScheduler.PeriodicTask {
     this.pressure = pressure;
     this.views = views;
     this.pollsPerSync = kind == LogKind.REPLICATED ? POLLS_PER_REPLICA_SYNC : 1;
+  }
+
+  /** Syncs a replica as often as a single node. Thread-safe. */
+  void syncAtEveryPoll() {
+    pollsPerSync = 1;
   }
 
   @Override

@@ -146,6 +146,11 @@ public final class ReplicaEngine implements AutoCloseable {
     return device.written() - device.durable();
   }
 
+  /** Syncs the written data every half second instead of every five seconds. */
+  public void syncFrequently() {
+    runtime.diskMonitor().syncAtEveryPoll();
+  }
+
   /** Syncs the written data. Returns false if the log has failed. */
   public boolean sync() {
     LogDevice device = runtime.thread().device();

@@ -70,15 +70,24 @@ final class MemberStore implements AutoCloseable {
     FolderTree.delete(incoming(settings));
     ReplicaStore store;
     try {
-      store = ReplicaStore.open(settings.store(), context);
+      store = openStore(settings, context);
     } catch (StorageException.Corrupt e) {
       if (settings.stores().size() == 1) {
         throw e;
       }
       moveAside(settings, e);
-      store = ReplicaStore.open(settings.store(), context);
+      store = openStore(settings, context);
     }
     return new MemberStore(settings, context, closing, store);
+  }
+
+  /** A promotion discards the Raft log, so only the synced part of a standby's store is durable. */
+  private static ReplicaStore openStore(GroupSettings settings, StorageContext context) {
+    ReplicaStore store = ReplicaStore.open(settings.store(), context);
+    if (settings.standby()) {
+      store.syncFrequently();
+    }
+    return store;
   }
 
   private static void moveAside(GroupSettings settings, StorageException.Corrupt damage)
@@ -228,7 +237,7 @@ final class MemberStore implements AutoCloseable {
       current.close();
       FolderTree.delete(directory);
       FolderTree.rename(incoming, directory);
-      current = ReplicaStore.open(settings.store(), context);
+      current = openStore(settings, context);
     } finally {
       changeLock.unlock();
     }

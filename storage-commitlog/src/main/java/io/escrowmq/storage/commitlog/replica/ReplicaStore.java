@@ -40,10 +40,7 @@ public final class ReplicaStore implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStore.class);
 
-  /**
-   * A position before the start of the log; dropping the batches after it drops all pending
-   * batches.
-   */
+  /** A position before the start of the log, so that all pending batches end after it. */
   private static final long NOTHING = -1;
 
   private static final long OUTCOME_TIMEOUT_NANOS = 2_500_000_000L;
@@ -112,6 +109,11 @@ public final class ReplicaStore implements AutoCloseable {
             (frameRingBuffer, device, groupBytes, _) ->
                 new ReplicatingOutput(frameRingBuffer, device, groupBytes))
         .storage();
+  }
+
+  /** Syncs every half second, for a store that may have to continue without its consensus log. */
+  public void syncFrequently() {
+    engine.syncFrequently();
   }
 
   /** Returns the last durable checkpoint; {@link EntryId#NONE} and 0 for an empty store. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Disk;
+import io.escrowmq.spi.storage.DiskFile;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
 import io.escrowmq.spi.storage.HoldStatus;
@@ -14,8 +16,10 @@ import io.escrowmq.spi.storage.ShardReplicas;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.rewind.RewindRows;
+import io.escrowmq.spi.storage.testkit.FaultyDisk;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
 import io.escrowmq.spi.storage.testkit.SyncRecorder;
 import io.escrowmq.storage.commitlog.replica.LogChunk;
@@ -28,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Tag;
@@ -148,6 +153,68 @@ final class StandbyIT {
       assertThat(
               servers.storage(0).tables().scan(RewindRows.TABLE, Bytes.EMPTY, Optional.empty(), 1))
           .isEmpty();
+    }
+  }
+
+  /** A promotion does not read the Raft log, so the store must not lag behind on the disk. */
+  @Test
+  void aPowerCutTakesOnlyTheWritesSinceTheLastDiskCheck() throws IOException {
+    Endpoint voter = ports.getFirst();
+    FaultyDisk disk = new FaultyDisk(1);
+    CheckedDisk checked = new CheckedDisk(new StoreOnlyDisk(disk), new AtomicInteger());
+    try (TestServers servers = new TestServers(folder, 1)) {
+      servers.start(voter, List.of(voter));
+      servers.write();
+      servers.start(
+          standby, List.of(voter), STANDBY, new StorageContext(TimeSource.system(), checked));
+      servers.server(voter).members().addStandby(standby.toString());
+      awaitCaughtUp(servers);
+      servers.write();
+      awaitCaughtUp(servers);
+      long acknowledged = servers.messages(0);
+      // The first check may have begun before the write.
+      int due = checked.checks().get() + 2;
+      boolean _ = servers.await("two checks", () -> checked.checks().get() >= due ? true : null);
+
+      disk.cutPower();
+      servers.stop(standby);
+      servers.stop(voter);
+      disk.restorePowerWithoutUnsyncedData();
+      promote(servers, standby);
+      startPromoted(servers);
+
+      assertThat(servers.messages(0)).isEqualTo(acknowledged);
+    }
+  }
+
+  /** Counts the periodic checks of a store's disk, which run on its background threads. */
+  private record CheckedDisk(Disk disk, AtomicInteger checks) implements Disk {
+    @Override
+    public DiskFile open(Path file) throws IOException {
+      return disk.open(file);
+    }
+
+    @Override
+    public void rename(Path file, Path newName) throws IOException {
+      disk.rename(file, newName);
+    }
+
+    @Override
+    public void forceDirectory(Path directory) throws IOException {
+      disk.forceDirectory(directory);
+    }
+
+    @Override
+    public long usableBytes(Path directory) throws IOException {
+      return disk.usableBytes(directory);
+    }
+
+    @Override
+    public long totalBytes(Path directory) throws IOException {
+      if (Thread.currentThread().getName().startsWith("commitlog-keeper")) {
+        checks.incrementAndGet();
+      }
+      return disk.totalBytes(directory);
     }
   }
 
