@@ -6,6 +6,7 @@ import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import io.escrowmq.storage.raft.library.MajorityLease;
 import io.escrowmq.storage.raft.library.MemberTimers;
 import io.escrowmq.storage.raft.library.SyncLatencyTracker;
+import java.nio.file.Files;
 
 /**
  * Adapts this member's election timeout. The timeout never drops below the configured value,
@@ -64,6 +65,18 @@ final class ElectionTimeoutTuner {
 
   SyncLatencyTracker syncs() {
     return syncs;
+  }
+
+  /**
+   * Lets the preferred leader of a new group start the first election, because moving a shard takes
+   * much longer. Must be called before the node starts its election timer.
+   */
+  void prepareFirstElection(GroupSettings settings) {
+    MemberTimers.setCandidacyDelayed(
+        node.getNodeId(),
+        Files.notExists(RaftNodeLifecycle.votes(settings.directory()))
+            && (settings.isWitness()
+                || !settings.preferred().equals(node.getNodeId().getPeerId())));
   }
 
   /**

@@ -15,14 +15,12 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
 import io.escrowmq.storage.raft.library.LeaderStickyNode;
 import io.escrowmq.storage.raft.library.MemberOptions;
-import io.escrowmq.storage.raft.library.MemberTimers;
 import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import io.escrowmq.storage.raft.members.LeaderFitnessReport;
 import io.escrowmq.storage.raft.members.MemberState;
 import io.escrowmq.storage.raft.members.MemberTransport;
 import io.escrowmq.storage.raft.placement.ShardPlacement;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,11 +88,7 @@ final class ShardMember implements OpenMember {
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
     ShardMember member =
         new ShardMember(settings, node, store, machine, electionTuner, memberContext.clock());
-    // A new group elects its preferred leader, because moving a shard takes much longer.
-    MemberTimers.setCandidacyDelayed(
-        node.getNodeId(),
-        !self.equals(settings.preferred())
-            && Files.notExists(RaftNodeLifecycle.votes(settings.directory())));
+    electionTuner.prepareFirstElection(settings);
     RaftNodeLifecycle.start(node, options, initialVoters, machine, machine::failure);
     return member;
   }

@@ -88,6 +88,7 @@ final class WitnessMember implements OpenMember {
     SyncLatencyTracker syncs = new SyncLatencyTracker(memberContext.clock());
     RaftNodeLifecycle.apply(options, settings, memberContext.disk(), syncs);
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);
+    electionTuner.prepareFirstElection(settings);
     RaftNodeLifecycle.start(node, options, initialVoters, machine, machine::failure);
     return new WitnessMember(settings, node, machine, electionTuner, memberContext.clock());
   }
@@ -124,7 +125,7 @@ final class WitnessMember implements OpenMember {
     } else if (node.getNodeState() == State.STATE_LEADER) {
       transferLeadership();
     }
-    electionTuner.adapt(lateMs, true);
+    electionTuner.adapt(lateMs, end() > 0);
     long minStoreEnd = limits.minStoreEnd().getAsLong();
     compareWithStores(minStoreEnd);
     dropLogIfDue(minStoreEnd);

@@ -40,6 +40,11 @@ public final class MemberTimers extends DefaultRaftTimerFactory {
     }
   }
 
+  /** Returns whether this member lets other members start elections first. */
+  public static boolean isCandidacyDelayed(NodeId node) {
+    return DELAYED_CANDIDATES.contains(node.toString());
+  }
+
   @Override
   public Timer getElectionTimer(boolean shared, String name) {
     return new SlowerTimer(
