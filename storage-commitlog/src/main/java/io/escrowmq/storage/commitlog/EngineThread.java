@@ -158,6 +158,7 @@ final class EngineThread implements AutoCloseable {
         wait);
     checkpointed = position;
     checkpointNanos = time.nanos();
+    admission.setCheckpointsKeepUp(true);
     return true;
   }
 

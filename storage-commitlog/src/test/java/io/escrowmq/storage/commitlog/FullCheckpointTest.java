@@ -118,6 +118,23 @@ class FullCheckpointTest {
     assertThat(health()).isEqualTo(StorageHealth.UP);
   }
 
+  /** Retention, backups and Raft request checkpoints, and can be the first to find free space. */
+  @Test
+  void aRequestedCheckpointEndsTheRejectionOfMessages() {
+    disk.report(1 << 20, 1L << 30);
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !isCheckpointed());
+    for (int i = 0; i < 12; i++) {
+      write(new Mutation.Put("table", Bytes.utf8("k"), Bytes.utf8("v".repeat(100_000)))).join();
+    }
+    assertThat(isCheckpointed()).isFalse();
+    assertThatThrownBy(() -> write(hold(0)).join()).hasMessageContaining("room for a checkpoint");
+
+    disk.heal();
+    assertThat(isCheckpointed()).isTrue();
+
+    assertThat(write(hold(0)).join().applied()).isTrue();
+  }
+
   /** Changes something and asks for a checkpoint. */
   private boolean isCheckpointed() {
     write(new Mutation.Put("table", Bytes.utf8("k"), Bytes.utf8("v"))).join();
