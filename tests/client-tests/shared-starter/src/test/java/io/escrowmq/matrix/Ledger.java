@@ -63,6 +63,10 @@ public final class Ledger {
       }
     } else if (cell.kind() != MethodKind.WITHOUT_INBOX) {
       failAfterFirstCommit(name);
+      if (cell.variant().fault == Variant.Fault.ROLLBACK_IN_CALLBACK && isPostgres()) {
+        // A callback that leaves its tenant's schema has not rolled back.
+        beforeCommit(() -> sql.execute("set local search_path = pg_catalog"));
+      }
     }
     book(name, "credit");
   }

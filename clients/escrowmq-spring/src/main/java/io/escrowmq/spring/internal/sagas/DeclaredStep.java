@@ -9,9 +9,12 @@ import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
+import io.escrowmq.tables.PostgresTransactionMark;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -77,8 +80,16 @@ public record DeclaredStep(
     };
   }
 
-  private record StepWork<T>(LocalTransactions.Work<T> work, boolean hasTimeout)
-      implements MethodTransaction.Work<T> {
+  private static final class StepWork<T> implements MethodTransaction.Work<T> {
+    private final LocalTransactions.Work<T> work;
+    private final boolean hasTimeout;
+    private @Nullable PostgresTransactionMark mark;
+
+    private StepWork(LocalTransactions.Work<T> work, boolean hasTimeout) {
+      this.work = work;
+      this.hasTimeout = hasTimeout;
+    }
+
     @Override
     public T on(Connection connection) throws Exception {
       // Registered only if needed, because any callback costs two statements on MySQL.
@@ -88,9 +99,22 @@ public record DeclaredStep(
       return work.on(connection);
     }
 
+    /** Unlike a query of the row, the mark survives a callback that changes the schema. */
+    @Override
+    public void prepareVerify(Connection connection) throws SQLException {
+      mark = PostgresTransactionMark.create(connection).orElse(null);
+      if (mark != null) {
+        try (Statement statement = connection.createStatement()) {
+          statement.execute(mark.appendTo("select 1"));
+        }
+      }
+    }
+
     @Override
     public void verify(Connection connection) throws SQLException {
-      work.verify(connection);
+      if (mark == null || !mark.isIntact()) {
+        work.verify(connection);
+      }
     }
   }
 

@@ -33,6 +33,9 @@ public record MethodTransaction(
   public interface Work<T> {
     T on(Connection connection) throws Exception;
 
+    /** Called after the work if {@link #verify} follows the application's callbacks. */
+    default void prepareVerify(Connection connection) throws SQLException {}
+
     /** Throws if the transaction has lost the row of the finished work. */
     default void verify(Connection connection) throws SQLException {}
   }

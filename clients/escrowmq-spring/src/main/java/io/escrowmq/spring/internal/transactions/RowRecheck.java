@@ -26,12 +26,17 @@ final class RowRecheck extends SavepointAwareCallback implements PassiveCallback
    *
    * @param joined whether the method has joined a transaction, whose owner continues
    */
-  static void schedule(DatabaseAccess database, MethodTransaction.Work<?> work, boolean joined) {
+  static void schedule(DatabaseAccess database, MethodTransaction.Work<?> work, boolean joined)
+      throws SQLException {
     // JTA refuses a connection's own rollback.
     CurrentTransaction transaction =
         CurrentTransaction.find().filter(it -> !it.isGlobal()).orElse(null);
     if (transaction != null
         && (joined || !(transaction.hasPlainCommit() || transaction.isJpa()) || hasCallback())) {
+      database.inTransaction(connection -> {
+        work.prepareVerify(connection);
+        return true;
+      });
       RowRecheck check = new RowRecheck(database, work);
       TransactionSynchronizationManager.registerSynchronization(check);
       CurrentTransaction.runBeforeCommit(check::verify);
