@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** Adds the second database and its shards, and stops one database at a time. */
 final class DatabaseOperator {
@@ -84,12 +85,19 @@ final class DatabaseOperator {
 
   /**
    * Omits the shards that lack the newest catalog or have not compared it since a restore, which
-   * may wait for the stopped database.
+   * may wait for the stopped database. After a restore of both databases, only a server may have
+   * the newest catalog.
    */
   private List<Integer> independentOf(String name) {
     SharedDatabase store = cluster.database();
     long newest =
-        IntStream.range(0, cluster.shards()).mapToLong(this::catalogVersion).max().orElse(0);
+        LongStream.concat(
+                IntStream.range(0, cluster.shards()).mapToLong(this::catalogVersion),
+                cluster.servers().stream()
+                    .flatMap(it -> it.running().stream())
+                    .mapToLong(it -> it.catalog().image().version()))
+            .max()
+            .orElse(0);
     return store.shardsIn(name.equals(HOME) ? SECOND : HOME).stream()
         .filter(it -> catalogVersion(it) == newest)
         .filter(it ->
