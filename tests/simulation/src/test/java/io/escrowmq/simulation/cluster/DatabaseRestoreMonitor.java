@@ -83,8 +83,12 @@ final class DatabaseRestoreMonitor {
         broker ->
             DatabaseOperator.requireServing(broker)
                 .thenApply(_ ->
-                    (hadOutage && hadUndeclaredRestore)
+                    (hadUndeclaredRestore && (hadOutage || isAnyDown()))
                         || holds(due, viewOf(broker), "shard " + shard)));
+  }
+
+  private boolean isAnyDown() {
+    return cluster.database().names().stream().anyMatch(cluster.database()::isDown);
   }
 
   private static View viewOf(MessageBroker broker) {

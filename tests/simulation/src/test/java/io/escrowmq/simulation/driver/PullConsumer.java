@@ -45,6 +45,7 @@ final class PullConsumer extends GroupConsumer {
   private final boolean broadcast;
   private final Subscription retries;
   private boolean recordBatches;
+  private String incarnation = "";
 
   PullConsumer(SimulatedBroker broker, GroupSpec spec) {
     super(broker, spec);
@@ -57,6 +58,7 @@ final class PullConsumer extends GroupConsumer {
   @Override
   void poll() {
     heartbeat();
+    restartBroadcastIfReturned();
     // Every other poll receives record batches as they are stored, as the light client does.
     recordBatches = !recordBatches;
     List<QueueId> queues = new ArrayList<>(group().topic().queues());
@@ -72,6 +74,19 @@ final class PullConsumer extends GroupConsumer {
         more = broker.unlessOutage(() -> pull(queue)).orElse(false);
       }
     }
+  }
+
+  /**
+   * Each opening of a restored store may return a broadcasting consumer to the first reused offset,
+   * because the broker cannot know which store the consumer has read.
+   */
+  private void restartBroadcastIfReturned() {
+    String current = broker.node().broker().offsets().positions().incarnation();
+    if (broadcast && broker.wasRestored() && !positions.isEmpty() && !current.equals(incarnation)) {
+      positions.clear();
+      group().forgetProgress();
+    }
+    incarnation = current;
   }
 
   private void heartbeat() {

@@ -26,6 +26,7 @@ public final class SimulatedBroker {
   private final Map<String, GroupConsumer> consumers = new HashMap<>();
   private BrokerModel model;
   private Optional<Backup> backup = Optional.empty();
+  private boolean restored;
 
   /** A backup of the store, and the promises that a restore returns to. */
   private record Backup(SimulatedNode.Backup store, BrokerModel model) {}
@@ -100,6 +101,10 @@ public final class SimulatedBroker {
     return backup.isPresent();
   }
 
+  boolean wasRestored() {
+    return restored;
+  }
+
   public void backUp() {
     backup = Optional.of(new Backup(node.backUp(), model.copy()));
   }
@@ -111,6 +116,7 @@ public final class SimulatedBroker {
     model = from.model().copy();
     model.groups().forEach(group -> stopConsumer(group.spec()));
     node.restore(from.store(), engine);
+    restored = true;
     deployment.link().onRestore(this, replaced);
   }
 
