@@ -188,6 +188,7 @@ public final class InboxWorkload implements Workload {
     fence.renew(connection, "step");
     for (int attempt = 1; attempt <= 2; attempt++) {
       fence.apply(connection, "step", fence.lock(connection, "step"), attempt, () -> closed);
+      fence.verify(connection, "step", closed.state());
       connection.commit();
     }
     PostgresFence postgres = PostgresFence.ifSupported(connection).orElse(null);
