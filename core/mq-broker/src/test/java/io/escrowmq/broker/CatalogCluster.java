@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -49,6 +50,9 @@ public final class CatalogCluster implements AutoCloseable {
 
   /** The shards whose tables the other shards cannot read. */
   public final Set<Integer> unreadable = new HashSet<>();
+
+  /** The number of shards that the servers last knew, if it is outdated. */
+  public OptionalInt staleCount = OptionalInt.empty();
 
   /** The databases of the shards that are not at home. */
   public final Map<Integer, String> databases = new TreeMap<>();
@@ -203,6 +207,11 @@ public final class CatalogCluster implements AutoCloseable {
 
       @Override
       public int count() {
+        return staleCount.orElse(stores.size());
+      }
+
+      @Override
+      public int readCount() {
         return stores.size();
       }
 

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -105,6 +106,36 @@ final class RestoredDatabaseTest {
 
     assertThat(added.authority().principal("ann")).isEmpty();
     assertThat(added.topics().layout(QUEUE.topic()).orElseThrow().queues()).startsWith(1, 1, 1, 1);
+  }
+
+  @Test
+  void aRevocationReturnsToShardsThatHaveAppliedLaterVersionsOfARestoredHome() {
+    Storage first = cluster.backUp(0);
+    Storage other = cluster.backUp(1);
+    revokeAndResize();
+    cluster.unreadable.addAll(Set.of(1, 2, 3));
+    SECOND.forEach(cluster::stop);
+    cluster.restore(0, first);
+    cluster.restore(1, other);
+    cluster.unreadable.remove(1);
+    cluster.catalog().change(it -> it.put(GROUP, "later", GroupConfig.of("later", 3)));
+    cluster.settle();
+
+    cluster.unreadable.clear();
+    SECOND.forEach(cluster::start);
+    cluster.settle();
+
+    IntStream.range(0, 4).forEach(this::assertCurrent);
+  }
+
+  @Test
+  void anOwnerThatDoesNotKnowTheAddedShardsYetKeepsTheCatalog() {
+    long version = cluster.catalog().image().version();
+    cluster.staleCount = OptionalInt.of(2);
+
+    restart(0);
+
+    assertThat(cluster.catalog().image().version()).isEqualTo(version);
   }
 
   @ParameterizedTest

@@ -33,6 +33,11 @@ final class SharedStorePeers implements PeerShards {
   }
 
   @Override
+  public int readCount() {
+    return store.leases().shards().size();
+  }
+
+  @Override
   public Tables tables(int shard) {
     return store.tables(shard);
   }

@@ -11,12 +11,14 @@ import io.escrowmq.tx.RandomBytesSource;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,7 +110,7 @@ final class CatalogOwner {
     int count = shards.peers().count();
     // A shard that was copied out of its cluster carries that cluster's catalog.
     boolean foreign =
-        stored.head().shards() > count
+        (stored.head().shards() > count && stored.head().shards() > shards.peers().readCount())
             || ShardStatus.read(shards.tables(0)).filter(it -> it.shard() != 0).isPresent();
     if (stored.isActive() && !foreign) {
       return true;
@@ -162,12 +164,26 @@ final class CatalogOwner {
   }
 
   private void restore(CatalogImage newest) {
+    Map<Integer, CatalogImage> copies = new HashMap<>();
     List<EntryEditor> lost =
-        newest.newerThan(image()).stream().map(it -> withOwnRows(it, 1)).toList();
+        newest.newerThan(image()).stream()
+            .map(entry ->
+                withOwnRows(entry, shard -> shard != 0 && hasApplied(shard, entry, copies)))
+            .toList();
     if (!lost.isEmpty() || newest.version() > image().version()) {
       lost.forEach(EntryEditor::direct);
       write(nextVersion(newest.version()), lost, List.of(), List.of(recoveryRecord(lost.size())));
     }
+  }
+
+  /**
+   * Asks the shard's copy, because its version proves nothing: a restored owner may have written
+   * later versions while the only copy with the entry was unreadable.
+   */
+  private boolean hasApplied(int shard, CatalogEntry entry, Map<Integer, CatalogImage> copies) {
+    CatalogImage copy =
+        copies.computeIfAbsent(shard, it -> shards.copy(it).orElse(CatalogImage.NONE));
+    return copy.entry(entry.key()).directive().version() >= entry.directive().version();
   }
 
   private Mutation recoveryRecord(int objects) {
@@ -195,15 +211,15 @@ final class CatalogOwner {
 
   /** Returns an object with the shards' own changes, including those that are not reported yet. */
   EntryEditor edit(CatalogKey key) {
-    return withOwnRows(image().entry(key), 0);
+    return withOwnRows(image().entry(key), _ -> true);
   }
 
-  private EntryEditor withOwnRows(CatalogEntry entry, int firstShard) {
+  private EntryEditor withOwnRows(CatalogEntry entry, IntPredicate counts) {
     CatalogKey key = entry.key();
     EntryEditor editor = new EntryEditor(entry, tables, shardCount());
     Map<Integer, CreationMarker> created = new TreeMap<>();
     statuses.values().stream()
-        .filter(it -> it.shard() >= firstShard && isCurrent(it, entry))
+        .filter(it -> isCurrent(it, entry) && counts.test(it.shard()))
         .map(ShardStatus::shard)
         .forEach(shard ->
             shards

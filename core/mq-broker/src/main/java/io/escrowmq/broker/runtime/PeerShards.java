@@ -24,6 +24,11 @@ public interface PeerShards {
   /** Returns the last known number of shards, which can grow. Does not block. */
   int count();
 
+  /** Reads the number of shards from the store. Blocks, and can fail like a read. */
+  default int readCount() {
+    return count();
+  }
+
   /**
    * Returns the tables of another shard. Reads block, can fail, and can be stale on a replica. They
    * fail early while the shard's store lags far behind the others, so a loop may read all shards.

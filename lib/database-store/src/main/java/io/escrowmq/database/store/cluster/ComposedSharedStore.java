@@ -192,7 +192,13 @@ public final class ComposedSharedStore implements SharedStore, ShardLeases, Serv
 
   @Override
   public Optional<ShardLease> acquire(int shard, String server, Duration timeToLive) {
-    return storeOf(shard).leases().acquire(shard, server, timeToLive);
+    DatabaseStore store = storeOf(shard);
+    Optional<ShardLease> lease = store.leases().acquire(shard, server, timeToLive);
+    if (lease.isPresent() && shard == 0) {
+      // Reads the map. The catalog's owner must know every shard that its predecessor knew.
+      store.verify();
+    }
+    return lease;
   }
 
   @Override
