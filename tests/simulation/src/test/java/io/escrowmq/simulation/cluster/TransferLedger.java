@@ -40,6 +40,11 @@ final class TransferLedger {
 
   private final List<Reports> exported = new ArrayList<>();
   private final Set<Credit> lostByBroker = new HashSet<>();
+  private final Map<Credit, Integer> lastShard = new HashMap<>();
+
+  /** Lost with one database, and sent again to the shard to which a resize has moved the key. */
+  private final Set<Transfer> resentElsewhere = new HashSet<>();
+
   private final Map<String, Integer> mostQueues = new HashMap<>();
   private boolean queuesRemoved;
   private boolean copyHasSent;
@@ -120,6 +125,10 @@ final class TransferLedger {
       Credit credit = new Credit(role, Transfer.of(message));
       byMessageId.put(message.uniqueKey().orElseThrow(), credit);
       lastStoredAtMs.put(credit, message.storeTimeMs());
+      Integer former = lastShard.put(credit, shard);
+      if (hasApplied(Kind.RESTORE_DATABASE) && lostByBroker.contains(credit) && former != shard) {
+        resentElsewhere.add(credit.transfer());
+      }
       history.record("stored", describe(shard, message));
       copyHasSent |= credit.transfer().account().equals(ACCOUNT_OF_COPIES);
       Invariant.TRANSFER.require(
@@ -169,6 +178,7 @@ final class TransferLedger {
       Invariant.TRANSFER.require(seen.add(credit), "%s was credited twice", credit);
       if (configuration.listening() == Listening.ORDERED_PULL
           && debits.contains(credit)
+          && !resentElsewhere.contains(credit)
           && !wasReleased(credit)) {
         Transfer before = last.put(credit.account(), credit);
         Invariant.KEY_ORDER.require(
