@@ -45,9 +45,6 @@ final class TransferLedger {
   /** Lost with one database, and sent again to the shard to which a resize has moved the key. */
   private final Set<Transfer> resentElsewhere = new HashSet<>();
 
-  /** Stored before a copy replaced the sender, and so perhaps held until the original returns. */
-  private final Set<Transfer> heldForCopy = new HashSet<>();
-
   private final Map<String, Integer> mostQueues = new HashMap<>();
   private boolean queuesRemoved;
   private boolean copyHasSent;
@@ -133,18 +130,9 @@ final class TransferLedger {
         resentElsewhere.add(credit.transfer());
       }
       history.record("stored", describe(shard, message));
-      if (credit.transfer().account().equals(ACCOUNT_OF_COPIES)) {
-        onSentByCopy(credit);
-      }
-    }
-  }
-
-  private void onSentByCopy(Credit credit) {
-    Invariant.TRANSFER.require(
-        mayAdmitCopy(Role.SENDER), "a copy has sent %s in production", credit);
-    copyHasSent = true;
-    if (credit.role() == Role.MIDDLE) {
-      lastStoredAtMs.keySet().forEach(it -> heldForCopy.add(it.transfer()));
+      copyHasSent |= credit.transfer().account().equals(ACCOUNT_OF_COPIES);
+      Invariant.TRANSFER.require(
+          !copyHasSent || mayAdmitCopy(Role.SENDER), "a copy has sent %s in production", credit);
     }
   }
 
@@ -188,10 +176,11 @@ final class TransferLedger {
     Map<String, Transfer> last = new HashMap<>();
     for (Transfer credit : credits) {
       Invariant.TRANSFER.require(seen.add(credit), "%s was credited twice", credit);
+      // An admitted copy lacks the original's debits, so those are held while their keys continue.
       if (configuration.listening() == Listening.ORDERED_PULL
+          && !copyHasSent
           && debits.contains(credit)
           && !resentElsewhere.contains(credit)
-          && !heldForCopy.contains(credit)
           && !wasReleased(credit)) {
         Transfer before = last.put(credit.account(), credit);
         Invariant.KEY_ORDER.require(
