@@ -541,6 +541,11 @@ public final class GroupModel {
     return beforeStart.contains(message);
   }
 
+  /** The broker drops a superseded resend when a consumer reaches it, which no consumer sees. */
+  public boolean mayHaveDroppedResend(StoredMessage message) {
+    return supersededResends.contains(message);
+  }
+
   /** Returns the deliveries of a message that the group has not finished. */
   public List<PendingDelivery> pendingOf(StoredMessage message) {
     return pending.stream().filter(it -> it.message().equals(message)).toList();

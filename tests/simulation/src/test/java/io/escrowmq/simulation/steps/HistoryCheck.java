@@ -67,6 +67,9 @@ final class HistoryCheck {
     if (evidenceMayBeGone || group.mayHaveStartedAfter(message)) {
       states.add(State.PASSED);
     }
+    if (group.mayHaveDroppedResend(message) && group.hasHadOutcome(message, MessageState.SKIPPED)) {
+      states.add(State.SUPERSEDED);
+    }
     if (evidenceMayBeGone || group.isDuplicated(message)) {
       Stream.of(MessageState.values())
           .filter(it -> group.hasHadOutcome(message, it))
