@@ -198,6 +198,13 @@ public final class CatalogCluster implements AutoCloseable {
         .toList();
   }
 
+  private Tables readableTables(int shard) {
+    if (unreadable.contains(shard)) {
+      throw StorageException.retriable("shard " + shard + " is unreadable", "Wait.");
+    }
+    return storage(shard).tables();
+  }
+
   private PeerShards peersOf(int self) {
     return new PeerShards() {
       @Override
@@ -217,10 +224,7 @@ public final class CatalogCluster implements AutoCloseable {
 
       @Override
       public Tables tables(int shard) {
-        if (unreadable.contains(shard)) {
-          throw StorageException.retriable("shard " + shard + " is unreadable", "Wait.");
-        }
-        return storage(shard).tables();
+        return readableTables(shard);
       }
 
       @Override

@@ -265,6 +265,14 @@ final class ComposedSharedStoreTest implements DatabaseDirectory, TimeSource {
     ComposedSharedStore store = start();
     home.fail(down);
     check("home");
+    home.onVerify = () -> {};
     assertThat(store.acquire(0, "a", LEASE)).isPresent();
+  }
+
+  @Test
+  void shardZeroIsNotServedWithAMapThatWasReadBeforeItsLease() {
+    ComposedSharedStore store = start();
+    home.fail(down);
+    assertThatThrownBy(() -> store.acquire(0, "a", LEASE)).isSameAs(down);
   }
 }
