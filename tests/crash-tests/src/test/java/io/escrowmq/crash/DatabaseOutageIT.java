@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -170,15 +171,32 @@ final class DatabaseOutageIT {
     await(
         "the outage of " + database,
         () -> {
-          for (ServerProcess server : cluster.servers()) {
-            for (String path : List.of("/actuator/health", "/actuator/health/readiness")) {
-              HttpResponse<String> health = ask(server, ADMIN, "GET " + path, "");
-              assertThat(health.statusCode()).as(health.body()).isEqualTo(200);
-            }
-          }
-          return cluster.servers().stream()
-              .allMatch(it -> view(it).contains("\"reason\":\"database " + database));
+          long checked = cluster.servers().stream().filter(this::checkHealthIfServed).count();
+          return checked == cluster.servers().size()
+              && cluster.servers().stream()
+                  .allMatch(it -> view(it).contains("\"reason\":\"database " + database));
         });
+  }
+
+  /**
+   * Asserts that the server is healthy, or returns false. No server can accept a message while the
+   * only remaining shard moves to a restarted server.
+   */
+  private boolean checkHealthIfServed(ServerProcess server) {
+    List<String> owners = owners(server);
+    List<HttpResponse<String>> responses =
+        Stream.of("/actuator/health", "/actuator/health/readiness")
+            .map(path -> ask(server, ADMIN, "GET " + path, ""))
+            .toList();
+    if (owners.stream().allMatch(String::isEmpty) || !owners.equals(owners(server))) {
+      return false;
+    }
+    responses.forEach(it -> assertThat(it.statusCode()).as(it.body()).isEqualTo(200));
+    return true;
+  }
+
+  private List<String> owners(ServerProcess asked) {
+    return Stream.of(0, 1, 2).map(shard -> ownerName(asked, shard)).toList();
   }
 
   private void awaitRecovery() {
