@@ -1,34 +1,60 @@
-# ./mq test --parts: runs the parts of parts.txt, and records their results. Sourced by mq, whose functions and variables it uses.
+# ./mq test --parts and --gate: runs the parts of parts.txt, and records their results. Sourced by mq, whose functions and variables it uses.
 
 RESULTS=tests/parts/results.tsv
 WORK=$ROOT/target/parts
 
-# Prints the rows of the table, with NAME*3 expanded to NAME-1, NAME-2 and NAME-3, and SLICE to 1/3, 2/3 and 3/3.
-all_parts() {
-  awk '/^[^#]/ { if (split($1, name, "*") == 1) print
-    else for (i = 1; i <= name[2]; i++) { $1 = name[1] "-" i; row = $0; sub(/SLICE/, i "/" name[2], row); print row } }' \
+# expand_parts [NIGHT]: prints the rows of the table, with NAME*3 expanded to NAME-1, NAME-2 and NAME-3, and SLICE to 1/3, 2/3 and 3/3.
+# A row with {A|B} is printed with each choice, or with the choice of that night.
+expand_parts() {
+  awk -v night="${1:-}" '
+    function choose(row, index_) {
+      while (match(row, /[{][^}]*[}]/)) {
+        split(substr(row, RSTART + 1, RLENGTH - 2), choices, "|")
+        row = substr(row, 1, RSTART - 1) choices[index_] substr(row, RSTART + RLENGTH)
+      }
+      return row
+    }
+    !/^[^#]/ { next }
+    (count = split($1, unused, "|")) > 1 { for (i = 1; i <= count; i++) if (night == "" || night % count == i - 1) print choose($0, i); next }
+    split($1, name, "*") == 1 { print; next }
+    { for (i = 1; i <= name[2]; i++) { $1 = name[1] "-" i; row = $0; sub(/SLICE/, i "/" name[2], row); print row } }' \
     "$ROOT/tests/parts/parts.txt"
 }
 
+all_parts() { expand_parts; }
+
+nightly_parts() { expand_parts $(($(date +%s) / 86400)); }
+
 # ---- records -------------------------------------------------------------------------------------
 
-# Whether a commit differs from the current one at most in its records.
-is_current() { git -C "$ROOT" diff --quiet "$1" HEAD -- . ":!$RESULTS" 2>/dev/null; }
+# on_sources GIT-COMMAND...: runs the command on all files except the records and the documentation.
+on_sources() { git -C "$ROOT" "$@" -- . ":!$RESULTS" ':!*.md' ':!docs/images'; }
+
+# Prints the id of the sources. Unlike a commit's id, it survives a rebase and a change of the documentation.
+source_tree() { on_sources ls-files --stage | git -C "$ROOT" hash-object --stdin | cut -c 1-10; }
 
 # record PART RESULT SECONDS NOTE
 record() {
-  printf '%s\t%s\t%s\t%s\t%d:%02d\t%s\n' "$(date -u +%FT%TZ)" "$1" "$2" "$commit" $(($3 / 60)) $(($3 % 60)) \
+  printf '%s\t%s\t%s\t%s\t%s\t%d:%02d\t%s\n' "$(date -u +%FT%TZ)" "$1" "$2" "$commit" "$sources" $(($3 / 60)) $(($3 % 60)) \
     "$(printf %s "$4" | tr '\t\n' '  ')" >>"$ROOT/$RESULTS" || die "cannot write $RESULTS"
 }
 
-# Prints each part with its latest record, or with its estimated duration. A merge can reorder the records.
-list_parts() {
-  { sort -s -k 1,1 "$ROOT/$RESULTS" | sed 's/^[^[:space:]]*/=/'; all_parts; } |
-    awk '$1 == "=" { $1 = ""; latest[$2] = $0; next } { print ($1 in latest) ? latest[$1] : $1 " not-run - ~" $2 ":00" }' |
-    while read -r name result tested duration note; do
-      [ "$tested" = - ] || is_current "$tested" || note="(earlier commit) $note"
+# with_records [TREE]: prints each part of the input with its latest record, on this source tree if one is given, or else with its
+# estimated duration. A merge can reorder the records.
+with_records() {
+  current=$(source_tree)
+  { sort -s -k 1,1 "$ROOT/$RESULTS" | sed 's/^[^[:space:]]*/=/'; cat; } |
+    awk -v only="${1:-}" '$1 == "=" { $1 = ""; if (only == "" || $5 == only) latest[$2] = $0; next }
+      { print ($1 in latest) ? latest[$1] : $1 " not-run - - ~" $2 ":00" }' |
+    while read -r name result tested tested_sources duration note; do
+      case $tested_sources in - | "$current") ;; *) note="(other sources) $note" ;; esac
       printf '%-26s %-8s %-10s %7s  %s\n' "$name" "$result" "$tested" "$duration" "$note"
     done
+}
+
+# Prints tonight's parts, and those of other nights that have a record.
+list_parts() {
+  all_parts | with_records | awk -v tonight=" $(nightly_parts | cut -d ' ' -f 1 | paste -sd ' ' -) " '$2 != "not-run" || index(tonight, " " $1 " ")'
 }
 
 summarize_parts() {
@@ -37,15 +63,15 @@ summarize_parts() {
       count["passed"], count["failed"], count["skipped"], count["not-run"], minutes }'
 }
 
-# Prints the parts that prevent a release.
-open_parts() { list_parts | awk '$2 != "passed" && $2 != "skipped"'; }
+failed_parts() { list_parts | awk '$2 == "failed"'; }
 
-# Sets commit. A record must not name a commit whose files were not the tested ones.
+# Sets commit and sources. A record must not name sources that were not the tested ones.
 find_commit() {
   commit=$(git rev-parse --short=10 HEAD) || die "test --parts: $ROOT is not a Git working tree; run the command in a clone"
-  changes=$(git status --porcelain -- . ":!$RESULTS")
+  changes=$(on_sources status --porcelain)
   [ -z "$changes" ] || die "test --parts: a record names a commit, so commit or remove these changes:
 $changes"
+  sources=$(source_tree)
 }
 
 # ---- Maven ---------------------------------------------------------------------------------------
@@ -58,9 +84,9 @@ link_entries() {
   done
 }
 
-# Installs all modules once for each commit. The repository shares only downloads, so that no other clone replaces a module.
+# Installs all modules once for each source tree. The repository shares only downloads, so that no other clone replaces a module.
 build_parts() {
-  ! is_current "$(cat "$WORK/built" 2>/dev/null)" || return 0
+  [ "$(cat "$WORK/built" 2>/dev/null)" != "$sources" ] || return 0
   link_entries "$HOME/.m2/repository" "$WORK/repository" io
   link_entries "$HOME/.m2/repository/io" "$WORK/repository/io" escrowmq
   rm -rf "$WORK/built" "$IGNITE_PLUGIN"
@@ -70,7 +96,7 @@ build_parts() {
   [ ! -t 2 ] || printf '\r%s' "$EOL" >&2
   # shellcheck disable=SC2086
   stamp $PROGRAMS storage-ignite
-  echo "$commit" >"$WORK/built"
+  echo "$sources" >"$WORK/built"
 }
 
 # named REGEX: prints the matching modules, classes or methods that the rows of the current tier name.
@@ -128,6 +154,7 @@ run_tier() {
     sh tests/frozen-programs/build-release.sh "${earlier##*/}" || return
   done
   case $tier in
+    ci) sh .ci/check-samples && run_tests $VERIFY ;;
     checks) run_tests -T 1C -Pcampaign,applications,javadoc -DskipTests -DskipITs verify && sh .ci/check-samples ;;
     unit) selected_tests surefire test -T 1C -Pcampaign -Dtest.excluded-groups=none test ;;
     integration) integration_tests -Pcampaign,applications ;;
@@ -167,12 +194,12 @@ run_part() {
   if wait "$runner"; then outcome=passed; else outcome=failed; tail -n 20 "$WORK/$part.log"; fi
   trap - INT TERM HUP
   seconds=$(($(date +%s) - begun))
-  git diff --quiet "$commit" -- . ":!$RESULTS" || die "test --parts: files changed during $part, so it gets no record; run it again"
+  on_sources diff --quiet "$commit" || die "test --parts: files changed during $part, so it gets no record; run it again"
   totals=$(grep -E '^left out: |^[0-9]+ passed, ' "$WORK/$part.log" | grep -vx '0 passed, 0 failed')
   [ ! -f target/mq-test.log ] || cat target/mq-test.log >>"$WORK/$part.log"
   record "$part" $outcome $seconds "$totals${MQ_MAVEN_ARGS:+ with $MQ_MAVEN_ARGS}"
   tail -n 1 "$RESULTS" | cut -f 2-
-  [ $seconds -le 1800 ] || echo "$part took more than 30 minutes; divide it in parts.txt"
+  [ $seconds -le 1800 ] || [ "$tier" = ci ] || echo "$part took more than 30 minutes; divide it in parts.txt"
   [ $outcome = passed ]
 }
 
@@ -192,7 +219,7 @@ run_parts() {
     run_part $(all_parts | grep "^$next ") || failures=1
   done
   list_parts | summarize_parts | tail -n 1
-  [ $failures -eq 0 ] && { [ $# -gt 0 ] || ! open_parts | grep .; }
+  [ $failures -eq 0 ] && { [ $# -gt 0 ] || ! failed_parts | grep .; }
 }
 
 # skip_parts NAME REASON: the record keeps a failure visible.
@@ -208,9 +235,49 @@ parts() {
   cd "$ROOT" || exit
   case "$#:${1:-}:${3:-}" in
     0:*) list_parts | summarize_parts ;;
-    1:names:) all_parts | cut -d ' ' -f 1 ;;
+    1:names:) nightly_parts | cut -d ' ' -f 1 ;;
     3:skip:*[![:space:]]*) skip_parts "$2" "$3" ;;
     *:run:*) shift; run_parts "$@" ;;
     *) die "test --parts: the arguments are run [NAME...], skip NAME REASON, or names; try $MQ_COMMAND test --help" ;;
   esac
+}
+
+# ---- the gate ------------------------------------------------------------------------------------
+
+# Prints the rows of the gate's parts, in the gate's order.
+gate_parts() {
+  for name in $(awk '/^[^# ]/ { print $1 }' "$ROOT/tests/parts/gate.txt"); do
+    all_parts | grep "^$name " || die "gate.txt names the part $name, which parts.txt lacks"
+  done
+}
+
+list_gate() {
+  rows=$(gate_parts) || exit
+  echo "$rows" | with_records "$(source_tree)"
+}
+
+# Prints the gate's parts that have not passed on these sources. Further options of Maven may have left out tests.
+open_gate_parts() {
+  rows=$(list_gate) || exit
+  echo "$rows" | awk '$2 != "passed" || / with /'
+}
+
+# Runs the open parts, and stops at the first failure, because its fix restarts the gate.
+run_gate() {
+  cd "$ROOT" || exit
+  [ $# -eq 0 ] || die "test --gate: unknown option $1; try $MQ_COMMAND test --help"
+  [ -z "${MQ_MAVEN_ARGS:-}" ] || die "test --gate: the gate runs all of its tests, so unset MQ_MAVEN_ARGS. Maven's own settings belong in ~/.m2/settings.xml"
+  find_commit
+  gate=$sources
+  open=$(open_gate_parts) || exit
+  find_java javac
+  for next in $(echo "$open" | cut -d ' ' -f 1); do
+    # shellcheck disable=SC2046
+    run_part $(all_parts | grep "^$next ") ||
+      die "test --gate: $next has failed; its log is $WORK/$next.log. A change of the sources restarts the gate"
+    [ "$sources" = "$gate" ] || die "test --gate: the sources have changed, which restarts the gate; repeat the command"
+  done
+  list_gate | awk -v gate="$gate" '{ print; split($4, time, ":"); seconds += time[1] * 60 + time[2] }
+    END { printf "the gate has passed on the source tree %s in %d minutes\n", gate, (seconds + 59) / 60
+      if (seconds > 4 * 3600) print "that is more than four hours; on an idle machine, move a part from gate.txt to the nightly run" }'
 }

@@ -25,10 +25,14 @@ $changes"
 }
 
 check_parts() {
-  ! open_parts | grep . >&2 ||
-    die "release: these parts have failed or have not run; run them with $MQ_COMMAND test --parts run, and commit $RESULTS"
-  exceptions=$(list_parts | awk '$2 == "skipped" || /\(earlier commit\)| with -/')
-  [ -z "$exceptions" ] || printf '%s\n' "these parts were skipped, or ran on an earlier commit or with further options:" "$exceptions" >&2
+  open=$(open_gate_parts) || exit
+  [ -z "$open" ] || die "release: these parts of the gate have not passed on the source tree $(source_tree); run $MQ_COMMAND test --gate, and commit $RESULTS
+$open"
+  failed=$(failed_parts)
+  [ -z "$failed" ] || die "release: these parts have failed; fix the causes, run them with $MQ_COMMAND test --parts run NAME, and commit $RESULTS
+$failed"
+  skipped=$(list_parts | awk '$2 == "skipped"')
+  [ -z "$skipped" ] || printf '%s\n' "these nightly parts were skipped:" "$skipped" >&2
 }
 
 check_recording() {
@@ -51,7 +55,7 @@ set_version() {
     replace_version "$(released_versions | tail -1)" "$release" README.md 'docs/*.md' ':!docs/operating/upgrading.md'
 }
 
-# Commits and tags the release. The next commit has another version, and no records, so that the next release runs all parts again.
+# Commits and tags the release. The next commit has another version, and no records.
 commit_release() {
   next=${release%.*}.$((${release##*.} + 1))-SNAPSHOT
   git commit -q -m "release: $release" -m "Sets the version, and records the baselines." &&

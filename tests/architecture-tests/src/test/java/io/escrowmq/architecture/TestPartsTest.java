@@ -19,13 +19,15 @@ final class TestPartsTest {
   private final List<Part> parts = new ArrayList<>();
   private final List<Path> sources = new ArrayList<>();
 
-  private record Part(String name, String tier, List<String> selection, String options) {}
+  private record Part(String name, int minutes, String tier, List<String> selection, String options) {}
 
   @BeforeAll
   void readPartsAndSources() throws IOException {
     for (String row : find("(?m)^([^#\n].*)", read("tests/parts/parts.txt"))) {
-      String[] cells = (row + " ").split(" +", 5);
-      parts.add(new Part(cells[0], cells[2], List.of(cells[3].split(",")), cells[4].trim()));
+      Stream.of("$1", "$2")
+          .map(choice -> row.replaceAll("\\{(\\w+)\\|(\\w+)}", choice))
+          .distinct()
+          .forEach(it -> parts.add(parse(it)));
     }
     List<String> folders = new ArrayList<>(Repository.modules());
     Stream.of("", "-5x", "-starter").forEach(it -> folders.add("tests/client-tests/shared" + it));
@@ -37,6 +39,26 @@ final class TestPartsTest {
         }
       }
     }
+  }
+
+  private static Part parse(String row) {
+    String[] cells = (row + " ").split(" +", 5);
+    return new Part(
+        cells[0],
+        Integer.parseInt(cells[1]),
+        cells[2],
+        List.of(cells[3].split(",")),
+        cells[4].trim());
+  }
+
+  @Test
+  void theGateIncludesCiAndIsEstimatedAtFourHoursOrLess() throws IOException {
+    List<String> names = find("(?m)^([^# \n]+)", read("tests/parts/gate.txt"));
+    List<Part> gate = parts.stream().filter(it -> names.contains(it.name())).toList();
+
+    assertThat(gate).extracting(Part::name).containsExactlyInAnyOrderElementsOf(names);
+    assertThat(gate).extracting(Part::tier).contains("ci");
+    assertThat(gate.stream().mapToInt(Part::minutes).sum()).isLessThanOrEqualTo(4 * 60);
   }
 
   @Test

@@ -50,7 +50,8 @@ final class ReleaseCommandIT {
     write("CHANGELOG.md", "## 2.0.1 (soon)\n## 2.0.0 (soon)\n## 1.9.0 (2027-01-01)\n");
     write("tests/compatibility-tests/src/test/resources/api/1.9.0/spi-storage.zip", "");
     write("tests/compatibility-tests/src/test/resources/api/1.0.0/spi-storage.zip", "");
-    write("tests/parts/parts.txt", "kills 5 integration rest\ncuts 5 xfs rest\n");
+    write("tests/parts/parts.txt", "kills 5 integration rest\ncuts 5 xfs rest\nold 5 ext4 rest\n");
+    write("tests/parts/gate.txt", "kills\n");
     write("tests/parts/results.tsv", "");
     shell(
         """
@@ -87,23 +88,39 @@ final class ReleaseCommandIT {
   }
 
   @Test
-  void refusesWhileAPartHasFailedOrHasNotRun() throws Exception {
+  void refusesUntilTheGateHasPassedOnTheseSources() throws Exception {
     assertThat(refusal("2.0.0")).containsPattern("kills +not-run");
-    record("failed");
+    record("kills", "failed");
     assertThat(refusal("2.0.0")).containsPattern("kills +failed").doesNotContain("cuts");
+    record("kills", "skipped");
+    assertThat(refusal("2.0.0")).containsPattern("kills +skipped");
+
+    record("kills", "passed");
+    shell("touch Fix.java && git add -A && git commit -q -m fix");
+    assertThat(refusal("2.0.0")).containsPattern("kills +not-run").contains("test --gate");
+  }
+
+  @Test
+  void refusesWhileANightlyPartHasFailedOnAnySources() throws Exception {
+    record("cuts", "failed");
+    shell("touch Fix.java && git add -A && git commit -q -m fix");
+    record("kills", "passed");
+
+    assertThat(refusal("2.0.0")).containsPattern("cuts +failed").doesNotContain("old ");
   }
 
   @Test
   void onlyTheTaggedCommitHasTheVersion() throws Exception {
-    record("passed");
-    assertThat(release("2.0.0")).containsPattern("kills .*earlier commit").contains("no XFS");
+    record("kills", "passed");
+    shell("echo >>CHANGELOG.md && sh mq test --parts skip cuts 'no XFS' && git commit -qam notes");
+    assertThat(release("2.0.0")).contains("no XFS");
 
     assertThat(shell("git show v2.0.0:pom.xml")).isEqualTo(POM.formatted("2.0.0"));
     assertThat(shell("sh mq version")).isEqualTo("EscrowMQ 2.0.1-SNAPSHOT\n");
     assertThat(tree.resolve("docs/installing.md")).hasContent("escrowmq-2.0.0.tar.gz, since 1.9.0");
     assertThat(refusal("2.0.1")).contains("not-run");
 
-    record("passed");
+    record("kills", "passed");
     release("2.0.1");
     assertThat(shell("git show v2.0.1:pom.xml")).isEqualTo(POM.formatted("2.0.1"));
     assertThat(tree.resolve("docs/installing.md")).hasContent("escrowmq-2.0.1.tar.gz, since 1.9.0");
@@ -155,11 +172,13 @@ final class ReleaseCommandIT {
             .formatted(version));
   }
 
-  private void record(String kills) throws Exception {
-    write(
-        "tests/parts/results.tsv",
-        "2027-01-01T00:00:00Z\tkills\t" + kills + "\t0123456789\t5:00\t\n");
-    shell("sh mq test --parts skip cuts 'no XFS' && git commit -q -a -m records");
+  private void record(String part, String result) throws Exception {
+    shell(
+        """
+        sh -c '. ./mq; . tests/parts/parts.sh; find_commit; record %s %s 300 ""' ./mq version &&
+        git commit -q -a -m records
+        """
+            .formatted(part, result));
   }
 
   private String refusal(String version) throws Exception {

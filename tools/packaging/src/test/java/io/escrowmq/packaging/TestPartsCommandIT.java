@@ -3,6 +3,7 @@ package io.escrowmq.packaging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.packaging.Commands.Run;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,6 +42,7 @@ final class TestPartsCommandIT {
         module   5 integration :m
         others   5 integration rest
         END
+        printf '# the gate\\nmodule  a reason\\nclass\\n' >tests/parts/gate.txt
         git init -q && git config user.name test && git config user.email test@example.org
         git add -A && git commit -qm test
         """);
@@ -64,9 +66,64 @@ final class TestPartsCommandIT {
                 "-pl !:m .*failsafe.excludesFile"),
             (call, pattern) -> assertThat(call).containsPattern(pattern));
     assertThat(tree.resolve("target/parts/excluded")).hasContent("**/SlowIT.java");
-    assertThat(shell(0, "sh mq test --parts")).doesNotContain("earlier");
+    assertThat(shell(0, "sh mq test --parts")).doesNotContain("other sources");
     assertThat(shell(0, "echo >pom.xml && git commit -qam change && sh mq test --parts"))
-        .contains("(earlier commit)");
+        .contains("(other sources)");
+  }
+
+  @Test
+  void theGateResumesUntilASourceChanges() throws Exception {
+    assertThat(shell(1, "CLASS=NotSlowIT sh mq test --gate")).contains("class has failed");
+    shell(0, "echo text >README.md && git add -A && git commit -q --amend -m rewritten");
+
+    assertThat(shell(0, "sh mq test --gate")).contains("the gate has passed on the source tree");
+    shell(0, "sh mq test --gate");
+    assertThat(results()).containsExactly("module passed", "class failed", "class passed");
+
+    shell(0, "echo >pom.xml && git commit -qam fix && sh mq test --gate");
+    assertThat(results()).endsWith("class passed", "module passed", "class passed");
+  }
+
+  @Test
+  void theGateAcceptsNeitherASkipNorFurtherOptions() throws Exception {
+    assertThat(shell(1, "MQ_MAVEN_ARGS=-DskipITs sh mq test --gate")).contains("MQ_MAVEN_ARGS");
+    shell(0, "MQ_MAVEN_ARGS='--fail-never' sh mq test --parts run module");
+    shell(0, "sh mq test --parts skip class 'too slow' && sh mq test --gate");
+
+    assertThat(results())
+        .containsExactly("module passed", "class skipped", "module passed", "class passed");
+  }
+
+  @Test
+  void theGateStopsAtAFailureOrAnUnknownPart() throws Exception {
+    shell(1, "FAILURES=1 sh mq test --gate");
+    assertThat(shell(1, "echo typo >>tests/parts/gate.txt; git commit -qam a; sh mq test --gate"))
+        .contains("the part typo");
+
+    assertThat(results()).containsExactly("module failed");
+  }
+
+  @Test
+  void anEngineAlternatesByNightAndItsFailureStaysListed() throws Exception {
+    shell(
+        0,
+        """
+        echo 'on-{a|b} 5 integration SlowIT#on{A|B} -Dengine={a|b}' >>tests/parts/parts.txt
+        git commit -qam row
+        mkdir target/bin && printf '#!/bin/sh\\necho $((NIGHT * 86400))' >target/bin/date
+        chmod +x target/bin/date
+        """);
+    String onNight = "NIGHT=%d PATH=target/bin:$PATH sh mq test --parts %s";
+    assertThat(shell(0, onNight.formatted(6, "names"))).contains("on-a").doesNotContain("on-b");
+    assertThat(shell(0, onNight.formatted(7, "names"))).contains("on-b").doesNotContain("on-a");
+
+    shell(1, "FAILURES=1 sh mq test --parts run on-b");
+    shell(0, "sh mq test --parts run on-a class");
+
+    assertThat(shell(0, onNight.formatted(6, ""))).containsPattern("on-b +failed");
+    assertThat(tree.resolve("target/calls"))
+        .content()
+        .contains("it.test=SlowIT#onB -Dengine=b", "!SlowIT#onA,!SlowIT#onB");
   }
 
   @Test
@@ -121,6 +178,13 @@ final class TestPartsCommandIT {
     assertThat(shell(1, "sh mq test --parts skip class ' '")).contains("skip NAME REASON");
     assertThat(shell(1, "touch New.java; sh mq test --parts run")).contains("New.java");
     assertThat(tree.resolve("tests/parts/results.tsv")).isEmptyFile();
+  }
+
+  private List<String> results() throws IOException {
+    return Files.readAllLines(tree.resolve("tests/parts/results.tsv")).stream()
+        .map(row -> row.split("\t"))
+        .map(cells -> cells[1] + " " + cells[2])
+        .toList();
   }
 
   private String shell(int exitCode, String script) throws Exception {
