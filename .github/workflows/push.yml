@@ -18,3 +18,15 @@ jobs:
         with:
           name: logs
           path: target/*.log
+  install:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    strategy:
+      matrix:
+        debian: [12, 13]
+    container: debian:${{ matrix.debian }}
+    steps:
+      - run: apt-get update -q && apt-get install -y -q bzip2 ca-certificates curl git
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/prepare
+      - run: .ci/run --install-only
