@@ -19,7 +19,8 @@ final class TestPartsTest {
   private final List<Part> parts = new ArrayList<>();
   private final List<Path> sources = new ArrayList<>();
 
-  private record Part(String name, int minutes, String tier, List<String> selection, String options) {}
+  private record Part(
+      String name, int minutes, String tier, List<String> selection, String options) {}
 
   @BeforeAll
   void readPartsAndSources() throws IOException {
