@@ -48,7 +48,9 @@ help_page() {
 # help [COMMAND...]: prints the overview, or the help of a command.
 help() {
   case "${1:--h}" in -h|--help) set -- help ;; esac
-  help_page "$*" || exec sh "$0" "$@" --help
+  # Printing also fails on a closed pipe, which says nothing about the page.
+  help_page "$*" >/dev/null || exec sh "$0" "$@" --help
+  help_page "$*"
 }
 
 # exit_with_help PAGE ARGS...: prints the page and exits, if the arguments ask for help.

@@ -37,7 +37,10 @@ final class FailurePrinter {
             .flatMap(cause -> withRemedy(cause).stream())
             .findFirst()
             .orElseGet(() -> unexpected(chain.getLast()));
-    err.println("mq: " + TerminalText.escape(String.valueOf(explained.getMessage())));
+    String message = String.valueOf(explained.getMessage());
+    if (!message.isEmpty()) {
+      err.println("mq: " + TerminalText.escape(message));
+    }
     if (!explained.hint().isEmpty()) {
       err.println("    " + TerminalText.escape(explained.hint()));
     }

@@ -120,6 +120,16 @@ final class InstalledCommandIT {
         .contains("conf/escrowmq.yaml");
   }
 
+  @Test
+  void helpEndsQuietlyOnAClosedPipe() throws Exception {
+    // The loop of echo ends only when the pipe has lost its reader.
+    String script = "{ while (echo) 2>/dev/null; do :; done; \"$0\" \"$@\"; } | :";
+    for (String command : List.of(Commands.tree().resolve("mq").toString(), mq.toString())) {
+      assertThat(withoutJava("sh", "-c", script, command, "help")).isEmpty();
+      assertThat(withoutJava("sh", "-c", script, command, "help", "server")).isEmpty();
+    }
+  }
+
   private String withoutJava(String... command) throws Exception {
     Run run = Commands.run(Map.of("MQ_JAVA_HOME", directory.toString()), command);
     assertThat(run.code()).as(run.printed()).isZero();

@@ -3,6 +3,7 @@ package io.escrowmq.commandline.archive;
 import io.escrowmq.archive.offline.ArchiveSearch;
 import io.escrowmq.codec.CompressionFormat;
 import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.text.BodyDecoder;
 import io.escrowmq.commandline.text.ProgressBar;
@@ -30,13 +31,15 @@ final class ExportPrinter implements ArchiveSearch.Listener {
   private static final JsonMapper JSON =
       JsonMapper.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
 
+  private final CommandEnvironment environment;
   private final PrintWriter out;
   private final PrintWriter err;
   private final ProgressBar progress;
   private long messages;
   private boolean incomplete;
 
-  ExportPrinter(PrintWriter out, PrintWriter err) {
+  ExportPrinter(CommandEnvironment environment, PrintWriter out, PrintWriter err) {
+    this.environment = environment;
     this.out = out;
     this.err = err;
     this.progress = new ProgressBar(err, TimeSource.system(), TerminalText.isTerminal(), "objects");
@@ -94,8 +97,7 @@ final class ExportPrinter implements ArchiveSearch.Listener {
   @Override
   public void onProgress(long doneObjects, long totalObjects) {
     if (out.checkError()) {
-      throw new CliException(
-          ExitCode.FAILED,
+      throw environment.outputFailure(
           "the output cannot be written",
           "Check the free space, or the program that reads the output.");
     }

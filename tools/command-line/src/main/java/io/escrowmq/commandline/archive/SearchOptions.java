@@ -4,6 +4,7 @@ import io.escrowmq.archive.ArchiveOptions;
 import io.escrowmq.archive.bucket.Bucket;
 import io.escrowmq.archive.offline.ArchiveSearch;
 import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.CommandEnvironment;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.messages.EpochTimes;
@@ -74,7 +75,10 @@ final class SearchOptions {
     }
     ArchiveOptions archive = bucket.read();
     ExportPrinter printer =
-        new ExportPrinter(command.commandLine().getOut(), command.commandLine().getErr());
+        new ExportPrinter(
+            CommandEnvironment.of(command),
+            command.commandLine().getOut(),
+            command.commandLine().getErr());
     try (Bucket opened = archive.bucket().get()) {
       if (new ArchiveSearch(opened, new ArchiveSearch.Criteria(topic, key, fromMs, toMs), printer)
               .run()

@@ -7,6 +7,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
@@ -27,6 +28,11 @@ public record CommandEnvironment(
     OutputStream out,
     Set<StandardStream> terminals,
     Map<String, String> variables) {
+
+  /** The bits of a file's mode that give its type, and the type of a pipe; see inode(7). */
+  private static final int S_IFMT = 0xF000;
+
+  private static final int S_IFIFO = 0x1000;
 
   /** The standard streams. */
   public enum StandardStream {
@@ -94,5 +100,26 @@ public record CommandEnvironment(
 
   public boolean isTerminal(StandardStream stream) {
     return terminals.contains(stream);
+  }
+
+  /**
+   * Returns the exception for a failed write to standard output. A write to a pipe fails when its
+   * reader, such as {@code head}, has exited; only the exit code then shows the incomplete output.
+   */
+  public CliException outputFailure(String message, String hint) {
+    return isOutputPipe()
+        ? new CliException(ExitCode.FAILED, "", "")
+        : new CliException(ExitCode.FAILED, message, hint);
+  }
+
+  private boolean isOutputPipe() {
+    try {
+      return out instanceof FileOutputStream
+          && Files.getAttribute(Path.of(StandardStream.OUT.path), "unix:mode")
+              instanceof Integer mode
+          && (mode & S_IFMT) == S_IFIFO;
+    } catch (IOException | UnsupportedOperationException _) {
+      return false; // the caller's message is then printed
+    }
   }
 }

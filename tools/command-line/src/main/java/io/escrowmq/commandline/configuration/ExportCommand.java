@@ -1,7 +1,5 @@
 package io.escrowmq.commandline.configuration;
 
-import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,10 +37,10 @@ public final class ExportCommand implements Callable<Integer> {
       api.environment().out().write(yaml.getBytes(StandardCharsets.UTF_8));
       api.environment().out().flush();
     } catch (IOException e) {
-      throw new CliException(
-          ExitCode.FAILED,
-          "cannot write the configuration: " + e.getMessage(),
-          "Discard the incomplete file, and export again.");
+      throw api.environment()
+          .outputFailure(
+              "cannot write the configuration: " + e.getMessage(),
+              "Discard the incomplete file, and export again.");
     }
   }
 }

@@ -112,11 +112,13 @@ public final class ConsumeCommand implements Callable<Integer> {
       output.write(messages, broker);
       output.sync();
     } catch (IOException e) {
-      throw new CliException(
-          ExitCode.FAILED,
-          "cannot write the output (" + e.getMessage() + ")",
+      String message = "cannot write the output (" + e.getMessage() + ")";
+      String hint =
           "The last %s messages were not acknowledged, and the group gets them again %s."
-              .formatted(messages.size(), release(broker, receipts)));
+              .formatted(messages.size(), release(broker, receipts));
+      throw output.isStream()
+          ? api.environment().outputFailure(message, hint)
+          : new CliException(ExitCode.FAILED, message, hint);
     }
     acknowledge(broker, receipts, messages.size());
     consumed += messages.size();

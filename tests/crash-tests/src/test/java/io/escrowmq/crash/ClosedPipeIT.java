@@ -1,0 +1,48 @@
+package io.escrowmq.crash;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.escrowmq.server.process.ServerCommand;
+import io.escrowmq.server.process.ServerProcess;
+import java.io.File;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Commands end without a message when the reader of their output has exited. */
+final class ClosedPipeIT {
+
+  private record Run(int code, String errors) {}
+
+  @Test
+  void onlyAFailureOtherThanAClosedPipeIsPrinted() throws Exception {
+    Path jar = ServerProcess.jar();
+    try (ServerProcess server =
+        ServerProcess.startQuickly(jar, ServerProcess.newFolder("closed-pipe"), List.of())) {
+      String address = "--server=" + server.http();
+      ServerCommand.run(jar, "topic", "create", "orders", address);
+      ServerCommand.run(jar, "message", "send", "orders", "the body", address);
+
+      assertThat(run(Redirect.PIPE, "message tail orders --from-beginning " + address))
+          .isEqualTo(new Run(0, ""));
+      assertThat(run(Redirect.PIPE, "export " + address)).isEqualTo(new Run(1, ""));
+      assertThat(run(Redirect.to(new File("/dev/full")), "export " + address).errors())
+          .contains("cannot write the configuration");
+    }
+  }
+
+  private static Run run(Redirect output, String arguments) throws Exception {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String jar = ServerProcess.jar().toString();
+    List<String> command =
+        new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-jar", jar, "cli"));
+    command.addAll(List.of(arguments.split(" ")));
+    Process process = new ProcessBuilder(command).redirectOutput(output).start();
+    process.getInputStream().close();
+    String errors = new String(process.getErrorStream().readAllBytes(), UTF_8);
+    return new Run(process.waitFor(), errors);
+  }
+}
