@@ -41,10 +41,7 @@ public record EscrowClientProperties(
     EMBEDDED,
     /** In every database. */
     ALWAYS,
-    /**
-     * Never; {@code Journal.ddl()} and {@code Inbox.ddl(product)} return the scripts for creating
-     * the tables separately.
-     */
+    /** Never; {@code mq ddl} prints the script that creates the tables. */
     NEVER
   }
 
