@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Starts one EscrowMQ server, or the members of a cluster with one shard. */
 public final class ServerGroup {
@@ -21,6 +22,26 @@ public final class ServerGroup {
   public static List<ServerProcess> start(
       Path jar, Path home, List<String> flags, List<List<String>> settings)
       throws InterruptedException {
+    return start(jar, home, flags, settings, status -> status.contains(SERVED_BY_THE_FIRST));
+  }
+
+  /**
+   * Like {@link #start}, but any server may lead shard 0. A server returns one shard at a time to
+   * its preferred leader, which takes minutes with many shards.
+   */
+  public static List<ServerProcess> startWithAnyLeaders(
+      Path jar, Path home, List<String> flags, List<List<String>> settings)
+      throws InterruptedException {
+    return start(jar, home, flags, settings, _ -> true);
+  }
+
+  private static List<ServerProcess> start(
+      Path jar,
+      Path home,
+      List<String> flags,
+      List<List<String>> settings,
+      Predicate<String> hasLeaders)
+      throws InterruptedException {
     Path java = Path.of(BenchmarkProcesses.jdkTool("java"));
     List<ServerProcess> servers = new ArrayList<>();
     try {
@@ -29,7 +50,7 @@ public final class ServerGroup {
         servers.add(ServerProcess.launch(java, jar, data, flags, own));
       }
       servers.forEach(ServerProcess::awaitReady);
-      awaitHealthy(servers);
+      awaitHealthy(servers, hasLeaders);
       return servers;
     } catch (RuntimeException | InterruptedException e) {
       servers.forEach(ServerProcess::close);
@@ -37,12 +58,13 @@ public final class ServerGroup {
     }
   }
 
-  /** Waits until the cluster is healthy and the first server serves its own shard. */
-  private static void awaitHealthy(List<ServerProcess> servers) throws InterruptedException {
+  /** Waits until the cluster is healthy, and its status has the wanted leaders. */
+  private static void awaitHealthy(List<ServerProcess> servers, Predicate<String> hasLeaders)
+      throws InterruptedException {
     long deadline = System.nanoTime() + HEALTHY_TIMEOUT.toNanos();
     String status = "";
     while (servers.size() > 1
-        && !(status.startsWith("{\"well\":true") && status.contains(SERVED_BY_THE_FIRST))) {
+        && !(status.startsWith("{\"well\":true") && hasLeaders.test(status))) {
       if (System.nanoTime() > deadline) {
         throw new IllegalStateException(
             "timed out waiting for the servers to agree on the leaders: " + status);

@@ -54,7 +54,7 @@ final class ShardedCluster implements AutoCloseable {
     this.folder = Files.createDirectories(run.setup().folder("shards-" + shards));
     this.stopsGracefully = !run.options().words("server-flags").isEmpty();
     this.servers =
-        ServerGroup.start(
+        ServerGroup.startWithAnyLeaders(
             jar,
             folder,
             flags,
