@@ -5,6 +5,8 @@
 
 # ---- server ----
 
+# Replaces the defaults with [those for production](production.md#the-preset): users, TLS, and their files beside the settings file. An explicit setting wins. Default: none.
+#escrowmq.preset:
 # Address at which the server accepts all connections, server.port included. Any address but loopback needs users and TLS, or allow-insecure-bind.
 #escrowmq.bind-address: 127.0.0.1
 # Host name or address that clients are told to connect to. Default: same as bind-address.

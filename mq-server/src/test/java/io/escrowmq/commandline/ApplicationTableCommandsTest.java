@@ -3,6 +3,7 @@ package io.escrowmq.commandline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.commandline.common.ExitCode;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 final class ApplicationTableCommandsTest {
@@ -63,6 +64,33 @@ final class ApplicationTableCommandsTest {
         .contains(plain.lines().toList());
     assertThat(CliRun.of("ddl", "routines", "--vendor", "mysql", "--format", "liquibase").err())
         .contains("only --format sql");
+  }
+
+  @Test
+  void ddlGrantsEveryTableThatItCreates() {
+    String tables = CliRun.of("ddl", "--vendor", "postgresql", "--schema", "mq").out();
+    String script =
+        CliRun.of("ddl", "--vendor", "postgresql", "--schema", "mq", "--grant-to", "bank").out();
+
+    assertThat(script).startsWith(tables).contains("grant usage on schema mq to \"bank\";");
+    assertThat(Pattern.compile("create table (?:if not exists )?(\\S+)").matcher(tables).results())
+        .hasSize(7)
+        .allSatisfy(table -> assertThat(script).contains(table.group(1) + " to \"bank\";"));
+    assertThat(
+            CliRun.of("ddl", "journal", "--vendor=mysql", "--format=liquibase", "--grant-to=a@h")
+                .out())
+        .endsWith(
+            "--changeset escrowmq:grants\ngrant select, insert, delete on escrow_tx to 'a'@'h';\n");
+  }
+
+  @Test
+  void ddlRefusesGrantsThatItCannotPrint() {
+    assertThat(CliRun.of("ddl", "--vendor", "oracle", "--grant-to", "bank").err())
+        .contains("not for oracle");
+    assertThat(CliRun.of("ddl", "routines", "--vendor", "mysql", "--grant-to", "bank").err())
+        .contains("has no --grant-to");
+    assertThat(CliRun.of("ddl", "--vendor", "mysql", "--grant-to", "my bank").err())
+        .contains("the role 'my bank' cannot be used");
   }
 
   @Test

@@ -36,6 +36,32 @@ final class StorageCommandTest {
   }
 
   @Test
+  void aNewClusterGetsTheGrantsOnItsSharedTablesAndOnEachShard() {
+    String command = "storage ddl --schema mq --shards 2 --vendor ";
+    String tables = CliRun.of((command + "postgresql").split(" ", -1)).out();
+
+    assertThat(tables).doesNotContain("\ngrant ");
+    assertThat(CliRun.of((command + "postgresql --grant-to mq").split(" ", -1)).out())
+        .startsWith(tables)
+        .contains(
+            "\ngrant usage on schema \"mq\" to \"mq\";",
+            "\"mq\".mq_lease",
+            "alter table \"mq_0\".mq_message owner to \"mq\";",
+            "grant create on schema \"mq_1\" to \"mq\";")
+        .doesNotContain("mq_2");
+    assertThat(CliRun.of((command + "mysql --grant-to mq").split(" ", -1)).out())
+        .endsWith(
+            """
+
+            grant select, insert, update, delete on `mq`.* to 'mq';
+            grant select, insert, update, delete on `mq_0`.* to 'mq';
+            grant select, insert, update, delete on `mq_1`.* to 'mq';
+            """);
+    assertThat(CliRun.of("storage", "ddl", "--vendor", "mysql", "--grant-to", "mq").err())
+        .contains("--grant-to needs --shards");
+  }
+
+  @Test
   void anUnknownVendorIsAUsageError() {
     CliRun run = CliRun.of("storage", "ddl", "--vendor", "abacus");
     assertThat(run.code()).isEqualTo(2);

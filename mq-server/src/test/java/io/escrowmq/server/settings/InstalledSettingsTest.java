@@ -92,7 +92,8 @@ final class InstalledSettingsTest {
             .map(block -> block.group(1))
             .collect(Collectors.joining());
 
-    assertThat(file).contains("url: jdbc:" + vendor, "server.ssl.trust-certificate: ");
+    assertThat(file).contains("url: jdbc:" + vendor);
+    assertThat(read(file).preset()).isEqualTo(EscrowSettings.Preset.PRODUCTION);
     assertThat(read(file).cluster().shards()).isEqualTo(3);
   }
 

@@ -5,6 +5,7 @@ import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.journal.Journal;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
+import io.escrowmq.storage.jdbc.placement.ShardGrants;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.SqlRoutines;
@@ -96,14 +97,22 @@ final class ApplicationTableCommands {
                 + " schema of the connection that runs the script.")
     private @Nullable String schema;
 
+    @Option(
+        names = "--grant-to",
+        paramLabel = "ROLE",
+        description =
+            "Also prints the grants for the application's role, on postgresql, mysql or mariadb;"
+                + " on the last two, USER or USER@HOST. Not for routines or intake.")
+    private @Nullable String role;
+
     @Override
     public Integer call() {
       return scriptPrinter.print(this::selectedScript);
     }
 
     private String selectedScript() {
-      if (format != Format.SQL && (table == Table.ROUTINES || table == Table.INTAKE)) {
-        throw new IllegalArgumentException("The script of " + table + " has only --format sql.");
+      if (table == Table.ROUTINES || table == Table.INTAKE) {
+        refuseOptionsForTables();
       }
       return switch (table) {
         case null -> script(ApplicationTable.values());
@@ -117,8 +126,58 @@ final class ApplicationTableCommands {
       };
     }
 
+    private void refuseOptionsForTables() {
+      if (format != Format.SQL) {
+        throw new IllegalArgumentException("The script of " + table + " has only --format sql.");
+      }
+      if (role != null) {
+        throw new IllegalArgumentException("The script of " + table + " has no --grant-to.");
+      }
+    }
+
     private String script(ApplicationTable... tables) {
       TableSchema target = TableSchema.of(schema);
+      String grants = role == null ? "" : grants(target, role, tables);
+      return definitions(target, tables) + grants;
+    }
+
+    private String grants(TableSchema target, String name, ApplicationTable... tables) {
+      DatabaseVendor database = parsedVendor();
+      if (!List.of("postgresql", "mysql", "mariadb").contains(database.id())) {
+        throw new IllegalArgumentException(
+            "--grant-to is for postgresql, mysql and mariadb, not for " + database.id() + ".");
+      }
+      String grantee = ShardGrants.grantee(database.id(), name);
+      StringBuilder script =
+          new StringBuilder(format == Format.LIQUIBASE ? "\n--changeset escrowmq:grants\n" : "");
+      if (database == DatabaseVendor.POSTGRESQL && schema != null) {
+        script.append("grant usage on schema %s to %s;\n".formatted(schema, grantee));
+      }
+      for (ApplicationTable granted : tables) {
+        for (String tableName : withAuxiliaryTables(granted)) {
+          script.append(
+              "grant %s on %s to %s;\n"
+                  .formatted(privileges(granted), target.qualify(tableName), grantee));
+        }
+      }
+      return script.toString();
+    }
+
+    private static List<String> withAuxiliaryTables(ApplicationTable main) {
+      return main == ApplicationTable.OUTBOX
+          ? List.of(main.tableName(), "escrow_outbox_relay")
+          : List.of(main.tableName());
+    }
+
+    private static String privileges(ApplicationTable granted) {
+      return switch (granted) {
+        case JOURNAL -> "select, insert, delete";
+        case INBOX_CHECKPOINT -> "select, insert, update";
+        case INBOX, STEP, OUTBOX, OUTBOX_SENT -> "select, insert, update, delete";
+      };
+    }
+
+    private String definitions(TableSchema target, ApplicationTable... tables) {
       return switch (format) {
         case SQL -> target.script(parsedVendor(), tables);
         case FLYWAY ->

@@ -103,12 +103,15 @@ final class StoppedStoreOptions {
     if (overrides.isEmpty()) {
       return report.settings();
     }
+    Map<String, String> given = new LinkedHashMap<>();
+    overrides.forEach(
+        (key, value) -> given.put(key.startsWith(PREFIX) ? key : PREFIX + key, value));
     Map<String, String> values = new LinkedHashMap<>();
     report.set().stream()
         .filter(it -> STORE_SETTINGS.stream().anyMatch(it.setting()::startsWith))
+        .filter(it -> !it.isReplacedBy(given.keySet()))
         .forEach(it -> values.put(it.setting(), it.value()));
-    overrides.forEach(
-        (key, value) -> values.put(key.startsWith(PREFIX) ? key : PREFIX + key, value));
+    values.putAll(given);
     return CommandSettingsBinder.bind(values);
   }
 }

@@ -86,7 +86,7 @@ final class StorageCommand extends ParentCommand {
         names = "--grant-to",
         paramLabel = "ROLE",
         description =
-            "With --add-shard or --database: also prints the grants for the servers' role; on MySQL and MariaDB, USER or USER@HOST.")
+            "With --shards, --add-shard or --database: also prints the grants for the servers' role; on MySQL and MariaDB, USER or USER@HOST.")
     private @Nullable String role;
 
     @Option(
@@ -116,13 +116,20 @@ final class StorageCommand extends ParentCommand {
         if (addedShard != null) {
           return shardScript(addedShard);
         }
-        if (role != null) {
-          throw new IllegalArgumentException("--grant-to needs --add-shard or --database");
+        if (shards > 0) {
+          return clusterScript();
         }
-        return shards > 0
-            ? SchemaManager.sharedScript(vendor, schema, shards)
-            : SchemaManager.script(vendor);
+        if (role != null) {
+          throw new IllegalArgumentException(
+              "--grant-to needs --shards, --add-shard or --database");
+        }
+        return SchemaManager.script(vendor);
       });
+    }
+
+    private String clusterScript() {
+      return SchemaManager.sharedScript(vendor, schema, shards)
+          + (role == null ? "" : ShardGrants.clusterScript(vendor, schema, shards, role));
     }
 
     private String databaseScript(String name) {

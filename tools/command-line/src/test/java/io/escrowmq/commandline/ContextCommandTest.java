@@ -109,6 +109,15 @@ final class ContextCommandTest {
     return home.resolve(".config/escrowmq/contexts.json");
   }
 
+  @Test
+  void setMakesAContextTheCurrentOneOnlyWithUse() {
+    succeed("context", "set", "prod", "--server", url, "--use");
+    succeed("context", "set", "test", "--server", url);
+
+    succeed("context", "current");
+    assertThat(printed.strip()).isEqualTo("prod");
+  }
+
   private static Path write(Path file, byte[] bytes, String permissions) throws IOException {
     Files.createDirectories(file.getParent());
     return Files.setPosixFilePermissions(

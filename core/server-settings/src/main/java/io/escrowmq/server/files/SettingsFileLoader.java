@@ -2,6 +2,7 @@ package io.escrowmq.server.files;
 
 import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.node.NodeStartException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -134,6 +135,16 @@ public abstract sealed class SettingsFileLoader implements PropertySourceLoader 
             @Override
             public String getDescription() {
               return resource.getDescription();
+            }
+
+            @Override
+            public boolean isFile() {
+              return resource.isFile();
+            }
+
+            @Override
+            public File getFile() throws IOException {
+              return resource.getFile();
             }
           };
       return this instanceof OfYaml

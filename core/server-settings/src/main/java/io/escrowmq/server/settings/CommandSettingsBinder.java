@@ -73,11 +73,10 @@ public final class CommandSettingsBinder {
         new SystemEnvironmentPropertySource(
             StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME,
             Map.copyOf(System.getenv())));
+    PropertySourcesPlaceholdersResolver references = new PropertySourcesPlaceholdersResolver(known);
+    ProductionPreset.apply(given, references);
     EscrowSettings settings =
-        SettingsBinder.bind(
-            ConfigurationPropertySources.from(given),
-            new PropertySourcesPlaceholdersResolver(known),
-            problems);
+        SettingsBinder.bind(ConfigurationPropertySources.from(given), references, problems);
     problems.throwIfAny();
     return settings;
   }

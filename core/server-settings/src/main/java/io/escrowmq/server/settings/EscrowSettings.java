@@ -21,6 +21,7 @@ import org.springframework.util.unit.DataSize;
  * properties, YAML, the environment and the command line.
  */
 public record EscrowSettings(
+    @Nullable Preset preset,
     @DefaultValue("127.0.0.1") String bindAddress,
     @Nullable String advertisedAddress,
     @DefaultValue("./data") Path dataDir,
@@ -93,6 +94,7 @@ public record EscrowSettings(
   EscrowSettings withPluginOptions(
       Map<String, Map<String, String>> engines, Map<String, Map<String, String>> clients) {
     return new EscrowSettings(
+        preset,
         bindAddress,
         advertisedAddress,
         dataDir,
@@ -117,6 +119,11 @@ public record EscrowSettings(
         tracing,
         history,
         security);
+  }
+
+  /** A named set of defaults. {@code ProductionPreset} has the values. */
+  public enum Preset {
+    PRODUCTION
   }
 
   /** The identity of this server and its cluster. */

@@ -79,6 +79,8 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     UnknownKeyCheck keys = new UnknownKeyCheck(catalog);
     keys.check(environment, problems);
     keys.checkSpringKeys(environment, problems, log::warn);
+    ProductionPreset.apply(environment);
+    ProductionPreset.checkFiles(environment, problems);
     EscrowSettings settings = SettingsBinder.bind(environment, problems);
     String httpAddress = environment.getProperty("server.address", settings.bindAddress());
     boolean api =
@@ -125,7 +127,9 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
       List<HttpListener> http,
       SettingsProblems problems) {
     problems.check(() -> checkDirectory(environment, settings.dataDir()), DATA_DIR);
-    EngineOptionsCheck.check(environment, settings, problems);
+    problems.check(
+        () -> EngineOptionsCheck.check(environment, settings, problems),
+        ProductionPreset.DATABASE_PASSWORD_FILE);
     problems.check(
         () -> {
           BindPolicy.check(settings, http).ifPresent(warning -> log.warn(warning));

@@ -5,6 +5,7 @@ import io.escrowmq.storage.jdbc.database.SchemaNames;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The grants on a shard's tables, for administrators who create the tables themselves. */
@@ -36,7 +37,32 @@ public final class ShardGrants {
     return vendor.equals("postgresql") ? rows + partitionGrants(name, grantee) : rows;
   }
 
-  static String grantee(String vendor, String role) {
+  /**
+   * Returns the statements that let a role serve a new cluster: the grants on the shared tables,
+   * and those of each shard.
+   */
+  public static String clusterScript(String vendor, String schema, int shards, String role) {
+    String grantee = grantee(vendor, role);
+    String name = quoted(vendor, schema);
+    String shared =
+        vendor.startsWith("postgresql")
+            ? """
+            grant usage on schema %1$s to %2$s;
+            grant select, insert, update, delete on %1$s.mq_cluster, %1$s.mq_lease, %1$s.mq_server to %2$s;
+            """
+                .formatted(name, grantee)
+            : "grant select, insert, update, delete on %s.* to %s;\n".formatted(name, grantee);
+    return IntStream.range(0, shards)
+        .mapToObj(shard -> script(vendor, schema, shard, role))
+        .collect(Collectors.joining("", shared, ""));
+  }
+
+  /**
+   * Returns a role as a grant statement names it.
+   *
+   * @throws IllegalArgumentException if the role has a character that would need escaping
+   */
+  public static String grantee(String vendor, String role) {
     if (!ROLE.matcher(role).matches()) {
       throw new IllegalArgumentException(
           "the role '" + role + "' cannot be used: use letters, digits and _ $ . @ % : / -");

@@ -73,7 +73,7 @@ public final class BankLauncher {
             service.mainClass(),
             arguments,
             Map.of(
-                "MQ_SECRET",
+                "ESCROWMQ_CLIENT_SECRET",
                 site.secrets().value(service.name() + "_SECRET"),
                 "SPRING_DATASOURCE_URL",
                 url),

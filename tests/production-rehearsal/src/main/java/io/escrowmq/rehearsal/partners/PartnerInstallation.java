@@ -111,7 +111,11 @@ final class PartnerInstallation {
     String secret = site.secrets().value(bank.secretVariable());
     ApplicationDatabases databases = site.applicationDatabases();
     if (bank == PartnerBank.SPRING) {
-      return Map.of("MQ_SECRET", secret, "SPRING_DATASOURCE_URL", databases.url(bank.database()));
+      return Map.of(
+          "ESCROWMQ_CLIENT_SECRET",
+          secret,
+          "SPRING_DATASOURCE_URL",
+          databases.url(bank.database()));
     }
     String authority = site.applications().path("/etc/bank/ca.crt").toString();
     String url = "https://" + site.loadBalancer().address() + ":" + site.substitutions().port(8082);

@@ -10,26 +10,30 @@ import java.util.stream.Collectors;
  */
 public final class ApplicationDatabases {
   private final Machine machine;
+  private final Machine applications;
   private final DatabaseProduct product;
   private final int port;
   private final String password;
 
-  ApplicationDatabases(Machine machine, DatabaseProduct product, int port, SecretStore secrets) {
+  /** Takes the database's machine, and one whose {@code mq} has the version of the libraries. */
+  ApplicationDatabases(
+      Machine machine,
+      Machine applications,
+      DatabaseProduct product,
+      int port,
+      SecretStore secrets) {
     this.machine = machine;
+    this.applications = applications;
     this.product = product;
     this.port = port;
     this.password = secrets.value("APPLICATION_PASSWORD");
   }
 
-  /** Starts the server, given a machine whose {@code mq} has the version of the libraries. */
-  void start(Machine applications) throws Exception {
+  void start() throws Exception {
     product.install(machine, port);
     machine.installResource("bankdb", "bankdb-" + product.vendor().id());
     machine.run("ADDRESS=%s PORT=%s bin/bankdb start".formatted(machine.address(), port));
     applications.setVariable("VENDOR", product.vendor().id());
-    applications.follow("print-application-tables");
-    machine.write(
-        "application-tables.sql", Files.readString(applications.path("application-tables.sql")));
   }
 
   /** Creates a database with the guide's tables and grants, and the tables of the given script. */
@@ -42,8 +46,9 @@ public final class ApplicationDatabases {
                 "grant select, insert, update on " + table.group(1) + " to " + name + ";\n")
             .collect(Collectors.joining());
     machine.write("business.sql", script + grants);
-    machine.setVariable("APPLICATION_ROLE", name);
-    machine.follow("grant-application-tables");
+    applications.setVariable("APPLICATION_ROLE", name);
+    applications.follow("print-application-tables");
+    machine.write("application.sql", Files.readString(applications.path("application.sql")));
     machine.run(
         "bin/bankdb create %1$s; cat application.sql business.sql | bin/bankdb execute %1$s"
             .formatted(name));

@@ -1,5 +1,7 @@
 package io.escrowmq.rehearsal.site;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.springframework.core.io.ClassPathResource;
 
 /**
  * The code blocks of the production guide, the runbooks and the recovery page, for one database.
@@ -20,6 +23,7 @@ public record Manual(List<Block> blocks) {
           "docs/operating/production.md",
           "docs/operating/runbooks.md",
           "docs/operating/recovery.md");
+  private static final String EARLIER_STEPS = "before-1.2.md";
   private static final Pattern BLOCK =
       Pattern.compile(
           "(?ms)(?:^<!-- rehearsal: ([a-z-]+)(?: on (postgresql|mysql))? -->\n)?^```(\\w*)\n(.*?)^```$");
@@ -68,6 +72,19 @@ public record Manual(List<Block> blocks) {
       }
     }
     return blocks;
+  }
+
+  /** Returns this manual with the steps that install a release before 1.2. */
+  Manual beforePreset(Vendor vendor) throws IOException {
+    List<Block> earlier =
+        parse(
+            EARLIER_STEPS,
+            new ClassPathResource(EARLIER_STEPS, Manual.class).getContentAsString(UTF_8),
+            vendor);
+    List<Block> all = new ArrayList<>(blocks);
+    all.removeIf(block -> earlier.stream().anyMatch(it -> it.step().equals(block.step())));
+    all.addAll(earlier);
+    return new Manual(List.copyOf(all));
   }
 
   /** Returns the blocks with changed texts, for machines that stand in for the manual's. */

@@ -101,6 +101,7 @@ public final class ServerCluster {
   public void start(CertificateAuthority authority) throws Exception {
     for (Machine machine : machines) {
       configure(machine, authority);
+      machine.run("mq config check");
       machine.follow("start-server");
     }
     awaitServedBy(machines);

@@ -63,25 +63,31 @@ public record Site(
     Machine applications = machines.create("apps");
     ApplicationDatabases applicationDatabases =
         new ApplicationDatabases(
-            machines.create("apps-db", product.account()), product, database.port(), secrets);
+            machines.create("apps-db", product.account()),
+            applications,
+            product,
+            database.port(),
+            secrets);
     StagingSite staging =
         new StagingSite(
             following.apply(manual.map(Substitutions::forStaging)).create("staging"),
             List.of(
                 machines.create("staging-db", product.account()),
                 secondMachines.create("staging-second-db", product.account())));
+    Manual installation = serverTree.equals(tree) ? manual : manual.beforePreset(product.vendor());
     for (Machine server : servers.machines()) {
       servers.installPrograms(server, serverTree);
+      server.useManual(installation);
     }
     servers.installPrograms(applications, tree);
     servers.installPrograms(staging.server(), tree);
-    applicationDatabases.start(applications);
-    servers.first().follow("print-tables");
-    database.install(authority);
-    database.primary().write("tables.sql", Files.readString(servers.first().path("tables.sql")));
-    database.primary().follow("create-tables");
+    applicationDatabases.start();
+    installDatabase(database, servers.first(), authority);
     servers.start(authority);
+    servers.first().follow("save-context");
     servers.first().follow("topology");
+    // The first drill updates the servers of an earlier release.
+    servers.machines().forEach(server -> server.useManual(manual));
     authority.trustOn(applications, "/etc/bank");
     return new Site(
         servers,
@@ -94,6 +100,14 @@ public record Site(
         authority,
         secrets,
         substitutions);
+  }
+
+  private static void installDatabase(
+      DatabasePair database, Machine operator, CertificateAuthority authority) throws Exception {
+    operator.follow("print-tables");
+    database.install(authority);
+    database.primary().write("tables.sql", Files.readString(operator.path("tables.sql")));
+    database.primary().follow("create-tables");
   }
 
   private static Machine prepareLoadBalancer(Machine machine) throws IOException {

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Adapts the manual's hosts, ports, paths and retention to this computer. Nothing else in a block
- * changes.
+ * Adapts the manual's hosts, ports, paths and retention to this computer, also where the manual
+ * leaves them to a default. Nothing else in a block changes.
  */
 public final class Substitutions {
   private static final List<String> HOSTS =
@@ -47,6 +47,24 @@ public final class Substitutions {
   private static final Pattern PORT =
       Pattern.compile(
           PORTS.stream().map(String::valueOf).collect(Collectors.joining("|", "\\b(", ")\\b")));
+
+  private static final String PRESET = "\nescrowmq.preset: ";
+
+  /** The values that a server gets from the package, the preset or a default. */
+  private static final String IMPLIED_SETTINGS =
+      """
+      escrowmq.data-dir: /var/lib/escrowmq
+      escrowmq.bind-address: 0.0.0.0
+      escrowmq.remoting.name-server-port: 9876
+      escrowmq.remoting.port: 10911
+      server.port: 8080
+      """;
+
+  private static final String IMPLIED_RETENTION =
+      """
+      escrowmq.storage.retention.max-age: 7d
+      escrowmq.storage.decision-retention: 7d
+      """;
 
   private final List<String> hosts = new ArrayList<>(HOSTS);
   private final String network;
@@ -136,7 +154,7 @@ public final class Substitutions {
   /** Adapts a block to the machine with the given address and root directory. */
   String apply(String block, String address, Path root) {
     String text =
-        PORT.matcher(block)
+        PORT.matcher(withImpliedSettings(block))
             .replaceAll(port -> String.valueOf(port(Integer.parseInt(port.group()))));
     text = HOST.matcher(text).replaceAll(host -> address(host.group(1)));
     return (shortensRetention ? shortenRetention(text) : text)
@@ -144,6 +162,13 @@ public final class Substitutions {
         .replaceAll("(?<=advertised-address: )\\S+", address)
         .replaceAll("(?<=server_id = )\\d+", address.substring(network.length()))
         .replaceAll("(?<![\\w/])/(etc|var)/", Matcher.quoteReplacement(root.toString()) + "$0");
+  }
+
+  /** Spells out the settings that differ on this computer, so that they are adapted too. */
+  private String withImpliedSettings(String block) {
+    return block.contains(PRESET)
+        ? block + IMPLIED_SETTINGS + (shortensRetention ? IMPLIED_RETENTION : "")
+        : block;
   }
 
   /** Retention and autovacuum run once a minute by default, so their intervals shrink too. */

@@ -53,7 +53,10 @@ final class ManualTest {
   @ParameterizedTest
   @EnumSource
   void noBlockReachesBeyondItsMachine(Vendor vendor) throws IOException {
-    for (Manual.Block block : Manual.read(TREE, vendor).blocks()) {
+    Manual manual = Manual.read(TREE, vendor);
+    List<Manual.Block> blocks = new ArrayList<>(manual.blocks());
+    blocks.addAll(manual.beforePreset(vendor).blocks());
+    for (Manual.Block block : blocks) {
       assertThat(adapt(block.text()))
           .as(block.source())
           .doesNotContain(".example", "0.0.0.0", "'*'", "localhost:")
@@ -71,6 +74,30 @@ final class ManualTest {
           assertThat(block.file()).endsWith(".yaml");
           assertThat(new Yaml().<Map<String, Object>>load(adapt(block.text()))).isNotEmpty();
         });
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anEarlierReleaseTakesTheSameStepsWithoutThePreset(Vendor vendor) throws IOException {
+    Manual manual = Manual.read(TREE, vendor);
+
+    assertThat(manual.beforePreset(vendor).blocks())
+        .noneMatch(block -> block.text().contains("escrowmq.preset"))
+        .extracting(Manual.Block::step)
+        .hasSameElementsAs(manual.blocks().stream().map(Manual.Block::step).toList());
+  }
+
+  @Test
+  void aServerWithThePresetListensOnlyOnItsMachine() throws IOException {
+    String settings = Manual.read(TREE, Vendor.POSTGRESQL).step("server-settings").getLast().text();
+
+    assertThat(new Yaml().<Map<String, Object>>load(adapt(settings)))
+        .containsEntry("escrowmq.bind-address", "127.1.2.2")
+        .containsEntry("escrowmq.data-dir", "/machine/var/lib/escrowmq")
+        .containsEntry("server.port", substitutions.port(8080))
+        .containsEntry("escrowmq.storage.retention.max-age", "45s");
+    substitutions.keepDocumentedRetention();
+    assertThat(adapt(settings)).doesNotContain("retention");
   }
 
   @Test

@@ -43,7 +43,10 @@ public final class ContextCommand extends ParentCommand {
       name = "set",
       description =
           "Creates a context, or updates the given options. An empty value clears an option.")
-  int set(@Parameters(paramLabel = "NAME") String name, @Mixin ContextOptions options)
+  int set(
+      @Parameters(paramLabel = "NAME") String name,
+      @Mixin ContextOptions options,
+      @Option(names = "--use", description = "Also make the context the current one") boolean use)
       throws IOException {
     if (!name.matches("\\w[\\w.-]{0,63}")) {
       throw CliException.usage(
@@ -54,6 +57,9 @@ public final class ContextCommand extends ParentCommand {
     ServerContext context = options.applyTo(name, file.read().find(name));
     SavedContexts saved = file.update(all -> all.with(context));
     print("saved context " + context + " in " + file.path());
+    if (use) {
+      return use(name);
+    }
     if (!name.equals(saved.current())) {
       print("Use it with --context " + name + ", or make it the current one: context use " + name);
     }
