@@ -127,7 +127,7 @@
     <!-- Run time. The server-side values are the ones spring-boot-dependencies manages, or later patches of them. -->
     <spring-boot.version>4.1.3</spring-boot.version>
     <!-- The newest patch of this module that resolves. -->
-    <spring-security-ldap.version>7.1.0</spring-security-ldap.version>
+    <spring-security-ldap.version>7.1.2</spring-security-ldap.version>
     <tomcat.version>11.0.30</tomcat.version>
     <snakeyaml.version>2.6</snakeyaml.version>
     <!-- Applications only, with the JUnit that it has. -->
@@ -135,7 +135,9 @@
     <spring-modulith.version>2.1.1</spring-modulith.version>
     <junit-5.version>5.12.2</junit-5.version>
     <netty.version>4.2.22.Final</netty.version>
-    <jackson.version>3.1.9</jackson.version>
+    <jackson.version>3.1.10</jackson.version>
+    <!-- The newest patch of this module that resolves. -->
+    <jackson-csv.version>3.1.9</jackson-csv.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <!-- Ahead of Spring Boot, because 1.5.38 has CVE-2026-19880. -->
@@ -477,7 +479,7 @@
       <dependency>
         <groupId>tools.jackson.dataformat</groupId>
         <artifactId>jackson-dataformat-csv</artifactId>
-        <version>${jackson.version}</version>
+        <version>${jackson-csv.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.security</groupId>
@@ -647,7 +649,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <skipIfEmpty>false</skipIfEmpty>
           </configuration>
@@ -681,7 +683,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.springframework.boot</groupId>

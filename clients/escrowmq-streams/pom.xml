@@ -17,7 +17,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <jackson-2.version>2.21.9</jackson-2.version>
+    <jackson-2.version>2.21.10</jackson-2.version>
   </properties>
 
   <dependencies>

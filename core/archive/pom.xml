@@ -15,7 +15,7 @@
   <description>Tiered storage: keeps the messages of any engine in an S3 bucket or a directory.</description>
 
   <properties>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.59.16</aws-sdk.version>
   </properties>
 
   <dependencies>
