@@ -28,7 +28,10 @@ nightly_parts() { expand_parts $(($(date +%s) / 86400)); }
 # ---- records -------------------------------------------------------------------------------------
 
 # on_sources GIT-COMMAND...: runs the command on all files except the records and the documentation.
-on_sources() { git -C "$ROOT" "$@" -- . ":!$RESULTS" ':!*.md' ':!docs/images'; }
+# A Markdown file below src is a resource. Git cannot include a part of an exclusion again, so those files take a second call.
+on_sources() {
+  git -C "$ROOT" "$@" -- . ":!$RESULTS" ':!*.md' ':!docs/images' && git -C "$ROOT" "$@" -- '*/src/*.md'
+}
 
 # Prints the id of the sources. Unlike a commit's id, it survives a rebase and a change of the documentation.
 source_tree() { on_sources ls-files --stage | git -C "$ROOT" hash-object --stdin | cut -c 1-10; }

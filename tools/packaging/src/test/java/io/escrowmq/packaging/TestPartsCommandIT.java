@@ -85,6 +85,18 @@ final class TestPartsCommandIT {
   }
 
   @Test
+  void aMarkdownResourceIsASource() throws Exception {
+    shell(0, "sh mq test --parts run class");
+
+    assertThat(shell(1, "echo text >m/src/test/steps.md && sh mq test --gate"))
+        .contains("m/src/test/steps.md");
+    assertThat(shell(0, "git add -A && git commit -qm resource && sh mq test --parts"))
+        .contains("(other sources)");
+    assertThat(shell(1, "CHANGED=m/src/test/steps.md sh mq test --gate"))
+        .contains("files changed during");
+  }
+
+  @Test
   void theGateAcceptsNeitherASkipNorFurtherOptions() throws Exception {
     assertThat(shell(1, "MQ_MAVEN_ARGS=-DskipITs sh mq test --gate")).contains("MQ_MAVEN_ARGS");
     shell(0, "MQ_MAVEN_ARGS='--fail-never' sh mq test --parts run module");
