@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -37,6 +38,7 @@ final class ClusterMigration {
   private static final int MAX_CONCURRENT_QUEUES = 8;
   private static final long MAX_DECISION_WAIT_MS = 10_000;
   private static final long DECISION_MARGIN_MS = 1_000;
+  private static final String POP_MODE_RUNS = "pop-mode-runs";
 
   private final SourceCluster source;
   private final TargetCluster target;
@@ -87,6 +89,7 @@ final class ClusterMigration {
     printer.plan(plan, target);
     configure(plan);
     if (!selection.copiesMessages()) {
+      copyPopModes(plan);
       printer.line("copied the configuration; the topics are open to clients");
       return;
     }
@@ -129,6 +132,24 @@ final class ClusterMigration {
     target.configure("topics", topicEntries(plan.handover(), ledger.isOpened()), false);
     target.configure("groups", groups, false);
     plan.users().forEach(it -> it.copyTo(target));
+  }
+
+  /**
+   * Copies the modes in a run without a handover. Such a run can be repeated for new groups, and a
+   * batch must change its progress, so the progress counts the runs.
+   */
+  private void copyPopModes(ClusterPlan plan) {
+    Set<String> groups = groupEntries(plan).keySet();
+    for (String broker : plan.router().targets()) {
+      List<BrokerInspector.PopMode> modes =
+          plan.handover().popModesOn(broker).stream()
+              .filter(it -> groups.contains(it.group()))
+              .toList();
+      if (!modes.isEmpty()) {
+        int runs = target.progress(broker, POP_MODE_RUNS, Integer.class).orElse(0);
+        target.write(broker, POP_MODE_RUNS, runs + 1, Map.of("popModes", modes));
+      }
+    }
   }
 
   /** Reads the source once more, and stores that state unless clients have changed it. */

@@ -6,6 +6,7 @@ import io.escrowmq.migration.placement.SourceQueue;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * The state of the source that the target takes over. It is stored once, and every later run
@@ -28,4 +29,12 @@ record HandoverPlan(
    * @param first the offset at which the copy begins, unless an earlier run has begun it
    */
   record Range(SourceQueue queue, long first, long end) {}
+
+  /** Returns the POP modes of the topics that are placed on a broker of the target. */
+  List<BrokerInspector.PopMode> popModesOn(String broker) {
+    return popModes.stream()
+        .filter(it ->
+            Objects.requireNonNull(router.topics().get(it.topic())).brokers().contains(broker))
+        .toList();
+  }
 }

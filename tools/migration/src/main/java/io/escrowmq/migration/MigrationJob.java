@@ -10,6 +10,7 @@ import io.escrowmq.node.OfflineStore;
 import io.escrowmq.node.StorageCopy;
 import io.escrowmq.node.StorageCopy.StoreLocation;
 import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.RequestModes;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Mutation;
@@ -169,8 +170,24 @@ record MigrationJob(
                 new QueueBounds(
                     source.minOffset(mapping.broker(), mapping.source()),
                     source.maxOffset(mapping.broker(), mapping.source())));
-    return planner.plan(
-        candidates, queue -> Objects.requireNonNull(bounds.get(queue), queue::toString));
+    MigrationPlan plan =
+        planner.plan(
+            candidates, queue -> Objects.requireNonNull(bounds.get(queue), queue::toString));
+    return withPopModes(plan, snapshot);
+  }
+
+  /** A source that refuses to list its modes is still migrated, as it was by earlier releases. */
+  private MigrationPlan withPopModes(MigrationPlan plan, SourceSnapshot snapshot) {
+    try {
+      return plan.withPopModes(
+          snapshot.brokers().stream()
+              .flatMap(it -> new BrokerInspector(source, it).popModes().stream())
+              .toList());
+    } catch (CliException e) {
+      return plan.withNote(
+          "not copied: the groups' POP modes (%s). Set them on the new server with 'mqadmin setConsumeMode'."
+              .formatted(e.getMessage()));
+    }
   }
 
   private static <T, K, V> Map<K, V> queryAll(
@@ -207,7 +224,7 @@ record MigrationJob(
         : topic;
   }
 
-  /** Returns the rows for topics, groups and offsets. */
+  /** Returns the rows for topics, groups, POP modes and offsets. */
   private List<Mutation.Put> rows(MigrationPlan plan) {
     List<Mutation.Put> rows = new ArrayList<>();
     Set<String> topics = new HashSet<>();
@@ -221,6 +238,11 @@ record MigrationJob(
       if (topics.add(retry)) {
         rows.add(InitialStateRows.topic(TopicConfig.of(retry, group.retryQueues())));
       }
+    }
+    for (BrokerInspector.PopMode it : plan.popModes()) {
+      rows.add(
+          InitialStateRows.requestMode(
+              new RequestModes.Mode(it.group(), it.topic(), true, it.sharedQueues())));
     }
     for (MigrationPlan.Offset offset : plan.offsets()) {
       rows.add(InitialStateRows.offset(offset.group(), offset.queue(), offset.offset()));

@@ -189,7 +189,7 @@ final class MigrationPlanner {
     List<MigrationPlan.Offset> offsets = offsets(groups);
     noteUnconsumed(topics);
     noteWaiting();
-    return new MigrationPlan(topics, groups, offsets, notes, obstacles);
+    return new MigrationPlan(topics, groups, offsets, List.of(), notes, obstacles);
   }
 
   private Queue queue(Candidate candidate, QueueMapping mapping, QueueBounds bounds) {

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -81,16 +80,11 @@ final class OffsetCopier {
       }
     });
     for (String broker : handover.router().targets()) {
-      List<BrokerInspector.PopMode> modes =
-          handover.popModes().stream().filter(it -> isOn(broker, it.topic())).toList();
+      List<BrokerInspector.PopMode> modes = handover.popModesOn(broker);
       if (!modes.isEmpty() && target.progress(broker, "pop-modes", Boolean.class).isEmpty()) {
         target.write(broker, "pop-modes", true, Map.of("popModes", modes));
       }
     }
-  }
-
-  private boolean isOn(String broker, String topic) {
-    return Objects.requireNonNull(handover.router().topics().get(topic)).brokers().contains(broker);
   }
 
   List<String> recount() {

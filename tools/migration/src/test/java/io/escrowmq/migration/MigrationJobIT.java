@@ -18,6 +18,8 @@ import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
+import org.apache.rocketmq.remoting.protocol.RemotingCommand;
+import org.apache.rocketmq.remoting.protocol.RequestCode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -193,6 +195,67 @@ final class MigrationJobIT {
       assertThat(server.byKey(TOPIC, "broker-b-1-2")).isEmpty();
       assertThat(server.byKey(TOPIC, "broker-b-1-3")).hasSize(1);
     }
+  }
+
+  @Test
+  @Tag("campaign")
+  @ResourceLock(value = "everything", mode = ResourceAccessMode.READ)
+  void aStoreGetsThePopModesOfItsGroups() throws Exception {
+    old.createTopic("stored-tasks", 1);
+    switchToPop("stored-workers", "stored-tasks");
+    switchToPop("unselected-workers", "stored-tasks");
+    Path data = folder.resolve("pop-modes");
+
+    Run run = migrate(data, "--topics=stored-*", "--groups=stored-*");
+
+    assertThat(run.exit()).as(run.toString()).isZero();
+    try (NewServer server = new NewServer(data, "commitlog")) {
+      assertThat(requestModes(server))
+          .contains("stored-workers", "\"POP\"", "\"popShareQueueNum\":1")
+          .doesNotContain("unselected");
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  @ResourceLock(value = "everything", mode = ResourceAccessMode.READ)
+  void eachRunWithoutMessagesCopiesThePopModesToAServer() throws Exception {
+    old.createTopic("side-tasks", 1);
+    try (NewServer server = new NewServer(folder.resolve("side-by-side"), "commitlog")) {
+      for (String group : List.of("side-first", "side-second")) {
+        switchToPop(group, "side-tasks");
+
+        Run run =
+            Run.migrate(
+                "--from=" + old.nameServer(),
+                "--server=" + server.process().http(),
+                "--messages=none",
+                "--topics=side-*",
+                "--groups=side-*");
+
+        assertThat(run.exit()).as(run.toString()).isZero();
+        assertThat(requestModes(server)).contains(group, "\"POP\"");
+      }
+    }
+  }
+
+  /** Each broker gets another number of shared queues. */
+  private static void switchToPop(String group, String topic) throws Exception {
+    old.createGroup(group);
+    for (MessageQueue queue : old.queues(topic)) {
+      int sharedQueues = queue.getBrokerName().equals("broker-a") ? 1 : 2;
+      new OldInstallation(old).switchToPop(group, queue, sharedQueues);
+    }
+  }
+
+  private static String requestModes(NewServer server) throws Exception {
+    RemotingCommand request =
+        RemotingCommand.createRequestCommand(RequestCode.GET_ALL_MESSAGE_REQUEST_MODE, null);
+    RemotingCommand response =
+        old.client()
+            .getRemotingClient()
+            .invokeSync(server.process().remoting(), request, SOON.toMillis());
+    return new String(response.getBody(), StandardCharsets.UTF_8);
   }
 
   @Test

@@ -77,14 +77,24 @@ record OldInstallation(OldCluster cluster) {
         .until(() -> client().getMaxOffset(address, queue, TIMEOUT_MS) == end);
   }
 
+  /** Switches the group to POP for the queue's topic, on the queue's broker. */
+  void switchToPop(String group, MessageQueue queue, int sharedQueues) throws Exception {
+    client()
+        .setMessageRequestMode(
+            address(queue.getBrokerName()),
+            queue.getTopic(),
+            group,
+            MessageRequestMode.POP,
+            sharedQueues,
+            TIMEOUT_MS);
+  }
+
   /** Switches the group to POP, pops the queue's messages, and acknowledges only the first. */
   void popAndAcknowledgeFirst(String group, MessageQueue queue, int count, Duration invisible)
       throws Exception {
     awaitEnd(queue, count);
     String address = address(queue.getBrokerName());
-    client()
-        .setMessageRequestMode(
-            address, queue.getTopic(), group, MessageRequestMode.POP, 0, TIMEOUT_MS);
+    switchToPop(group, queue, 0);
     PopMessageRequestHeader pop = new PopMessageRequestHeader();
     pop.setConsumerGroup(group);
     pop.setTopic(queue.getTopic());

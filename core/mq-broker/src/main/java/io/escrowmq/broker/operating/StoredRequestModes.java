@@ -71,12 +71,12 @@ public final class StoredRequestModes implements RequestModes, BrokerFeature {
     topics.require(mode.topic());
     groups.ensure(mode.consumerGroup(), topics);
 
-    Mutation put = new Mutation.Put(TABLE, key(mode.consumerGroup(), mode.topic()), encode(mode));
     Map<String, Object> before =
         find(mode.consumerGroup(), mode.topic())
             .map(StoredRequestModes::described)
             .orElse(Map.of());
-    audit.writeWithRecord(put, "group.request-mode", mode.consumerGroup(), before, described(mode));
+    audit.writeWithRecord(
+        putOf(mode), "group.request-mode", mode.consumerGroup(), before, described(mode));
     LOG.info(
         "request mode changed: group {} now {} topic {}",
         mode.consumerGroup(),
@@ -92,6 +92,11 @@ public final class StoredRequestModes implements RequestModes, BrokerFeature {
         audit.writeWithRecord(deletion, "group.request-mode", group, described(mode), Map.of());
       }
     }
+  }
+
+  /** Returns the row of a mode. */
+  public static Mutation.Put putOf(Mode mode) {
+    return new Mutation.Put(TABLE, key(mode.consumerGroup(), mode.topic()), encode(mode));
   }
 
   static Map<String, Object> described(Mode mode) {
