@@ -194,7 +194,7 @@ networkPolicy:
 metrics:
   serviceMonitor:
     enabled: false
-    # With auth: Secret with username and password of a user with the role LOOK.
+    # With auth: Secret with username and password of a user with the action get on Cluster:*.
     existingSecret: ""
     interval: 30s
     labels: {}

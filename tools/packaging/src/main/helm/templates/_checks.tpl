@@ -82,7 +82,7 @@ replication.existingSecret is the Secret of tls, so every certificate of that is
 {{- end }}
 {{- $monitor := .metrics.serviceMonitor }}
 {{- if and $monitor.enabled .auth.existingSecret (not $monitor.existingSecret) }}
-metrics.serviceMonitor.existingSecret is missing, and metrics need a log-in. Name a Secret with username and password of a user with the role LOOK.
+metrics.serviceMonitor.existingSecret is missing, and metrics need a log-in. Name a Secret with username and password of a user with the action get on Cluster:*.
 {{- end }}
 {{- if and .metrics.prometheusRule.enabled (not $monitor.enabled) }}
 metrics.prometheusRule is enabled, but its alerts need the labels of the ServiceMonitor. Set metrics.serviceMonitor.enabled.

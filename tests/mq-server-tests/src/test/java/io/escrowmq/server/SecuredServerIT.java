@@ -113,6 +113,20 @@ final class SecuredServerIT {
   }
 
   @Test
+  void aRefusedScrapeNamesTheSmallestPermission() throws Exception {
+    producer("scraper");
+    HttpResponse<String> refused = get("/actuator/prometheus", "scraper:scraper-pw");
+    assertThat(refused.statusCode()).isEqualTo(403);
+    assertThat(refused.body()).contains("mq acl allow NAME Cluster:DefaultCluster get");
+
+    ResourcePattern cluster = ResourcePattern.parse("Cluster:DefaultCluster").orElseThrow();
+    PolicyEntry get = new PolicyEntry(cluster, Set.of(Action.GET), List.of(), Decision.ALLOW);
+    server.node().broker().authority().acls().put(new Acl("scraper", List.of(get), List.of()));
+
+    assertThat(status("/actuator/prometheus", "scraper:scraper-pw")).isEqualTo(200);
+  }
+
+  @Test
   void whoGuessesHasToWaitAndOthersDoNot() throws Exception {
     producer("guessed");
     HttpResponse<String> early =

@@ -92,8 +92,8 @@ final class AuthenticationFilter extends OncePerRequestFilter {
   }
 
   private static void requireViewPermission(HttpServletRequest request, RunningServer running) {
-    Need permission =
-        new Need(Resource.cluster(running.settings().broker().cluster()), VIEW_ACTIONS);
+    String cluster = running.settings().broker().cluster();
+    Need permission = new Need(Resource.cluster(cluster), VIEW_ACTIONS);
     Optional<String> refusal =
         request.getAttribute(RestCaller.PRINCIPAL) instanceof Principal user
             ? user.refusal(permission, InetAddress.ofLiteral(request.getRemoteAddr()))
@@ -103,7 +103,7 @@ final class AuthenticationFilter extends OncePerRequestFilter {
           HttpStatus.FORBIDDEN,
           "NO_PERMISSION",
           refusal.get(),
-          "Give the user the role LOOK: ./mq user set NAME --roles LOOK.");
+          "Allow the user to view the cluster: ./mq acl allow NAME Cluster:" + cluster + " get.");
     }
   }
 }
