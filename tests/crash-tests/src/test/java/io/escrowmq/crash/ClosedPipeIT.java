@@ -23,7 +23,7 @@ final class ClosedPipeIT {
     try (ServerProcess server =
         ServerProcess.startQuickly(jar, ServerProcess.newFolder("closed-pipe"), List.of())) {
       String address = "--server=" + server.http();
-      ServerCommand.run(jar, "topic", "create", "orders", address);
+      ServerCommand.run(jar, "topic", "create", "orders", "--queues=1", address);
       ServerCommand.run(jar, "message", "send", "orders", "the body", address);
 
       assertThat(run(Redirect.PIPE, "message tail orders --from-beginning " + address))
@@ -31,6 +31,10 @@ final class ClosedPipeIT {
       assertThat(run(Redirect.PIPE, "export " + address)).isEqualTo(new Run(1, ""));
       assertThat(run(Redirect.to(new File("/dev/full")), "export " + address).errors())
           .contains("cannot write the configuration");
+      String download = "message download orders 0 0 " + address;
+      assertThat(run(Redirect.PIPE, download)).isEqualTo(new Run(1, ""));
+      assertThat(run(Redirect.PIPE, download + " --output=/dev/full").errors())
+          .contains("cannot write the output");
     }
   }
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "declare-rewind",
     description =
-        "Records that the store went back in time, so that pull consumers that keep their own offsets skip no new message. Run it after a restore of the database, before a server starts.")
+        "Records that the store went back in time, so that sagas, streams and check-backs do not continue unchecked, and pull consumers skip no new message. Run it after a restore of a database, before a server reaches that database.")
 final class DeclareRewindCommand implements Callable<Integer> {
   @Spec private CommandSpec spec;
   @Mixin private StoppedStoreOptions store = new StoppedStoreOptions();

@@ -107,7 +107,12 @@ public record CommandEnvironment(
    * reader, such as {@code head}, has exited; only the exit code then shows the incomplete output.
    */
   public CliException outputFailure(String message, String hint) {
-    return isOutputPipe()
+    return outputFailure(true, message, hint);
+  }
+
+  /** Like the other {@code outputFailure}, for a command that may write to a named file instead. */
+  public CliException outputFailure(boolean toStandardOutput, String message, String hint) {
+    return toStandardOutput && isOutputPipe()
         ? new CliException(ExitCode.FAILED, "", "")
         : new CliException(ExitCode.FAILED, message, hint);
   }

@@ -116,9 +116,7 @@ public final class ConsumeCommand implements Callable<Integer> {
       String hint =
           "The last %s messages were not acknowledged, and the group gets them again %s."
               .formatted(messages.size(), release(broker, receipts));
-      throw output.isStream()
-          ? api.environment().outputFailure(message, hint)
-          : new CliException(ExitCode.FAILED, message, hint);
+      throw api.environment().outputFailure(output.isStream(), message, hint);
     }
     acknowledge(broker, receipts, messages.size());
     consumed += messages.size();

@@ -73,11 +73,11 @@ public final class DownloadCommand implements Callable<Integer> {
         Files.write(file, body);
       }
     } catch (IOException e) {
-      String message = "cannot write the output (" + e + ")";
-      String hint = "Check the path and its permissions.";
-      throw file == null
-          ? api.environment().outputFailure(message, hint)
-          : new CliException(ExitCode.FAILED, message, hint);
+      throw api.environment()
+          .outputFailure(
+              file == null,
+              "cannot write the output (" + e + ")",
+              "Check the path and its permissions.");
     }
   }
 }
