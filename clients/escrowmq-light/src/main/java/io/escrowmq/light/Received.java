@@ -154,7 +154,7 @@ public final class Received {
     return message.offset();
   }
 
-  /** Returns the class name of the exception that caused this retry or dead letter, if recorded. */
+  /** Returns the class name of the exception that made this message a dead letter, if recorded. */
   public Optional<String> exceptionClass() {
     return property(FailureSummary.CLASS_PROPERTY);
   }

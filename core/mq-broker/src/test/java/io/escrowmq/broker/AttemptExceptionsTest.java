@@ -11,6 +11,8 @@ import io.escrowmq.broker.settings.SecuritySettings;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.Delivery;
 import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.PullAnswer;
+import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.letters.MessageDesk.Course;
@@ -134,6 +136,45 @@ final class AttemptExceptionsTest {
     assertThat(attempts(fixture.broker, payment))
         .containsExactly(
             "GIVEN_BACK 1 a.Broke locked", "GIVEN_BACK 2 a.Broke timeout", "DEAD 3 a.Broke closed");
+  }
+
+  @Test
+  void aConsumerReceivesAnExceptionOnlyWithADeadLetterOrItsRetry() {
+    fail("ledger", send("payments"), 1, "locked");
+    Message stored = nextRetry("ledger");
+    Message retry = pulled("ledger", stored);
+    assertThat(ConsumerFailure.of(stored.propertiesText()).exceptionMessage()).isEqualTo("locked");
+    assertThat(retry.propertiesText()).contains("RETRY_TOPIC").doesNotContain("EMQ_EXCEPTION");
+    assertThat(retry.position()).isEqualTo(stored.position());
+    assertThat(retry.reconsumeTimes()).isOne();
+
+    fail("ledger", retry, -1, "closed");
+    Message letter = pulled("refunds", fixture.messages("%DLQ%ledger", 0).getFirst());
+    assertThat(letter.property("EMQ_EXCEPTION_MESSAGE")).contains("closed");
+
+    fail("refunds", letter, 1, "no refund");
+    assertThat(pulled("refunds", nextRetry("refunds")).property("EMQ_EXCEPTION_MESSAGE"))
+        .contains("closed");
+  }
+
+  @Test
+  void theRetryOfAForwardedDeadLetterKeepsTheLettersException() {
+    fail("ledger", send("payments"), -1, "closed");
+    failureOfForwarded(fixture.messages("%DLQ%ledger", 0).getFirst());
+
+    fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("clerks", 2));
+    fail("clerks", fixture.messages("notices", 0).getLast(), 1, "busy");
+    assertThat(pulled("clerks", nextRetry("clerks")).property("EMQ_EXCEPTION_MESSAGE"))
+        .contains("closed");
+  }
+
+  private Message pulled(String group, Message stored) {
+    PullRequest request =
+        BrokerFixture.pull(
+            new FakeConnection(group), stored.queueId(), stored.queueOffset(), 0, "*", group);
+    try (PullAnswer answer = BrokerFixture.get(fixture.pull(request))) {
+      return answer.messages().getFirst().copy();
+    }
   }
 
   @Test

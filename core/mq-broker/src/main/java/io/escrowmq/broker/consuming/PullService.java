@@ -7,6 +7,7 @@ import io.escrowmq.broker.members.ConsumeModeTracker;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.members.QueueHandovers;
+import io.escrowmq.broker.messages.AttemptExceptions;
 import io.escrowmq.broker.offsets.GroupCursor;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.offsets.OffsetCommit;
@@ -435,7 +436,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       pull.respond(
           new PullAnswer(
               PullAnswer.Status.FOUND,
-              filterResult.matching(),
+              AttemptExceptions.asDelivered(pull.request.queue().topic(), filterResult.matching()),
               filterResult.nextOffset(),
               bounds,
               batch));

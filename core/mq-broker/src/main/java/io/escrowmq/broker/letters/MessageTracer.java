@@ -7,6 +7,7 @@ import io.escrowmq.broker.letters.FailedMessageRows.Cancellation;
 import io.escrowmq.broker.letters.FailedMessageRows.HandlerRecord;
 import io.escrowmq.broker.letters.FailedMessageRows.Removal;
 import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.messages.AttemptExceptions;
 import io.escrowmq.broker.messages.MessageStateMachine;
 import io.escrowmq.broker.messages.MessageStateMachine.LetterState;
 import io.escrowmq.broker.messages.OriginalReference;
@@ -18,7 +19,6 @@ import io.escrowmq.broker.runtime.DelayedMessageLookups;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageLookups;
 import io.escrowmq.broker.sending.DelayedMessageWriter;
-import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -443,7 +443,7 @@ final class MessageTracer {
     for (Message copy : copies) {
       for (AttemptHistory.Attempt attempt : AttemptHistory.of(copy.propertiesText())) {
         if (attempt.number() == copy.reconsumeTimes()
-            && RedeliveryService.hasExceptionOfAttempt(copy.topic(), copy.propertiesText())) {
+            && AttemptExceptions.appliesTo(copy.topic(), copy.propertiesText())) {
           failures.put(attempt, ConsumerFailure.of(copy.propertiesText()));
         } else {
           failures.putIfAbsent(attempt, ConsumerFailure.UNKNOWN);

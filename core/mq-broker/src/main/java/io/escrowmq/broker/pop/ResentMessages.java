@@ -1,5 +1,6 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.messages.AttemptExceptions;
 import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.runtime.StoreWrites;
@@ -109,7 +110,9 @@ public final class ResentMessages {
   }
 
   private static Message asDelivered(Message stored, QueueId queue) {
-    String text = MessageProperties.remove(stored.propertiesText(), MessageProperties.RETRY_TOPIC);
+    String text =
+        MessageProperties.remove(
+            AttemptExceptions.deliveredProperties(stored), MessageProperties.RETRY_TOPIC);
     return stored.toBuilder()
         .queue(queue)
         .propertiesText(MessageProperties.remove(text, MessageProperties.ORIGIN_MESSAGE_ID))

@@ -1,5 +1,6 @@
 package io.escrowmq.broker.sending;
 
+import io.escrowmq.broker.messages.AttemptExceptions;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.MessageStateMachine;
 import io.escrowmq.broker.messages.OffsetIds;
@@ -264,7 +265,7 @@ public final class RedeliveryService {
             : DeliveryTimes.delayedBy(text, deliveryTimes.delayMsOf(level));
     Attempt failed = new Attempt(original.reconsumeTimes() + 1, nowMs);
     String properties =
-        hasExceptionOfAttempt(topic, withDelay)
+        AttemptExceptions.appliesTo(topic, withDelay)
             ? request.failure().ofAttemptIn(withDelay, failed)
             : AttemptHistory.add(withDelay, failed);
     Message message = copyTo(original, topic, properties);
@@ -295,15 +296,6 @@ public final class RedeliveryService {
     return request.delayLevel() > 0
         ? OptionalLong.empty()
         : groups.retryPolicy(request.consumerGroup()).delayMs(original.reconsumeTimes());
-  }
-
-  /**
-   * Whether a message is a retry whose {@link ConsumerFailure} is that of its previous attempt. The
-   * retry of a dead letter keeps the letter's exception, because the letter's handler reads it.
-   */
-  public static boolean hasExceptionOfAttempt(String topic, String propertiesText) {
-    return TopicNames.isRetry(topic)
-        && MessageOrigin.all(topic, propertiesText).stream().noneMatch(TopicNames::isDeadLetter);
   }
 
   /** Returns the delay after this number of retries, for a group without a retry policy. */
