@@ -264,11 +264,12 @@ final class LookupIT {
     client.send(
         Outgoing.to("rents", "{}").key("RENT-1").deliverAt(Instant.now().plus(Duration.ofDays(1))));
     String id = lookup("admin", "RENT-1").at("/matches/0/delayed/id").asString();
+    assertThat(find("RENT-1").code()).isZero();
     call("admin", "DELETE", "/delayed/" + id + "?reason=moved", "");
 
     assertThat(lookup("admin", "RENT-1").path("matches")).isEmpty();
     CliRun found = find("RENT-1");
-    assertThat(found.code()).isZero();
+    assertThat(found.code()).isEqualTo(3);
     assertThat(found.out()).containsPattern("rents +cancelled").contains("by admin: moved");
     createOperator("joe", "Topic:rents");
     assertThat(lookup("joe", "RENT-1").path("cancellations")).isEmpty();

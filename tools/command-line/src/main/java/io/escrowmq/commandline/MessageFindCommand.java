@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
     description = {
       "Finds a message or saga, and shows its history.",
       "Searches outboxes, transactions, sagas, delays, cancellations, topics and the archive.",
-      "Exit code 3 if there is none; 7 if it may be in a place that was not searched."
+      "Exit code 3 if there is no message; 7 if one may be in a place that was not searched."
     })
 final class MessageFindCommand implements Callable<Integer> {
   private static final String HOW_TO_FIND =
@@ -60,18 +60,22 @@ final class MessageFindCommand implements Callable<Integer> {
         api.get(
             "/api/v1/lookup",
             RestFields.of("key", key, "topic", topic, "limit", limit, "archive", !noArchive));
-    boolean found = hasMatches(answer);
-    if (!found
-        && answer.path("notSearched").isEmpty()
-        && !answer.has("leftOut")
-        && !answer.path("more").asBoolean()) {
+    boolean complete =
+        answer.path("notSearched").isEmpty()
+            && !answer.has("leftOut")
+            && !answer.path("more").asBoolean();
+    if (complete && !hasMatches(answer)) {
       throw new CliException(
           ExitCode.NOT_FOUND,
           "no message has the key or id " + key,
           answer.has("sagas") ? HOW_TO_FIND : EARLIER_RELEASE + " " + HOW_TO_FIND);
     }
     int exitCode = api.print(answer, out -> print(answer, out));
-    return found ? exitCode : ExitCode.INCOMPLETE;
+    // Scripts ask whether a message exists, so a saga or a cancellation alone is no success.
+    if (answer.path("matches").isEmpty()) {
+      return complete ? ExitCode.NOT_FOUND : ExitCode.INCOMPLETE;
+    }
+    return exitCode;
   }
 
   private static boolean hasMatches(JsonNode answer) {
