@@ -5,28 +5,20 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A test server on free ports, in a separate JVM. Its store is disposable, as with {@code mq server
- * --dev}, and is deleted when the server is closed. The first start in a test run takes a few
- * seconds, and each further start well under a second. Not thread-safe.
+ * A test server on free ports, in a separate JVM. Its data is deleted when it is closed. The first
+ * start in a test run takes a few seconds, and each further start well under a second. Not
+ * thread-safe.
  */
 public final class EscrowServer implements AutoCloseable {
 
   /** Tells the libraries in this JVM that the server is temporary; see {@code TableOwner}. */
   private static final String TEST_SERVER_PROPERTY = "escrowmq-test-server.";
-
-  /** Finds the settings with which a test chooses the kind, or may bring an existing store. */
-  private static final Pattern OWN_STORE =
-      Pattern.compile(
-          "^--(spring\\.config\\.|escrowmq\\.(disposable|data-dir|cluster\\.shards|storage\\.\\w+\\.(url|addresses))=)");
 
   private final Path directory;
   private final ServerProcess server;
@@ -48,10 +40,7 @@ public final class EscrowServer implements AutoCloseable {
       List<String> arguments =
           Arrays.stream(settings)
               .map(setting -> setting.startsWith("--") ? setting : "--" + setting)
-              .collect(Collectors.toCollection(ArrayList::new));
-      if (arguments.stream().noneMatch(OWN_STORE.asPredicate())) {
-        arguments.add("--escrowmq.disposable=true");
-      }
+              .toList();
       return new EscrowServer(
           directory,
           ServerProcess.startControlled(ServerJar.path(), directory.resolve("data"), arguments));

@@ -1,11 +1,15 @@
 package io.escrowmq.test.spring;
 
 import io.escrowmq.test.EscrowServer;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.springframework.beans.factory.config.RuntimeBeanReference;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
 
@@ -20,6 +24,14 @@ record TestServerContextCustomizer(List<String> settings) implements ContextCust
 
   private static final String SERVER = "escrowTestServer";
 
+  /** The values of {@code escrowmq.client.defaults} whose tests get a durable store. */
+  private static final Set<String> DURABLE_DEFAULTS = Set.of("", "1.0", "1.1");
+
+  /** Finds the settings with which a test chooses the kind, or may bring an existing store. */
+  private static final Pattern OWN_STORE =
+      Pattern.compile(
+          "^(--)?(spring\\.config\\.|escrowmq\\.(disposable|data-dir|cluster\\.shards|storage\\.\\w+\\.(url|addresses))=)");
+
   @Override
   public void customizeContext(
       ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
@@ -31,7 +43,7 @@ record TestServerContextCustomizer(List<String> settings) implements ContextCust
     server.setFactoryMethodName("start");
     server
         .getConstructorArgumentValues()
-        .addIndexedArgumentValue(0, settings.toArray(new String[0]));
+        .addIndexedArgumentValue(0, serverSettings(context.getEnvironment()));
     server.setDestroyMethodName("close");
     beans.registerBeanDefinition(SERVER, server);
     RootBeanDefinition details = new RootBeanDefinition(TestConnectionDetails.class);
@@ -41,5 +53,14 @@ record TestServerContextCustomizer(List<String> settings) implements ContextCust
     beans.registerBeanDefinition("escrowTestConnection", details);
     beans.registerBeanDefinition(
         "escrowTestSlice", new RootBeanDefinition(TestSliceConfiguration.class));
+  }
+
+  private String[] serverSettings(Environment application) {
+    List<String> all = new ArrayList<>(settings);
+    String defaults = application.getProperty("escrowmq.client.defaults", "").strip();
+    if (!DURABLE_DEFAULTS.contains(defaults) && all.stream().noneMatch(OWN_STORE.asPredicate())) {
+      all.add("escrowmq.disposable=true");
+    }
+    return all.toArray(new String[0]);
   }
 }

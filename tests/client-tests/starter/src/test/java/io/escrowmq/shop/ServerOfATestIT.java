@@ -1,5 +1,6 @@
 package io.escrowmq.shop;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,8 +14,11 @@ import io.escrowmq.test.EscrowServer;
 import io.escrowmq.test.EscrowTest;
 import io.escrowmq.test.Request;
 import io.escrowmq.test.TestClock;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -35,6 +39,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -181,6 +186,29 @@ final class ServerOfATestIT {
     @Test
     void theTestGetsTheServerOfItsApplication(EscrowServer server) {
       assertThat(server).isSameAs(ofApplication);
+    }
+
+    @Test
+    void theStoreIsDurable(EscrowServer server) throws IOException {
+      assertThat(cluster(server)).contains("\"disposable\":false");
+    }
+  }
+
+  @Nested
+  @EscrowTest
+  @DirtiesContext
+  @SpringJUnitConfig(Object.class)
+  @TestPropertySource(properties = "escrowmq.client.defaults=1.2")
+  class WithTheLatestDefaults {
+    @Test
+    void theStoreIsDisposable(EscrowServer server) throws IOException {
+      assertThat(cluster(server)).contains("\"disposable\":true");
+    }
+  }
+
+  private static String cluster(EscrowServer server) throws IOException {
+    try (InputStream body = URI.create(server.http() + "/api/v1/cluster").toURL().openStream()) {
+      return new String(body.readAllBytes(), UTF_8);
     }
   }
 
