@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 import io.escrowmq.spring.Implementation.Sender;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.messages.DeliveryTime;
 import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.messages.MessageObservations;
@@ -10,6 +11,7 @@ import io.escrowmq.spring.internal.messages.SentPayload;
 import io.escrowmq.spring.internal.transactions.FailedSendVeto;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -136,6 +138,12 @@ public class EscrowTemplate {
 
   TransactionMode mode() {
     return outbox.mode();
+  }
+
+  DeliveryTime deliveryAfter(Duration delay) {
+    return outbox.delayFromArrival()
+        ? DeliveryTime.after(delay)
+        : DeliveryTime.at(Instant.now().plus(delay));
   }
 
   SharedClient client() {

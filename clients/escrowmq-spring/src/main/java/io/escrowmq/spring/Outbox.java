@@ -24,6 +24,7 @@ public final class Outbox implements AutoCloseable {
   private final OutboxSettings settings;
   private final LoginCheck login;
   final ExternalizedEvents events = new ExternalizedEvents();
+  private volatile boolean delayFromArrival;
 
   Outbox(SharedClient client, Implementation.Sender sender, OutboxSettings settings) {
     this.client = client;
@@ -35,6 +36,19 @@ public final class Outbox implements AutoCloseable {
   /** Returns the configured mode. */
   public TransactionMode mode() {
     return settings.transactions();
+  }
+
+  /**
+   * Sets whether the broker counts {@link OutgoingMessage#deliverAfter} from a message's arrival.
+   * By default, the delay counts from the call, by this machine's clock. Call before the first
+   * send.
+   */
+  public void setDelayFromArrival(boolean fromArrival) {
+    delayFromArrival = fromArrival;
+  }
+
+  boolean delayFromArrival() {
+    return delayFromArrival;
   }
 
   /** Returns the running relays, one for each tenant's table {@code escrow_outbox}. */

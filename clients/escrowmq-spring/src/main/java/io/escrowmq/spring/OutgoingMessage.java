@@ -150,11 +150,11 @@ public final class OutgoingMessage {
   }
 
   /**
-   * Delays the delivery. The broker counts the delay from the message's arrival, so this machine's
-   * clock has no effect.
+   * Delays the delivery. The delay counts from this call, by this machine's clock, or with {@link
+   * Outbox#setDelayFromArrival} from the message's arrival at the broker.
    */
   public OutgoingMessage deliverAfter(Duration delay) {
-    return step(() -> deliverAt = DeliveryTime.after(delay));
+    return step(() -> deliverAt = template.deliveryAfter(delay));
   }
 
   /**

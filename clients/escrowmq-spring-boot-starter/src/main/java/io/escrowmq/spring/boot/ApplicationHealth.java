@@ -47,6 +47,7 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
     Outbox outbox = beans.getBean(Outbox.class);
     problems.put("tables", outbox.problems());
     Optional<String> refusal = SendReadiness.refusal(beans);
+    refusal.ifPresent(it -> SendReadiness.warnIfIgnored(beans, it));
     problems.put("sends", refusal.stream().toList());
     problems.values().removeIf(List::isEmpty);
     boolean healthy = server.up() && problems.isEmpty();

@@ -22,6 +22,8 @@ enum DefaultsVersion {
       Default.withDatabase("recovery.checkpoints", "true"),
       Default.withDatabase("recovery.keep-sent", "24h"),
       Default.withDatabase("require-tables", "true"),
+      Default.always("send.affects-readiness", "true"),
+      Default.always("send.delay-from-arrival", "true"),
       Default.always("ssl.verify-host-names", "true"),
       Default.always("require-complete-messages", "true"),
       Default.always("require-primitives", "true"));

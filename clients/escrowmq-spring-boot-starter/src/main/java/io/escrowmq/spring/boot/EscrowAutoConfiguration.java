@@ -138,22 +138,26 @@ public class EscrowAutoConfiguration {
       EscrowSendProperties send,
       Environment environment,
       ObjectProvider<BusinessDatabase> database) {
-    return Outboxes.create(
-        address,
-        new OutboxSettings(
-            group(
-                properties.group(), environment.resolvePlaceholders("${spring.application.name:}")),
-            properties.transactions(),
-            commit.timeout(),
-            send.compressBatches(),
-            send.maxBodyBytes(),
-            environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true),
-            send.withoutTransaction(),
-            Optional.ofNullable(
-                Binder.get(environment)
-                    .bindOrCreate("escrowmq.client.recovery", EscrowRecoveryProperties.class)
-                    .keepSent())),
-        Optional.ofNullable(database.getIfAvailable()));
+    Outbox outbox =
+        Outboxes.create(
+            address,
+            new OutboxSettings(
+                group(
+                    properties.group(),
+                    environment.resolvePlaceholders("${spring.application.name:}")),
+                properties.transactions(),
+                commit.timeout(),
+                send.compressBatches(),
+                send.maxBodyBytes(),
+                environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true),
+                send.withoutTransaction(),
+                Optional.ofNullable(
+                    Binder.get(environment)
+                        .bindOrCreate("escrowmq.client.recovery", EscrowRecoveryProperties.class)
+                        .keepSent())),
+            Optional.ofNullable(database.getIfAvailable()));
+    outbox.setDelayFromArrival(VersionedDefaults.isOn(environment, "send.delay-from-arrival"));
+    return outbox;
   }
 
   @Bean

@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.OutgoingMessage;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
@@ -16,8 +18,10 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -164,6 +168,60 @@ class LatestDefaultsStartTest {
         .run(context -> assertThat(readiness(context)).isEqualTo(ReadinessState.REFUSING_TRAFFIC));
     withoutDatabase.run(
         context -> assertThat(readiness(context)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC));
+  }
+
+  @Test
+  void olderDefaultsLeaveTheReadinessOfASenderAlone() {
+    withoutDatabase
+        .withPropertyValues("escrowmq.client.defaults=1.1")
+        .withUserConfiguration(Sender.class)
+        .run(context -> assertThat(readiness(context)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC));
+    embedded
+        .withPropertyValues("escrowmq.client.defaults=1.1")
+        .withUserConfiguration(Sender.class)
+        .run(context -> {
+          long warnings = DefaultsWarnings.count(SendReadiness.SETTING);
+          source.setURL("jdbc:h2:mem:absent;IFEXISTS=TRUE");
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> ApplicationHealth.of(context).details().containsKey("sends"));
+          assertThat(readiness(context)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
+          assertThat(DefaultsWarnings.count(SendReadiness.SETTING)).isGreaterThan(warnings);
+        });
+  }
+
+  @Test
+  void theBrokerCountsADelayUnlessATimeReplacesIt() {
+    assertThat(storedProperties("1.2", it -> it.deliverAfter(Duration.ofMinutes(1))))
+        .contains("TIMER_DELAY_MS\u000160000");
+    assertThat(
+            storedProperties(
+                "1.2", it -> it.deliverAfter(Duration.ofMinutes(1)).deliverAt(Instant.EPOCH)))
+        .doesNotContain("TIMER_DELAY_MS");
+  }
+
+  @Test
+  void withOlderDefaultsADelayCountsFromTheCall() {
+    assertThat(storedProperties("1.1", it -> it.deliverAfter(Duration.ofMinutes(1))))
+        .contains("TIMER_DELIVER_MS")
+        .doesNotContain("TIMER_DELAY_MS");
+  }
+
+  /** Sends a message, and returns the properties of its outbox row. */
+  private String storedProperties(String defaults, UnaryOperator<OutgoingMessage> options) {
+    DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
+    embedded
+        .withPropertyValues(
+            "escrowmq.client.defaults=" + defaults, "escrowmq.client.transactions=outbox")
+        .withBean(DataSourceTransactionManager.class, () -> manager)
+        .run(context ->
+            new TransactionTemplate(manager)
+                .executeWithoutResult(status ->
+                    options.apply(context.getBean(EscrowTemplate.class).to("notes")).send("due")));
+    return new JdbcTemplate(source)
+        .queryForObject(
+            "select utf8tostring(properties) from escrow_outbox order by id desc limit 1",
+            String.class);
   }
 
   @Test

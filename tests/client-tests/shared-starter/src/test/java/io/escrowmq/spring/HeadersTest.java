@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.SentHeaders;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Currency;
 import java.util.Date;
@@ -99,15 +98,6 @@ class HeadersTest {
     OutgoingMessage message = fixture.template.to("accounts").header("ESCROW_TYPE", "Ended");
 
     assertThat(message.draftOf(new Closed("a")).headers()).containsEntry("ESCROW_TYPE", "Ended");
-  }
-
-  @Test
-  void aDelayIsSentAsADelayUnlessATimeReplacesIt() {
-    OutgoingMessage message = fixture.template.to("accounts").deliverAfter(Duration.ofMinutes(1));
-
-    assertThat(message.draftOf("x").properties()).contains("TIMER_DELAY_MS\u000160000");
-    assertThat(message.deliverAt(Instant.EPOCH).draftOf("x").properties())
-        .doesNotContain("TIMER_DELAY_MS");
   }
 
   @ParameterizedTest
