@@ -160,7 +160,7 @@ final class CatalogWorker {
   }
 
   private void schedulePoll() {
-    runtime.blockingAfter(
+    runtime.blockingAfterAbout(
         runtime.peers().count() > 1 ? ClusterCatalog.POLL_MS : SINGLE_POLL_MS,
         () -> {
           tryStep();

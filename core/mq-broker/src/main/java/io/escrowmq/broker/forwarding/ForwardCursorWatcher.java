@@ -68,7 +68,7 @@ public final class ForwardCursorWatcher implements AutoCloseable {
               () -> poll(shard)));
       pollers.getLast().wake();
     }
-    var _ = runtime.scheduler().after(MAX_INTERVAL_MS, () -> start(shardCount));
+    var _ = runtime.scheduler().afterAbout(MAX_INTERVAL_MS, () -> start(shardCount));
   }
 
   /**

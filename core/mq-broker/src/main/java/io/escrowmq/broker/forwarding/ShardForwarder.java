@@ -168,7 +168,7 @@ public final class ShardForwarder implements BrokerFeature {
         listenTo(knownShards);
       }
     }
-    var _ = runtime.scheduler().after(GROWTH_POLL_MS, this::startPolling);
+    var _ = runtime.scheduler().afterAbout(GROWTH_POLL_MS, this::startPolling);
   }
 
   private void watchHome() {

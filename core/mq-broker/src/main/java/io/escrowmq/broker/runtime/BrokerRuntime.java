@@ -30,4 +30,9 @@ public record BrokerRuntime(
   public Registration blockingAfter(long delayMs, Runnable task) {
     return scheduler.after(delayMs, () -> workers.execute(task));
   }
+
+  /** Like {@link #blockingAfter}, with the tolerance of {@link DelayScheduler#afterAbout}. */
+  public Registration blockingAfterAbout(long delayMs, Runnable task) {
+    return scheduler.afterAbout(delayMs, () -> workers.execute(task));
+  }
 }

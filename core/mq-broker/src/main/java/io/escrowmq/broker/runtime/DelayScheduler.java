@@ -13,6 +13,14 @@ public interface DelayScheduler extends AutoCloseable {
    */
   Registration after(long delayMs, Runnable task);
 
+  /**
+   * Like {@link #after}, for the pause of a periodic task. The task may run up to 100 ms earlier or
+   * later, so that it shares a wake-up with other tasks.
+   */
+  default Registration afterAbout(long delayMs, Runnable task) {
+    return after(delayMs, task);
+  }
+
   /** Stops the scheduler's threads. Pending tasks do not run. */
   @Override
   default void close() {}

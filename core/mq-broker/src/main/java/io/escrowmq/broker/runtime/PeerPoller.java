@@ -72,7 +72,7 @@ public final class PeerPoller {
       }
       if (needed.getAsBoolean()) {
         Duration pause = pauses.delay(idlePolls + 1, runtime.time().nanos());
-        timer = runtime.scheduler().after(pause.toMillis(), this::wake);
+        timer = runtime.scheduler().afterAbout(pause.toMillis(), this::wake);
       } else {
         idlePolls = 0;
       }

@@ -51,7 +51,7 @@ public final class PeriodicTaskRunner implements AutoCloseable {
 
   private void scheduleNext(
       long periodMs, String description, Runnable task, AtomicBoolean failing) {
-    runtime.blockingAfter(
+    runtime.blockingAfterAbout(
         periodMs,
         () -> {
           if (closed) {
