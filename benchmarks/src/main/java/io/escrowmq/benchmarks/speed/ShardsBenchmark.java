@@ -69,7 +69,7 @@ record ShardsBenchmark(SpeedRun run) {
       List<ShardedCluster> sides = List.of(many, few);
       for (ShardedCluster side : sides) {
         side.createTopic();
-        side.addAcknowledged(paced(side, keys, rate, warmUp));
+        warmUp(side, keys, rate, warmUp);
         run.print("%n%s: %s with their preferred leader%n", side.name(), side.balancedShards());
       }
       Duration length = run.options().seconds("seconds");
@@ -82,6 +82,17 @@ record ShardsBenchmark(SpeedRun run) {
       for (ShardedCluster side : sides) {
         run.print("%n%s: %,d messages read back%n", side.name(), side.recount());
       }
+    }
+  }
+
+  /** Resumes the load if it ends early, because new servers may fall behind its schedule. */
+  private static void warmUp(ShardedCluster side, List<String> keys, int rate, Duration length)
+      throws Exception {
+    long left = length.toSeconds();
+    while (left > 0) {
+      long sent = paced(side, keys, rate, Duration.ofSeconds(left));
+      side.addAcknowledged(sent);
+      left -= Math.max(1, sent / rate);
     }
   }
 
