@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageSettings;
+import io.escrowmq.storage.raft.members.MaintenanceRounds;
 import io.escrowmq.storage.raft.members.MemberList;
 import io.escrowmq.storage.raft.placement.ShardPlacement;
 import java.nio.file.Path;
@@ -66,7 +67,12 @@ record GroupSettings(
    * The election timeout, and when a checkpoint is due: after {@code checkpointBytes} of committed
    * log, or after {@code checkpointInterval} if anything was committed.
    */
-  record Timing(Duration election, long checkpointBytes, Duration checkpointInterval) {}
+  record Timing(Duration election, long checkpointBytes, Duration checkpointInterval) {
+
+    MaintenanceRounds rounds() {
+      return MaintenanceRounds.of(election);
+    }
+  }
 
   /**
    * Determines how much Raft log a witness keeps: everything after {@code minStoreEnd}, up to

@@ -9,6 +9,7 @@ import io.escrowmq.spi.storage.engine.ExponentialBackoff;
 import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.members.GroupStatus;
 import io.escrowmq.storage.raft.members.LeaderFitnessReport;
+import io.escrowmq.storage.raft.members.MaintenanceRounds;
 import io.escrowmq.storage.raft.members.MemberCall;
 import io.escrowmq.storage.raft.members.MemberCall.History;
 import io.escrowmq.storage.raft.members.MemberList;
@@ -39,9 +40,6 @@ final class ShardGroup implements AutoCloseable {
 
   /** The shutdown timeout, which a node and its store exceed only if a failing disk blocks them. */
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(60);
-
-  /** The number of maintenance rounds per election timeout. */
-  private static final int ROUNDS_PER_ELECTION_TIMEOUT = 8;
 
   private final GroupSettings settings;
   private final MemberTransport transport;
@@ -215,6 +213,7 @@ final class ShardGroup implements AutoCloseable {
       case MemberCall.ReplicaRead _, MemberCall.ListCall _, MemberCall.PrepareMap _ ->
           throw new IOException("the server answers this request");
       case MemberCall.Heartbeat _,
+          MemberCall.RaftHeartbeats _,
           MemberCall.GetHistory _,
           MemberCall.GetStatus _,
           MemberCall.IsStandby _ ->
@@ -307,7 +306,7 @@ final class ShardGroup implements AutoCloseable {
   private void runMaintenanceLoop(OpenMember opened) throws IOException {
     try (opened) {
       phase = new Phase(opened, null);
-      Duration round = settings.timing().election().dividedBy(ROUNDS_PER_ELECTION_TIMEOUT);
+      MaintenanceRounds rounds = settings.timing().rounds();
       long lateMs = 0;
       while (!closing && opened.failure() == null) {
         opened.maintain(lateMs);
@@ -317,8 +316,9 @@ final class ShardGroup implements AutoCloseable {
         }
         catchUpSource.deleteIfIdle();
         long since = clock.nanos();
-        pause(round);
-        lateMs = Duration.ofNanos(clock.nanos() - since).minus(round).toMillis();
+        Duration untilNext = Duration.ofNanos(rounds.nanosUntilNext(since));
+        pause(untilNext);
+        lateMs = Duration.ofNanos(clock.nanos() - since).minus(untilNext).toMillis();
       }
     } finally {
       phase = Phase.CLOSED;

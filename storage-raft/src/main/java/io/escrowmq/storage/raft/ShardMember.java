@@ -82,7 +82,7 @@ final class ShardMember implements OpenMember {
     ShardStateMachine machine =
         new ShardStateMachine(
             settings, node, catchUpFetcher, memberContext.clock(), memberContext.wakeUp());
-    MemberOptions options = transport.nodeOptions();
+    MemberOptions options = transport.nodeOptions(settings.timing().rounds());
     SyncLatencyTracker syncs = new SyncLatencyTracker(memberContext.clock());
     RaftNodeLifecycle.apply(options, settings, memberContext.disk(), syncs);
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);

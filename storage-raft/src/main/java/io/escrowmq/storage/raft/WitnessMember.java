@@ -84,7 +84,7 @@ final class WitnessMember implements OpenMember {
         new LeaderStickyNode(
             settings.group(), GroupSettings.peer(transport.self()), memberContext.clock());
     WitnessStateMachine machine = new WitnessStateMachine(settings.list(), memberContext.wakeUp());
-    MemberOptions options = transport.nodeOptions();
+    MemberOptions options = transport.nodeOptions(settings.timing().rounds());
     SyncLatencyTracker syncs = new SyncLatencyTracker(memberContext.clock());
     RaftNodeLifecycle.apply(options, settings, memberContext.disk(), syncs);
     var electionTuner = new ElectionTimeoutTuner(node, options, syncs);

@@ -7,9 +7,12 @@ import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosure;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
@@ -28,6 +31,9 @@ public class LeaderStickyNode extends NodeImpl {
    * Bound while this member starts an election at its leader's request, for a leadership transfer.
    */
   private static final ScopedValue<Boolean> LEADERSHIP_TRANSFER = ScopedValue.newInstance();
+
+  /** Bound while this member confirms its leadership for a read. */
+  private static final ScopedValue<Boolean> READ = ScopedValue.newInstance();
 
   /**
    * The number of a field in the vote request that is unknown to JRaft, and marks a leadership
@@ -75,6 +81,22 @@ public class LeaderStickyNode extends NodeImpl {
       TimeoutNowRequest request, RpcRequestClosure done) {
     return ScopedValue.where(LEADERSHIP_TRANSFER, true)
         .call(() -> super.handleTimeoutNowRequest(request, done));
+  }
+
+  /** Whether a read waits for the heartbeat that the calling thread sends. */
+  static boolean isConfirmingForRead() {
+    return READ.isBound();
+  }
+
+  /** A request without entries only renews the {@link MajorityLease}. */
+  @Override
+  public void handleReadIndexRequest(
+      ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
+    if (request.getEntriesCount() == 0) {
+      super.handleReadIndexRequest(request, done);
+    } else {
+      ScopedValue.where(READ, true).run(() -> super.handleReadIndexRequest(request, done));
+    }
   }
 
   @Override

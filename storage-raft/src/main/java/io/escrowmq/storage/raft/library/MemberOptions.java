@@ -10,6 +10,7 @@ public final class MemberOptions extends NodeOptions {
 
   private final Optional<MemberAuthentication> authentication;
   private Predicate<String> refused = _ -> false;
+  private HeartbeatChannel heartbeatChannel = (_, _) -> false;
 
   public MemberOptions(Optional<MemberAuthentication> authentication) {
     this.authentication = authentication;
@@ -35,6 +36,15 @@ public final class MemberOptions extends NodeOptions {
    */
   public void refuse(Predicate<String> addresses) {
     refused = addresses;
+  }
+
+  /** Without a channel, the node sends each heartbeat alone. Call before the node starts. */
+  public void setHeartbeatChannel(HeartbeatChannel channel) {
+    heartbeatChannel = channel;
+  }
+
+  HeartbeatChannel heartbeatChannel() {
+    return heartbeatChannel;
   }
 
   /** Whether the options exclude the member at this address. */

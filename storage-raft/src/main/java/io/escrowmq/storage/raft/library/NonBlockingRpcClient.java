@@ -49,6 +49,12 @@ final class NonBlockingRpcClient implements RpcClient {
    */
   private static final long RECONNECT_AFTER_NANOS = Duration.ofSeconds(4).toNanos();
 
+  /**
+   * After this time without a response, a heartbeat uses the group's own connection instead of the
+   * {@link HeartbeatChannel}, so that a silent connection is replaced before entries need it.
+   */
+  private static final long MAX_UNUSED_NANOS = RECONNECT_AFTER_NANOS / 2;
+
   /** For less data, a copy is cheaper than {@link OutgoingEntries}. */
   private static final int MIN_SEPARATE_BYTES = 16 << 10;
 
@@ -82,6 +88,51 @@ final class NonBlockingRpcClient implements RpcClient {
 
   @Override
   public void invokeAsync(
+      Endpoint endpoint,
+      Object request,
+      @Nullable InvokeContext context,
+      InvokeCallback callback,
+      long timeoutMs)
+      throws InterruptedException, RemotingException {
+    if (!(request instanceof AppendEntriesRequest append
+        && mayJoinBatch(endpoint, append)
+        && offerHeartbeat(endpoint, append, callback, timeoutMs))) {
+      invokeAlone(endpoint, request, context, callback, timeoutMs);
+    }
+  }
+
+  /** JRaft's probes have empty data, and its heartbeats have none. */
+  private boolean mayJoinBatch(Endpoint endpoint, AppendEntriesRequest request) {
+    if (request.getEntriesCount() > 0 || request.hasData()) {
+      return false;
+    }
+    Long last = lastResponse.get(endpoint);
+    return last != null
+        && clock.nanos() - last < MAX_UNUSED_NANOS
+        && !LeaderStickyNode.isConfirmingForRead()
+        && !MemberOptions.refuses(options, endpoint.toString());
+  }
+
+  private boolean offerHeartbeat(
+      Endpoint endpoint, AppendEntriesRequest request, InvokeCallback callback, long timeoutMs) {
+    Runnable sendAlone =
+        () -> {
+          try {
+            invokeAlone(endpoint, request, null, callback, timeoutMs);
+          } catch (InterruptedException | RemotingException | RuntimeException e) {
+            fail(callback, e); // JRaft sends no further heartbeat until the callback has run
+          }
+        };
+    return options instanceof MemberOptions member
+        && member
+            .heartbeatChannel()
+            .offer(
+                endpoint,
+                new HeartbeatChannel.Heartbeat(
+                    request, response -> complete(callback, response, null), sendAlone));
+  }
+
+  private void invokeAlone(
       Endpoint endpoint,
       Object request,
       @Nullable InvokeContext context,
@@ -174,15 +225,20 @@ final class NonBlockingRpcClient implements RpcClient {
   }
 
   private static void fail(InvokeCallback callback, Exception cause) {
+    complete(callback, null, cause);
+  }
+
+  private static void complete(
+      InvokeCallback callback, @Nullable Object response, @Nullable Exception failure) {
     Executor executor = callback.executor();
     if (executor == null) {
-      callback.complete(null, cause);
+      callback.complete(response, failure);
       return;
     }
     try {
-      executor.execute(() -> callback.complete(null, cause));
+      executor.execute(() -> callback.complete(response, failure));
     } catch (RejectedExecutionException e) {
-      log.debug("dropping a connection failure, because this member was closed", e);
+      log.debug("dropping the result of a request, because this member was closed", e);
     }
   }
 

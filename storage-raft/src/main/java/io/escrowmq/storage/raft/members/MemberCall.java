@@ -1,5 +1,6 @@
 package io.escrowmq.storage.raft.members;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
@@ -7,12 +8,16 @@ import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.placement.ShardMap;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** The requests that members send to each other in addition to JRaft's protocol. */
 public sealed interface MemberCall {
 
   /** A heartbeat with the caller's state. The response is the receiver's state. */
   record Heartbeat(MemberState state) implements MemberCall {}
+
+  /** Carries JRaft's heartbeats of several groups. {@link HeartbeatBatch} has the response. */
+  record RaftHeartbeats(List<AppendEntriesRequest> heartbeats) implements MemberCall {}
 
   /**
    * Asks whether the member has or ever had Raft entries of a shard, which decides whether the
@@ -125,6 +130,8 @@ public sealed interface MemberCall {
       case GetList(boolean former) -> out.int8(30).bool(former);
       case CommitList(long version, String text) ->
           out.int8(31).int64(version).bytes32(text.getBytes(StandardCharsets.UTF_8));
+      case RaftHeartbeats(List<AppendEntriesRequest> heartbeats) ->
+          HeartbeatBatch.write(out.int8(13), heartbeats);
       case GetStatus(int shard) -> out.int8(12).int32(shard);
     }
     return out.toArray();
@@ -197,6 +204,7 @@ public sealed interface MemberCall {
       case 31 -> new CommitList(in.int64(), new String(in.bytes32(), StandardCharsets.UTF_8));
       case 32 -> new PrepareMap(in.modifiedUtf8(), in.int64());
       case 12 -> new GetStatus(in.int32());
+      case 13 -> new RaftHeartbeats(HeartbeatBatch.read(in));
       default -> throw new IOException("a member sent an unknown request type: " + kind);
     };
   }

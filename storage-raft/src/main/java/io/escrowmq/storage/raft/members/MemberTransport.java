@@ -61,6 +61,8 @@ public final class MemberTransport implements AutoCloseable {
   private final Endpoint self;
   private final Optional<MemberAuthentication> authentication;
   private final RpcClient client;
+  private final HeartbeatConnections heartbeatConnections;
+  private final HeartbeatBatcher heartbeatBatcher;
   private final ExecutorService requestExecutor;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final RequestBufferPool buffers = new RequestBufferPool();
@@ -96,6 +98,8 @@ public final class MemberTransport implements AutoCloseable {
     ProtobufMsgFactory.load();
     this.requestExecutor = Executors.newVirtualThreadPerTaskExecutor();
     this.client = newClient(nodeOptions());
+    this.heartbeatConnections = new HeartbeatConnections(newClient(nodeOptions()));
+    this.heartbeatBatcher = new HeartbeatBatcher(heartbeatConnections, TimeSource.system());
     this.authentication.ifPresent(known -> requestExecutor.execute(() -> refresh(known)));
   }
 
@@ -134,6 +138,19 @@ public final class MemberTransport implements AutoCloseable {
     return options;
   }
 
+  /** Like {@link #nodeOptions()}, for a node whose heartbeats join those of the other groups. */
+  public MemberOptions nodeOptions(MaintenanceRounds rounds) {
+    MemberOptions options = nodeOptions();
+    options.setHeartbeatChannel(
+        (follower, heartbeat) -> heartbeatBatcher.offer(rounds, follower, heartbeat));
+    return options;
+  }
+
+  /** Returns the number of Raft heartbeats that followers have accepted in batches. For tests. */
+  public long batchedHeartbeats() {
+    return heartbeatBatcher.acceptedCount();
+  }
+
   /**
    * Sends a request to another member. Blocks. Throws if the member does not respond in time or
    * reports an error.
@@ -150,6 +167,11 @@ public final class MemberTransport implements AutoCloseable {
     } catch (LifeCycleException e) {
       throw new IOException("this server is stopping", e);
     }
+    return bodyOf(member, response);
+  }
+
+  /** Returns the body of a member's response. Throws if the member reports an error. */
+  static byte[] bodyOf(Endpoint member, @Nullable Object response) throws IOException {
     if (!(response instanceof CallMessage(byte[] bytes)) || bytes.length == 0) {
       throw new IOException("member " + member + " sent an unexpected response: " + response);
     }
@@ -236,6 +258,7 @@ public final class MemberTransport implements AutoCloseable {
     }
     accepted.closeConnections();
     appends.destroy();
+    heartbeatConnections.close();
     client.shutdown();
     requestExecutor.shutdown();
   }
@@ -247,7 +270,11 @@ public final class MemberTransport implements AutoCloseable {
     public void handleRequest(RpcContext context, CallMessage message) {
       byte[] response;
       try {
-        response = callHandler.handle(MemberCall.decode(message.bytes()));
+        MemberCall call = MemberCall.decode(message.bytes());
+        response =
+            call instanceof MemberCall.RaftHeartbeats batch
+                ? HeartbeatBatch.answer(batch.heartbeats())
+                : callHandler.handle(call);
         context.sendResponse(framed(DONE, response));
       } catch (IOException | RuntimeException e) {
         log.debug("a request from a member failed", e);

@@ -7,7 +7,10 @@ import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.InvokeContext;
 import com.alipay.sofa.jraft.rpc.RpcClient;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.ByteString;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,8 +48,55 @@ final class NonBlockingRpcClientTest {
     assertThat(failures).singleElement().asString().contains("is refused");
   }
 
+  @Test
+  void aHeartbeatJoinsABatchOnlyWhileTheGroupsConnectionResponds() throws Exception {
+    ManualTimeSource clock = new ManualTimeSource();
+    RpcClient client = new NonBlockingRpcClient(new RespondingClient(), clock);
+    List<HeartbeatChannel.Heartbeat> batch = new ArrayList<>();
+    MemberOptions options = new MemberOptions(Optional.empty());
+    options.setHeartbeatChannel((_, heartbeat) -> batch.add(heartbeat));
+    assertThat(client.init(options)).isTrue();
+    List<Object> responses = new ArrayList<>();
+    InvokeCallback callback = (response, _) -> responses.add(response);
+    AppendEntriesRequest heartbeat = AppendEntriesRequest.newBuilder().buildPartial();
+    AppendEntriesRequest probe = heartbeat.toBuilder().setData(ByteString.EMPTY).buildPartial();
+
+    client.invokeAsync(MEMBER, heartbeat, null, callback, 500);
+    client.invokeAsync(MEMBER, probe, null, callback, 500);
+    assertThat(batch).isEmpty();
+    client.invokeAsync(MEMBER, heartbeat, null, callback, 500);
+    client.invokeAsync(MEMBER, heartbeat, null, callback, 500);
+    batch.getLast().sendAlone().run();
+    clock.advance(Duration.ofSeconds(2));
+    batch.getFirst().onAccepted().accept(AppendEntriesResponse.getDefaultInstance());
+    client.invokeAsync(MEMBER, heartbeat, null, callback, 500);
+
+    assertThat(batch).hasSize(2);
+    assertThat(responses)
+        .containsExactly(
+            "alone", "alone", "alone", AppendEntriesResponse.getDefaultInstance(), "alone");
+  }
+
+  /** Is connected, and responds at once. */
+  private static final class RespondingClient extends StuckClient {
+    @Override
+    public boolean checkConnection(Endpoint endpoint) {
+      return true;
+    }
+
+    @Override
+    public void invokeAsync(
+        Endpoint endpoint,
+        Object request,
+        @Nullable InvokeContext context,
+        InvokeCallback callback,
+        long timeoutMs) {
+      callback.complete("alone", null);
+    }
+  }
+
   /** Keeps an empty pool for a member whose connection was lost while it was being made. */
-  private static final class StuckClient implements RpcClient {
+  private static class StuckClient implements RpcClient {
     private boolean stuck = true;
 
     @Override

@@ -65,6 +65,16 @@ final class GroupIT {
         });
   }
 
+  /** Without this test, batches that always fail would only cost processor time. */
+  @Test
+  void followersAcceptHeartbeatsInBatches() {
+    try (TestGroup group = TestGroup.start(folder, 3)) {
+      write(group, 1);
+      var _ = group.await("batches", () -> group.batchedHeartbeats() >= 4 ? true : null);
+      assertMessages(group, 3, 1);
+    }
+  }
+
   @Test
   @Tag("campaign")
   void anOnlyMemberLeadsItselfAlsoAfterARestart() {

@@ -171,6 +171,15 @@ final class TestGroup implements AutoCloseable {
     return Objects.requireNonNull(members.get(member), "member " + member + " is stopped").group();
   }
 
+  /** Returns the number of heartbeats that the running members have sent in batches. */
+  long batchedHeartbeats() {
+    return IntStream.range(0, members.length())
+        .mapToObj(members::get)
+        .filter(Objects::nonNull)
+        .mapToLong(member -> member.transport().batchedHeartbeats())
+        .sum();
+  }
+
   ReplicaStore store(int member) {
     return await(
         "member " + member + " to be open",
