@@ -52,7 +52,6 @@ final class RaftNodeLifecycle {
     options.setRaftMetaUri(votes(settings.directory()).toString());
     options.setSnapshotUri(settings.directory().resolve("snapshot").toString());
     options.setSnapshotIntervalSecs(0); // ShardMember schedules snapshots
-    options.setSharedTimerPool(true);
     options.setCatchupMargin(CATCH_UP_MARGIN);
     options.setRpcInstallSnapshotTimeout(SNAPSHOT_TIMEOUT_MS);
     options.setServiceFactory(new MemberServiceFactory(logDisk(settings, disk), disk, syncs));

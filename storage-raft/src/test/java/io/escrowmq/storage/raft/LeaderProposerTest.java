@@ -51,6 +51,19 @@ final class LeaderProposerTest {
     assertThat(proposer.isCurrent()).isFalse();
   }
 
+  /** A request with an entry counts as a read, which waits for no batch of heartbeats. */
+  @Test
+  void onlyALeaseWithTimeLeftIsRenewedInABatch() {
+    proposer.maintain();
+    node.answerRenewal(true);
+    time.advanceMs(250);
+    proposer.maintain();
+    time.advanceMs(250);
+    proposer.maintain();
+
+    assertThat(node.requests).map(it -> it.getEntriesCount()).containsExactly(1, 0, 1);
+  }
+
   @Test
   void aLeaseEndsWithTheLeadership() {
     proposer.maintain();

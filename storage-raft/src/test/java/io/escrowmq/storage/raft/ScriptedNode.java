@@ -17,6 +17,7 @@ final class ScriptedNode extends NodeImpl {
 
   final List<Task> tasks = new ArrayList<>();
   private final Deque<RpcResponseClosure<ReadIndexResponse>> renewals = new ArrayDeque<>();
+  final List<ReadIndexRequest> requests = new ArrayList<>();
   volatile boolean leads = true;
 
   ScriptedNode() {
@@ -36,6 +37,7 @@ final class ScriptedNode extends NodeImpl {
   @Override
   public void handleReadIndexRequest(
       ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {
+    requests.add(request);
     renewals.add(done);
   }
 

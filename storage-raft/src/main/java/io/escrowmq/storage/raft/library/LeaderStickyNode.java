@@ -88,7 +88,7 @@ public class LeaderStickyNode extends NodeImpl {
     return READ.isBound();
   }
 
-  /** A request without entries only renews the {@link MajorityLease}. */
+  /** A request without entries is a routine renewal of the {@link MajorityLease}. */
   @Override
   public void handleReadIndexRequest(
       ReadIndexRequest request, RpcResponseClosure<ReadIndexResponse> done) {

@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
+import com.google.protobuf.ByteString;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -63,6 +64,8 @@ public final class MajorityLease {
 
   /**
    * Requests a renewal from the other members, unless one was just requested. Returns immediately.
+   * The renewal may join a {@link HeartbeatChannel batch} only while over half of the lease is
+   * left.
    */
   public void extend() {
     long requestedNanos = clock.nanos() - origin;
@@ -74,13 +77,15 @@ public final class MajorityLease {
     }
     lastRequestNanos = requestedNanos;
     String self = node.getNodeId().getPeerId().toString();
-    ReadIndexRequest request =
+    ReadIndexRequest.Builder request =
         ReadIndexRequest.newBuilder()
             .setGroupId(node.getGroupId())
             .setServerId(self)
-            .setPeerId(self)
-            .build();
-    service.handleReadIndexRequest(request, new RenewalCallback(requestedNanos));
+            .setPeerId(self);
+    if (until.get() < requestedNanos + trustedNanos / 2) {
+      request.addEntries(ByteString.EMPTY); // like a read, it does not wait for other heartbeats
+    }
+    service.handleReadIndexRequest(request.build(), new RenewalCallback(requestedNanos));
   }
 
   /** Ends the lease permanently, before this member transfers its leadership or stops. */

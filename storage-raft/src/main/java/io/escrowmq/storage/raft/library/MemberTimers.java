@@ -28,14 +28,6 @@ public final class MemberTimers extends DefaultRaftTimerFactory {
   private static final Set<String> DELAYED_CANDIDATES = ConcurrentHashMap.newKeySet();
 
   /**
-   * Called once by JRaft. Takes a permanent reference to the scheduler that all nodes share,
-   * because a node that starts while the last one stops could otherwise get a stopped scheduler.
-   */
-  public MemberTimers() {
-    var _ = super.getRaftScheduler(/* shared= */ true, 0, "");
-  }
-
-  /**
    * Sets whether this member lets other members start elections first. Only the member's own
    * candidacy is delayed; a longer election timeout would also delay its votes for other
    * candidates.

@@ -118,7 +118,11 @@ final class NonBlockingRpcClient implements RpcClient {
     Runnable sendAlone =
         () -> {
           try {
-            invokeAlone(endpoint, request, null, callback, timeoutMs);
+            if (client.checkConnection(endpoint)) {
+              invokeAlone(endpoint, request, null, callback, timeoutMs);
+            } else { // JRaft would wait for this connection attempt while it holds a lock
+              fail(callback, new RemotingException("the connection to " + endpoint + " is closed"));
+            }
           } catch (InterruptedException | RemotingException | RuntimeException e) {
             fail(callback, e); // JRaft sends no further heartbeat until the callback has run
           }

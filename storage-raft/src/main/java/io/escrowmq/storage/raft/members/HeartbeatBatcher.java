@@ -23,9 +23,8 @@ import org.slf4j.LoggerFactory;
  * leases. JRaft times its next heartbeat from the last response, so a heartbeat that has joined a
  * batch also joins the later ones.
  *
- * <p>A batch only saves work. Every heartbeat that it does not get accepted in time is
- * sent again alone, so JRaft learns of refusals and failures from the group's own connection.
- * Thread-safe.
+ * <p>A batch only saves work. Every heartbeat that it does not get accepted in time is sent again
+ * alone, so JRaft learns of refusals and failures from the group's own connection. Thread-safe.
  */
 final class HeartbeatBatcher {
 

@@ -77,11 +77,32 @@ final class NonBlockingRpcClientTest {
             "alone", "alone", "alone", AppendEntriesResponse.getDefaultInstance(), "alone");
   }
 
-  /** Is connected, and responds at once. */
+  @Test
+  void aHeartbeatFromAFailedBatchOpensNoConnection() throws Exception {
+    RespondingClient transport = new RespondingClient();
+    RpcClient client = new NonBlockingRpcClient(transport, new ManualTimeSource());
+    List<HeartbeatChannel.Heartbeat> batch = new ArrayList<>();
+    MemberOptions options = new MemberOptions(Optional.empty());
+    options.setHeartbeatChannel((_, heartbeat) -> batch.add(heartbeat));
+    assertThat(client.init(options)).isTrue();
+    List<Throwable> failures = new ArrayList<>();
+    AppendEntriesRequest heartbeat = AppendEntriesRequest.newBuilder().buildPartial();
+    client.invokeAsync(MEMBER, heartbeat, null, (_, _) -> {}, 500);
+    client.invokeAsync(MEMBER, heartbeat, null, (_, failure) -> failures.add(failure), 500);
+
+    transport.connected = false;
+    batch.getFirst().sendAlone().run();
+
+    assertThat(failures).singleElement().asString().contains("is closed");
+  }
+
+  /** Responds at once. */
   private static final class RespondingClient extends StuckClient {
+    private boolean connected = true;
+
     @Override
     public boolean checkConnection(Endpoint endpoint) {
-      return true;
+      return connected;
     }
 
     @Override
