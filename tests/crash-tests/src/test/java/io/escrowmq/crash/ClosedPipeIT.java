@@ -35,6 +35,17 @@ final class ClosedPipeIT {
       assertThat(run(Redirect.PIPE, download)).isEqualTo(new Run(1, ""));
       assertThat(run(Redirect.PIPE, download + " --output=/dev/full").errors())
           .contains("cannot write the output");
+
+      Redirect fullDisk = Redirect.to(new File("/dev/full"));
+      for (String export : List.of("audit export " + address, "ddl outbox --vendor=postgresql")) {
+        assertThat(run(Redirect.PIPE, export)).isEqualTo(new Run(0, ""));
+        Run truncated = run(fullDisk, export);
+        assertThat(truncated.code()).isEqualTo(1);
+        assertThat(truncated.errors()).contains("cannot write the output");
+      }
+      Run change = run(fullDisk, "message send orders once " + address);
+      assertThat(change.code()).isZero();
+      assertThat(change.errors()).contains("its output could not be written");
     }
   }
 

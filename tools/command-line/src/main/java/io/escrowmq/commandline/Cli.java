@@ -142,7 +142,13 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
       line.setDefaultValueProvider(new InstalledDefaults(InstalledDefaults.settings()));
       line.setExecutionExceptionHandler((e, _, _) -> FailurePrinter.print(e, err));
       ArgumentFiles.configure(line, err, args);
-      return line.execute(args);
+      int code = line.execute(args);
+      // The exit code stays, because a script would otherwise repeat a change that has succeeded.
+      if (code == ExitCode.OK && CommandEnvironment.of(line.getCommandSpec()).hasLostOutput(out)) {
+        err.println(
+            "warning: the command has run, but its output could not be written; check the free space");
+      }
+      return code;
     } catch (RuntimeException | Error e) { // picocli passes only exceptions to the handler
       return FailurePrinter.print(e, err);
     } finally {

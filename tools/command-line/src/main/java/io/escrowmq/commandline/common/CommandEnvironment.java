@@ -7,6 +7,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -115,6 +116,24 @@ public record CommandEnvironment(
     return toStandardOutput && isOutputPipe()
         ? new CliException(ExitCode.FAILED, "", "")
         : new CliException(ExitCode.FAILED, message, hint);
+  }
+
+  /**
+   * Flushes standard output, and returns whether a write to it has failed, as on a full disk. A
+   * pipe does not count, because its reader has chosen to exit.
+   */
+  public boolean hasLostOutput(PrintWriter standardOutput) {
+    return standardOutput.checkError() && !isOutputPipe();
+  }
+
+  /** Fails a command whose purpose is its output, if that output is incomplete. */
+  public void requireCompleteOutput(PrintWriter standardOutput) {
+    if (hasLostOutput(standardOutput)) {
+      throw new CliException(
+          ExitCode.FAILED,
+          "cannot write the output",
+          "Discard the incomplete file, check the free space, and repeat the command.");
+    }
   }
 
   private boolean isOutputPipe() {

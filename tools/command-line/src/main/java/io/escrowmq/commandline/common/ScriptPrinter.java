@@ -1,6 +1,7 @@
 package io.escrowmq.commandline.common;
 
 import io.escrowmq.commandline.text.OptionParsing;
+import java.io.PrintWriter;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,7 +17,9 @@ public final class ScriptPrinter {
 
   /** Prints a script, or reports invalid options as a usage error. */
   public int print(Supplier<String> text) {
-    command.commandLine().getOut().print(OptionParsing.parse(command, text));
+    PrintWriter out = command.commandLine().getOut();
+    out.print(OptionParsing.parse(command, text));
+    CommandEnvironment.of(command).requireCompleteOutput(out);
     return ExitCode.OK;
   }
 }

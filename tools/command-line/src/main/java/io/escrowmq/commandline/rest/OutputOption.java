@@ -34,8 +34,11 @@ public final class OutputOption {
   public HttpHeaders write(AdminApiClient api, String path, Map<String, Object> query)
       throws IOException {
     if (file == null) {
-      return api.download(
-          path, query, body -> new InputStreamReader(body, UTF_8).transferTo(api.exportOut()));
+      PrintWriter out = api.exportOut();
+      HttpHeaders headers =
+          api.download(path, query, body -> new InputStreamReader(body, UTF_8).transferTo(out));
+      api.environment().requireCompleteOutput(out);
+      return headers;
     }
     Path part = file.resolveSibling(file.getFileName() + ".part");
     HttpHeaders headers;
@@ -55,7 +58,9 @@ public final class OutputOption {
    */
   public void writeLines(AdminApiClient api, Stream<String> lines) throws IOException {
     if (file == null) {
-      lines.forEach(api.exportOut()::println);
+      PrintWriter out = api.exportOut();
+      lines.forEach(out::println);
+      api.environment().requireCompleteOutput(out);
       return;
     }
     Path part = file.resolveSibling(file.getFileName() + ".part");
