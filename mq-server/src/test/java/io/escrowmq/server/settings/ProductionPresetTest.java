@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.MutablePropertySources;
@@ -185,6 +186,27 @@ final class ProductionPresetTest {
     assertThat(problems).hasSize(1);
     assertThat(problems.getFirst().where()).endsWith("=" + path(name));
     assertThat(problems.getFirst().why()).contains("escrowmq.preset=production chose this path");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\"\"", "${NO_SUCH_VARIABLE:}"})
+  void anEmptyValueDoesNotShortenTheRetention(String empty) throws IOException {
+    String retention = "escrowmq.storage.retention.max-age: " + empty + "\n";
+
+    List<NodeStartException> problems = report(PRESET + SERVER + retention).problems();
+
+    assertThat(problems).hasSize(1);
+    assertThat(problems.getFirst().where()).startsWith("escrowmq.storage.retention.max-age=");
+    assertThat(problems.getFirst().why()).contains("hides the value 7d");
+    assertThat(report(retention).problems()).as("without the preset").isEmpty();
+  }
+
+  @Test
+  void anEmptyPathMeansNoFile() throws IOException {
+    Files.delete(directory.resolve("encryption-keys"));
+
+    assertThat(report(PRESET + SERVER + "escrowmq.security.encryption-key-file:\n").problems())
+        .isEmpty();
   }
 
   private static Map<String, String> supplied(SettingsReport report) {

@@ -149,6 +149,31 @@ final class ProductionPreset {
     }
   }
 
+  /**
+   * Adds a problem for each empty setting that hides a value of the preset, because the server
+   * would fall back to the default for development. An empty path is a choice: it means no file.
+   */
+  static void checkEmptyValues(ConfigurableEnvironment environment, SettingsProblems problems) {
+    if (!environment.getPropertySources().contains(SETTING)) {
+      return;
+    }
+    PlaceholdersResolver references = new PropertySourcesPlaceholdersResolver(environment);
+    for (Entry entry : ENTRIES) {
+      @Nullable ConfigurationProperty given = find(entry.key(), environment.getPropertySources());
+      if (!entry.isFile()
+          && given != null
+          && String.valueOf(references.resolvePlaceholders(given.getValue())).isBlank()) {
+        problems.add(
+            entry.key(),
+            new NodeStartException(
+                "A setting is empty",
+                RawSettingValues.where(entry.key(), ConfigurationPropertySources.get(environment)),
+                "it hides the value " + entry.value() + " of " + SETTING + "=production",
+                "Give the setting a value, or remove it to use the preset's value."));
+      }
+    }
+  }
+
   /** Whether the preset has supplied the value. */
   static boolean supplied(ConfigurationProperty property) {
     return property.getOrigin() instanceof PropertySourceOrigin origin

@@ -81,6 +81,7 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     keys.checkSpringKeys(environment, problems, log::warn);
     ProductionPreset.apply(environment);
     ProductionPreset.checkFiles(environment, problems);
+    ProductionPreset.checkEmptyValues(environment, problems);
     EscrowSettings settings = SettingsBinder.bind(environment, problems);
     String httpAddress = environment.getProperty("server.address", settings.bindAddress());
     boolean api =
