@@ -89,7 +89,8 @@ link_entries() {
 
 # Installs all modules once for each source tree. The repository shares only downloads, so that no other clone replaces a module.
 build_parts() {
-  [ "$(cat "$WORK/built" 2>/dev/null)" != "$sources" ] || return 0
+  # After an edit that was built and then undone, the sources are the same, but the jars are not.
+  [ "$(cat "$WORK/built" 2>/dev/null)" != "$sources" ] || [ -n "$(newer_than mq-server)" ] || return 0
   link_entries "$HOME/.m2/repository" "$WORK/repository" io
   link_entries "$HOME/.m2/repository/io" "$WORK/repository/io" escrowmq
   rm -rf "$WORK/built" "$IGNITE_PLUGIN"
