@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Runs replicating servers on the {@link Machines}. Servers 0 to 2 each have a machine and start
@@ -42,10 +42,6 @@ final class MachineServers implements AutoCloseable {
    * shard.
    */
   private static final Duration GOING_AWAY = Duration.ofMinutes(4);
-
-  private static final Pattern SERVED =
-      Pattern.compile("\"shard\":(\\d+),\"broker\":\"[^\"]+\",\"server\":\"([^\"]+)\"");
-  private static final Pattern SELF = Pattern.compile("\\],\"server\":\"([^\"]+)\",\"drained\"");
 
   private final Machines machines;
   private final Path jar;
@@ -258,16 +254,12 @@ final class MachineServers implements AutoCloseable {
 
   /** Returns the shards that the machine's server reports as its own. */
   List<Integer> served(int machine) {
-    String status = status(machine).orElse("");
-    Matcher self = SELF.matcher(status);
-    if (!self.find()) {
-      return List.of();
-    }
-    return SERVED
-        .matcher(status)
-        .results()
-        .filter(shard -> shard.group(2).equals(self.group(1)))
-        .map(shard -> Integer.valueOf(shard.group(1)))
+    JsonNode status = JsonMapper.shared().readTree(status(machine).orElse("{}"));
+    return status
+        .path("shards")
+        .valueStream()
+        .filter(shard -> shard.path("server").equals(status.path("server")))
+        .map(shard -> shard.path("shard").asInt())
         .toList();
   }
 

@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Three replicating servers, each the preferred leader of one shard; or two such servers and a
@@ -222,14 +223,13 @@ final class ReplicatedServers implements AutoCloseable {
     return status.startsWith("{\"well\":true");
   }
 
-  /**
-   * Counts the shards that the member serves. The pattern does not match replicas, whose JSON has
-   * another field order.
-   */
+  /** Counts the shards that the member serves. */
   private static long served(String status, int member) {
-    return Pattern.compile("\"broker\":\"[^\"]+\",\"server\":\"server-" + member + "/")
-        .matcher(status)
-        .results()
+    return JsonMapper.shared()
+        .readTree(status)
+        .path("shards")
+        .valueStream()
+        .filter(shard -> shard.path("server").asString().startsWith("server-" + member + "/"))
         .count();
   }
 
