@@ -195,6 +195,36 @@ class RestoreSimulationTest {
   }
 
   @Test
+  void aReceiverReturnsWithTheCheckpointOfAShardThatWasCreatedAgain() {
+    RestoreConfiguration configuration =
+        new RestoreConfiguration(
+            new ClusterRun.Configuration(3, 1, true),
+            1,
+            Listening.UNORDERED_PULL,
+            false,
+            true,
+            Set.of());
+    List<RestoreStep> steps =
+        List.of(
+            new RestoreStep(Kind.TRANSFER, 142, 5, 161),
+            new RestoreStep(Kind.BACK_UP, 193, 3, 2_389),
+            new RestoreStep(Kind.ADD_DATABASE_SHARD, 229, 2, 1_372),
+            new RestoreStep(Kind.RESTORE_DATABASE, 234, 3, 1_942),
+            new RestoreStep(Kind.REVOKE_USER, 15, 2, 19_833),
+            new RestoreStep(Kind.BACK_UP, 216, 2, 1_893),
+            new RestoreStep(Kind.BACK_UP, 153, 3, 78),
+            new RestoreStep(Kind.TRANSFER, 127, 1, 1_125),
+            new RestoreStep(Kind.TRANSFER, 52, 1, 1_161),
+            new RestoreStep(Kind.RESTORE_RECEIVER, 87, 5, 147));
+
+    // With this seed, the added shard issues a checkpoint before the restore empties the shard.
+    ScenarioRunner.Result result =
+        ScenarioRunner.run(new RestoreScenario(1_225_386_771, configuration, steps));
+
+    assertThat(result.failure().map(Failure::report)).isEmpty();
+  }
+
+  @Test
   void aNeighboursRelayKeepsTheSendersBatches() {
     RestoreConfiguration configuration =
         new RestoreConfiguration(

@@ -186,17 +186,10 @@ public final class CheckpointService {
   }
 
   private GroupPositions positionsOf(CheckpointRequest request) {
-    String text =
-        request.checkpoint().id() == 0
-            ? storage
-                .tables()
-                .get(CheckpointKeys.TABLE, CheckpointKeys.FIRST.of(request))
-                .orElseThrow()
-                .value()
-                .asUtf8()
-            : request.checkpoint().positions();
     try {
-      return GroupPositions.decode(text);
+      return request.checkpoint().id() == 0
+          ? rewinder.firstPositions(request)
+          : GroupPositions.decode(request.checkpoint().positions());
     } catch (IllegalArgumentException e) {
       throw BrokerExceptions.invalidParameter(
           "the checkpoint of group " + request.group() + " is damaged: " + e.getMessage(),

@@ -90,10 +90,20 @@ public final class GroupRewinder {
     return new GroupPositions(history.requireIncarnation(), time.nowMs(), queues);
   }
 
+  /** Returns the positions at the database's first request to this store. */
+  GroupPositions firstPositions(CheckpointRequest request) {
+    return GroupPositions.decode(
+        tables
+            .get(CheckpointKeys.TABLE, CheckpointKeys.FIRST.of(request))
+            .orElseThrow()
+            .value()
+            .asUtf8());
+  }
+
   /**
    * Returns the group to the positions as far as that is safe, and reports the rest. Repeatable.
    */
-  void rewind(CheckpointRequest request, GroupPositions to, RecoveryId report) {
+  void rewind(CheckpointRequest request, GroupPositions checkpoint, RecoveryId report) {
     String group = request.group();
     GroupPositions current = positions(request);
     Function<QueueId, QueueResets> resets = replays.resetsOf(group);
@@ -104,15 +114,9 @@ public final class GroupRewinder {
                 reason,
                 new UnrepairedPeriod("group " + group, fromMs, toMs, reason + RECONCILE),
                 (a, b) -> a.toMs() > b.toMs() ? a : b);
+    GroupPositions to = startOfReplay(request, checkpoint, collector);
     Optional<String> refusal = refusal(request, to);
     refusal.ifPresent(reason -> collector.add(to.atMs(), current.atMs(), reason));
-    if (request.checkpoint().id() == 0
-        && to.queues().values().stream().anyMatch(it -> it.offset() > 0)) {
-      collector.add(
-          Math.min(request.lastProcessedMs(), to.atMs()),
-          to.atMs(),
-          "The backup is older than the group's first checkpoint, so earlier messages were not read again.");
-    }
     Map<QueueId, Long> targets = new TreeMap<>();
     reachedSince(group, to, current)
         .forEach((queue, now) -> {
@@ -149,6 +153,34 @@ public final class GroupRewinder {
         targets,
         refusal.isPresent() ? Long.MAX_VALUE : to.atMs() - MAX_CLOCK_SKEW_MS,
         report);
+  }
+
+  /**
+   * A shard that was created again, or a cluster that has replaced another, cannot use the offsets
+   * in its predecessor's checkpoints. If such a checkpoint precedes the database's first request,
+   * all of the group's progress since that request is later than the checkpoint.
+   */
+  private GroupPositions startOfReplay(
+      CheckpointRequest request, GroupPositions checkpoint, GapCollector gaps) {
+    if (request.checkpoint().id() == 0
+        && checkpoint.queues().values().stream().anyMatch(it -> it.offset() > 0)) {
+      gaps.add(
+          Math.min(request.lastProcessedMs(), checkpoint.atMs()),
+          checkpoint.atMs(),
+          "The backup is older than the group's first checkpoint, so earlier messages were not read again.");
+    }
+    if (history.check(checkpoint.incarnation()) != PositionStatus.UNKNOWN) {
+      return checkpoint;
+    }
+    GroupPositions first = firstPositions(request);
+    if (first.atMs() <= checkpoint.atMs()) {
+      return checkpoint;
+    }
+    gaps.add(
+        checkpoint.atMs(),
+        first.atMs(),
+        "The checkpoint is older than the group's first one in this store, so earlier messages were not read again.");
+    return first;
   }
 
   private Map<QueueId, GroupPositions.Position> reachedSince(
