@@ -14,6 +14,7 @@ import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReconciliation;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
+import io.escrowmq.spi.storage.testkit.SampleMessages;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -253,7 +254,35 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
       receiver.consume();
     }
 
-    assertThat(requests).as("lag %s", lag).isLessThan(3);
+    int redirections = mode == Mode.PULL ? 1 : 0;
+    assertThat(requests - redirections).as("lag %s", lag).isLessThan(3);
+  }
+
+  @Test
+  void aLatePullDoesNotCountAsTheReturnToAReleasedMessage() {
+    holdLostDebits("a1");
+    bank.send("d1", "d2");
+    receiver.running = false;
+    long position = pullAndCredit(1);
+    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.RELEASE));
+    pass(2);
+
+    // The client gave this pull up before it read further, and ignores the response.
+    receiver.pull(0).close();
+    for (int round = 0; round < 4; round++) {
+      fixture.broker.offsets().commit(GROUP, QUEUE, position);
+      position = pullAndCredit(position);
+      pass(1);
+    }
+
+    assertThat(receiver.credits).containsExactly("d1", "d2", "a1");
+  }
+
+  private long pullAndCredit(long offset) {
+    try (PullAnswer answer = receiver.pull(offset)) {
+      answer.messages().forEach(it -> receiver.credit(SampleMessages.textOf(it)));
+      return answer.nextOffset();
+    }
   }
 
   @Test

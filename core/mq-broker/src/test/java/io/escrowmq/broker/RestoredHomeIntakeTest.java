@@ -425,7 +425,9 @@ final class RestoredHomeIntakeTest {
                     BrokerFixture.pull(
                         new FakeConnection("listener"), QUEUE, offset, 0, "*", GROUP)))) {
       broker.offsets().commit(GROUP, QUEUE, answer.nextOffset());
-      return answer.messages().stream().map(SampleMessages::textOf).toList();
+      return answer.status() == PullAnswer.Status.OFFSET_MOVED
+          ? consume()
+          : answer.messages().stream().map(SampleMessages::textOf).toList();
     }
   }
 

@@ -225,6 +225,53 @@ class RestoreSimulationTest {
   }
 
   @Test
+  void aLatePullDoesNotTakeAReleasedMessage() {
+    RestoreConfiguration configuration =
+        new RestoreConfiguration(
+            new ClusterRun.Configuration(2, 2), 2, Listening.UNORDERED_PULL, false, true, Set.of());
+    List<RestoreStep> steps =
+        List.of(
+            new RestoreStep(Kind.TRANSFER, 196, 4, 835),
+            new RestoreStep(Kind.TRANSFER, 11, 6, 43),
+            new RestoreStep(Kind.TRANSFER, 177, 5, 77),
+            new RestoreStep(Kind.TRANSFER, 214, 1, 13),
+            new RestoreStep(Kind.TRANSFER, 194, 5, 893),
+            new RestoreStep(Kind.BACK_UP, 57, 1, 1_225),
+            new RestoreStep(Kind.STOP_SERVICE, 2, 1, 160),
+            new RestoreStep(Kind.STOP_SERVICE, 0, 1, 253),
+            new RestoreStep(Kind.RESTORE_RECEIVER, 162, 5, 0),
+            new RestoreStep(Kind.RESTORE_BROKER, 144, 6, 0),
+            new RestoreStep(Kind.RESTORE_SENDER, 116, 1, 0),
+            new RestoreStep(Kind.RESTORE_MIDDLE, 52, 1, 0),
+            new RestoreStep(Kind.START_SERVICE, 0, 1, 1_642),
+            new RestoreStep(Kind.START_SERVICE, 2, 1, 959),
+            new RestoreStep(Kind.TRANSFER, 74, 5, 184),
+            new RestoreStep(Kind.BACK_UP, 171, 3, 684),
+            new RestoreStep(Kind.TRANSFER, 124, 2, 1_664),
+            new RestoreStep(Kind.TRANSFER, 48, 4, 175),
+            new RestoreStep(Kind.BACK_UP, 134, 6, 60),
+            new RestoreStep(Kind.TRANSFER, 168, 2, 1_089),
+            new RestoreStep(Kind.RESTORE_SENDER, 121, 6, 0),
+            new RestoreStep(Kind.RESTORE_RECEIVER, 97, 5, 0),
+            new RestoreStep(Kind.RESTORE_BROKER, 235, 1, 0),
+            new RestoreStep(Kind.RESTORE_MIDDLE, 57, 3, 0),
+            new RestoreStep(Kind.RELEASE_HELD, 223, 6, 117),
+            new RestoreStep(Kind.TRANSFER, 34, 4, 2_598),
+            new RestoreStep(Kind.TRANSFER, 80, 4, 112),
+            new RestoreStep(Kind.TRANSFER, 0, 4, 222),
+            new RestoreStep(Kind.TRANSFER, 103, 1, 7_858),
+            new RestoreStep(Kind.BACK_UP, 41, 6, 141),
+            new RestoreStep(Kind.TRANSFER, 9, 3, 2_199),
+            new RestoreStep(Kind.DISCARD_HELD, 154, 4, 28));
+
+    // With this seed, a pull that has timed out reaches the broker just after the release.
+    ScenarioRunner.Result result =
+        ScenarioRunner.run(new RestoreScenario(1_225_386_844, configuration, steps));
+
+    assertThat(result.failure().map(Failure::report)).isEmpty();
+  }
+
+  @Test
   void aNeighboursRelayKeepsTheSendersBatches() {
     RestoreConfiguration configuration =
         new RestoreConfiguration(

@@ -113,12 +113,14 @@ final class GroupHolds {
           it.queue(), (_, offset) -> it.beforeReturn(offset, deliveredAfterMs, rows));
     }
     replays.begin(group, targets.keySet(), report);
-    reset(targets, rows);
-  }
-
-  private void reset(Map<QueueId, Long> targets, List<Mutation> rows) {
     StoreWrites.thenFinish(
         () -> offsets.reset(group, targets, () -> rows), () -> afterReset.accept(targets));
+  }
+
+  private void returnToReleased(QueueId queue, long offset, List<Mutation> rows) {
+    StoreWrites.thenFinish(
+        () -> offsets.returnToReleased(group, queue, offset, rows),
+        () -> afterReset.accept(Map.of(queue, offset)));
   }
 
   /** Ends the finished checks and replays, and releases the messages that need not wait. */
@@ -133,7 +135,7 @@ final class GroupHolds {
     replays.endFinished(group, queue -> !in(queue).awaitsReturn());
     for (QueueHolds it : active) {
       it.updatePass(() -> committed(it.queue()))
-          .ifPresent(offset -> reset(Map.of(it.queue(), offset), List.of()));
+          .ifPresent(offset -> returnToReleased(it.queue(), offset, List.of()));
     }
   }
 
@@ -164,7 +166,7 @@ final class GroupHolds {
             .or(() -> first.reports().stream().skip(1).findFirst())
             .orElseGet(() -> recovery.reportOf(first));
     replays.begin(group, Set.of(queue), report);
-    reset(Map.of(queue, from), holds.beginPass(from, committed));
+    returnToReleased(queue, from, holds.beginPass(from, committed));
   }
 
   private long committed(QueueId queue) {

@@ -417,6 +417,11 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         pull.respondEmpty(PullAnswer.Status.OFFSET_MOVED, nearest, bounds);
         return null;
       }
+      // The check follows the read, which can stall until its client has given up.
+      if (pull.cursor.mustRepeat(pull.request)) {
+        pull.respondEmpty(PullAnswer.Status.OFFSET_MOVED, pull.request.offset(), bounds);
+        return null;
+      }
       PullLimits.ReadableRecords readable = pullLimits.readable(pull, batch.messages(), filter);
       if (readable.records().isEmpty()) {
         long next = Math.max(pull.nextOffset, readable.skipTo());

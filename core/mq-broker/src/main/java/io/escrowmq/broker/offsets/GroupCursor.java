@@ -141,6 +141,9 @@ public final class GroupCursor {
     private long servedUntil;
     private boolean passed;
 
+    /** The connections that were told to repeat a pull; null if the reset needs no such proof. */
+    private @Nullable Set<String> repeatingConnections;
+
     private ResetFence(long offset, boolean restored) {
       this.offset = offset;
       this.servedUntil = offset;
@@ -559,11 +562,16 @@ public final class GroupCursor {
 
   // Reset
 
-  /** Returns the change with which an operator moves the group to the offset. May block. */
-  Change prepareReset(long committed, long to, RangeEvidence.Skipped skip) {
+  /**
+   * Returns the change that moves the group to the offset. May block.
+   *
+   * @param repeatFirstPull see {@link #mustRepeat}
+   */
+  Change prepareReset(
+      long committed, long to, RangeEvidence.Skipped skip, boolean repeatFirstPull) {
     mayHaveRow = true;
     return prepareSkip(unfinished(committed, to), skip)
-        .and(OffsetRows.putReset(key, to), () -> onReset(to));
+        .and(OffsetRows.putReset(key, to), () -> onReset(to, repeatFirstPull));
   }
 
   /** Omits the messages that POP consumers have acknowledged out of order. */
@@ -583,15 +591,17 @@ public final class GroupCursor {
         .orElse(List.of(new OffsetRange(committed, to)));
   }
 
-  private synchronized void onReset(long offset) {
+  private synchronized void onReset(long offset, boolean repeatFirstPull) {
     // Discard the offset that a member committed before the reset.
     setUnwrittenOffset(NONE);
     moveTo(offset);
     forgetClients();
     startsAtFirstRead = false;
     readUntil = offset;
+    ResetFence ofGroup = new ResetFence(offset, false);
+    ofGroup.repeatingConnections = repeatFirstPull ? new HashSet<>() : null;
     Map<String, ResetFence> added = new HashMap<>();
-    added.put(WHOLE_GROUP, new ResetFence(offset, false));
+    added.put(WHOLE_GROUP, ofGroup);
     shard.consumers().all(group()).stream()
         .filter(it -> it.membership().model() == Heartbeat.MessageModel.BROADCASTING)
         .forEach(it -> added.put(it.clientId(), new ResetFence(offset, false)));
@@ -657,6 +667,32 @@ public final class GroupCursor {
     return !reader.equals(WHOLE_GROUP) || shard.find(group(), queue()).orElse(NONE) == fence.offset
         ? OptionalLong.of(fence.offset)
         : OptionalLong.empty();
+  }
+
+  /**
+   * Whether a pull from the offset of a return to released messages must be redirected to that same
+   * offset, which happens once for each connection. The pull may be a late one that its client gave
+   * up before the reset. Serving it would extend the fence to a reader that has not returned, and
+   * that reader would skip the released messages. Only a client that awaits the response repeats.
+   */
+  public boolean mustRepeat(PullRequest request) {
+    ResetFence fence = fences.get(fencedReader(request));
+    if (fence == null || request.offset() != fence.offset) {
+      return false;
+    }
+    String connection = request.connection().id();
+    synchronized (this) {
+      Set<String> repeating = fence.repeatingConnections;
+      if (repeating == null
+          || fence.servedUntil > fence.offset
+          || repeating.size() >= MAX_INFORMED_CONNECTIONS
+          || !repeating.add(connection)) {
+        return false;
+      }
+      // After a late pull, the connection's next pull outside the fence is no seek.
+      fence.informedConnections.remove(connection);
+      return true;
+    }
   }
 
   private void onCoveredPull(String reader, ResetFence fence, long offset) {

@@ -239,6 +239,22 @@ public final class GroupCursors implements AutoCloseable {
 
   /** Resets a group's offsets with other rows than those of the {@link Replays}. */
   public void reset(String group, Map<QueueId, Long> offsets, Supplier<List<Mutation>> otherRows) {
+    reset(group, offsets, otherRows, false);
+  }
+
+  /**
+   * Returns a group to a released message, while its consumers keep their positions until a pull is
+   * redirected. See {@link GroupCursor#mustRepeat}.
+   */
+  public void returnToReleased(String group, QueueId queue, long offset, List<Mutation> rows) {
+    reset(group, Map.of(queue, offset), () -> rows, true);
+  }
+
+  private void reset(
+      String group,
+      Map<QueueId, Long> offsets,
+      Supplier<List<Mutation>> otherRows,
+      boolean repeatFirstPull) {
     if (offsets.isEmpty()) {
       return;
     }
@@ -250,7 +266,8 @@ public final class GroupCursors implements AutoCloseable {
       var skip = RangeEvidence.Skipped.by(Author.current(), runtime.time().nowMs());
       offsets.forEach((queue, offset) -> {
         OptionalLong previous = find(group, queue);
-        changes.add(of(group, queue).prepareReset(previous.orElse(0), offset, skip));
+        changes.add(
+            of(group, queue).prepareReset(previous.orElse(0), offset, skip, repeatFirstPull));
         previous.ifPresent(old -> before.put(OffsetRows.nameOf(queue), old));
         after.put(OffsetRows.nameOf(queue), offset);
       });
