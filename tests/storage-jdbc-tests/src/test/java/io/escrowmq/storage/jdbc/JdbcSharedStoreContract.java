@@ -32,6 +32,11 @@ abstract class JdbcSharedStoreContract extends SharedStoreContract {
   /** Makes the tables for two shards as an administrator does. */
   abstract void runScript();
 
+  /** The URL of a user that may lock the store's tables. */
+  String administratorUrl() {
+    return databaseOptions(0).get("url");
+  }
+
   @Override
   protected final boolean growsOnline() {
     return true;
@@ -84,6 +89,7 @@ abstract class JdbcSharedStoreContract extends SharedStoreContract {
   @Test
   void readsOfALockedShardEndAndDelayNoRenewal() throws SQLException {
     Map<String, String> options = options(0);
+    options.put("url", administratorUrl());
     String table = PostgresServer.schemaOf(directory) + "_1.mq_row";
     try (SharedStore store = share()) {
       ShardLease lease = store.leases().acquire(1, "a", LONG).orElseThrow();

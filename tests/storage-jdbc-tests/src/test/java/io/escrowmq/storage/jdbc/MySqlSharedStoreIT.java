@@ -14,6 +14,11 @@ class MySqlSharedStoreIT extends JdbcSharedStoreContract {
   }
 
   @Override
+  String administratorUrl() {
+    return MySqlServer.adminUrlFor(directory);
+  }
+
+  @Override
   void runScript() {
     String script = SchemaManager.sharedScript("mysql", PostgresServer.schemaOf(directory), 2);
     MySqlServer.execute(directory, script);
