@@ -13,6 +13,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Properties;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import javax.net.SocketFactory;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -28,6 +29,7 @@ public final class JdbcTrafficCounter {
   private final boolean postgres;
   private final LongAdder statements = new LongAdder();
   private final LongAdder roundTrips = new LongAdder();
+  private volatile BooleanSupplier excluded = () -> false;
 
   /** Attaches a counter to a pool that has not started. */
   JdbcTrafficCounter(HikariDataSource pool, boolean postgres) {
@@ -41,6 +43,11 @@ public final class JdbcTrafficCounter {
             return super.getConnectionFromDriver(settings);
           }
         });
+  }
+
+  /** Leaves out what a thread sends while the condition holds on that thread. */
+  void excludeWhile(BooleanSupplier condition) {
+    excluded = condition;
   }
 
   long statements() {
@@ -84,6 +91,7 @@ public final class JdbcTrafficCounter {
     private final ByteBuffer header = ByteBuffer.allocate(postgres ? 5 : 4);
     private int remainingBytes;
     private boolean answered = true;
+    private boolean counting;
 
     @Override
     public InputStream getInputStream() throws IOException {
@@ -108,7 +116,8 @@ public final class JdbcTrafficCounter {
     }
 
     private void count(byte[] bytes, int from, int to) {
-      roundTrips.add(answered ? 1 : 0);
+      counting = !excluded.getAsBoolean();
+      roundTrips.add(counting && answered ? 1 : 0);
       answered = false;
       int at = from + remainingBytes;
       while (at < to) {
@@ -123,13 +132,13 @@ public final class JdbcTrafficCounter {
     /** Counts Query and Execute, and returns the bytes to skip. Startup messages have no type. */
     private int countPostgresMessage() {
       byte type = header.get(0);
-      statements.add(type == 'Q' || type == 'E' ? 1 : 0);
+      statements.add(counting && (type == 'Q' || type == 'E') ? 1 : 0);
       return type == 0 ? header.getInt(0) - 5 : header.getInt(1) - 4;
     }
 
     /** Counts the first packet of a command, and returns the bytes to skip. */
     private int countMySqlPacket() {
-      statements.add(header.get(3) == 0 ? 1 : 0);
+      statements.add(counting && header.get(3) == 0 ? 1 : 0);
       return Integer.reverseBytes(header.getInt(0)) & 0xff_ffff;
     }
   }

@@ -8,6 +8,7 @@ import io.escrowmq.benchmarks.harness.BenchmarkDatabase;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.transfer.TransferCostMeter.Cost;
 import io.escrowmq.benchmarks.transfer.TransferSides.RunningSide;
+import io.escrowmq.inbox.checkpoint.CheckpointSession;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,6 +53,7 @@ class TransferCostIT {
         TransferSides sides = new TransferSides(setup, database)) {
       for (String name : List.of("local", "half", "outbox")) {
         RunningSide side = sides.start(name);
+        side.traffic().excludeWhile(TransferCostIT::isCheckingIdleConnection);
         awaitFullPool(side);
         List<Counts> all = new ArrayList<>();
         for (int i = 0; i < TRANSFERS; i++) {
@@ -64,6 +66,16 @@ class TransferCostIT {
       }
     }
     return bySide;
+  }
+
+  /**
+   * A listener checks its checkpoint on a connection that was idle for 100 ms, so these queries
+   * depend on the machine's speed. {@code CheckpointScenariosTest} guards that interval.
+   */
+  private static boolean isCheckingIdleConnection() {
+    String transaction = CheckpointSession.Transaction.class.getName();
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(it -> it.getClassName().equals(transaction)));
   }
 
   /** A pool opens its connections in the background, and their handshakes count as traffic. */
