@@ -70,7 +70,7 @@ class TransferCostIT {
 
   /**
    * A listener checks its checkpoint on a connection that was idle for 100 ms, so these queries
-   * depend on the machine's speed. {@code CheckpointScenariosTest} guards that interval.
+   * depend on the machine's speed. {@code IdleConnectionCheckTest} guards that interval.
    */
   private static boolean isCheckingIdleConnection() {
     String transaction = CheckpointSession.Transaction.class.getName();

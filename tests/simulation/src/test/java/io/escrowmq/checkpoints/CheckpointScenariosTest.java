@@ -363,22 +363,6 @@ final class CheckpointScenariosTest {
     assertThat(event().repaired()).containsEntry(RepairKind.MESSAGES_REREAD, 2L);
   }
 
-  @Test
-  void aConnectionIsCheckedAgainOnlyAfterItWasIdle() throws SQLException {
-    CheckpointSession session = new Instance(database).consume("a").session;
-    try (Connection connection = database.source.getConnection()) {
-      session.begin(connection).verify(connection);
-      database.execute("drop table escrow_inbox_checkpoint"); // so that a check fails
-
-      time.advance(Duration.ofMillis(99));
-      session.begin(connection).verify(connection);
-
-      time.advance(Duration.ofMillis(100));
-      CheckpointSession.Transaction afterPause = session.begin(connection);
-      assertThatThrownBy(() -> afterPause.verify(connection)).isInstanceOf(SQLException.class);
-    }
-  }
-
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void noCreditOvertakesALostOne(boolean checkpointLost) throws SQLException {
