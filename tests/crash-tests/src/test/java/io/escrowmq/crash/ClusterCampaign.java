@@ -112,7 +112,7 @@ final class ClusterCampaign {
   private static ContinuingConsumer createTopicsAndConsume(MixedLoad load, String nameServers)
       throws Exception {
     load.createTopics();
-    return new ContinuingConsumer(nameServers);
+    return ContinuingConsumer.forPausedServers(nameServers);
   }
 
   private void round(

@@ -10,7 +10,9 @@ import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyContext;
 import org.apache.rocketmq.client.consumer.listener.ConsumeConcurrentlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerConcurrently;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.MQClientManager;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.remoting.netty.NettySystemConfig;
 
 /**
  * A push consumer that records, for each broker, the send time of the newest message received. It
@@ -21,18 +23,38 @@ final class ContinuingConsumer implements AutoCloseable, MessageListenerConcurre
 
   static final String GROUP = "crash-continuing";
 
+  /** Twice the interval of the heartbeats. */
+  private static final int MAX_IDLE_SECONDS = 2;
+
   private final DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(GROUP);
   private final Map<String, Long> newestBornMs = new ConcurrentHashMap<>();
   private final Set<String> seen = ConcurrentHashMap.newKeySet();
   private final AtomicLong again = new AtomicLong();
 
   ContinuingConsumer(String nameServers) throws MQClientException {
+    this(nameServers, NettySystemConfig.clientChannelMaxIdleTimeSeconds);
+  }
+
+  /**
+   * Returns a consumer that closes silent connections. The client gives a pull 30 s, and ends it
+   * sooner only by closing its connection. A heartbeat's timeout does that, but a paused server's
+   * address gets no heartbeat after the route has changed.
+   */
+  static ContinuingConsumer forPausedServers(String nameServers) throws MQClientException {
+    return new ContinuingConsumer(nameServers, MAX_IDLE_SECONDS);
+  }
+
+  private ContinuingConsumer(String nameServers, int maxIdleSeconds) throws MQClientException {
     consumer.setNamesrvAddr(nameServers);
     consumer.setInstanceName("continuing-" + System.nanoTime());
     consumer.setPollNameServerInterval(1000);
     consumer.setHeartbeatBrokerInterval(1000);
     consumer.subscribe(MixedLoad.PLAIN, "*");
     consumer.setMessageListener(this);
+    MQClientManager.getInstance()
+        .getOrCreateMQClientInstance(consumer)
+        .getNettyClientConfig()
+        .setClientChannelMaxIdleTimeSeconds(maxIdleSeconds);
     // The request timeout keeps its default, because each request to a paused server takes that
     // long.
     consumer.start();
