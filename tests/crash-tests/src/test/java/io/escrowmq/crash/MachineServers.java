@@ -192,6 +192,11 @@ final class MachineServers implements AutoCloseable {
     int _ = running[server].destroyForcibly().waitFor();
   }
 
+  /** Sends SIGKILL, and does not wait until the kernel has removed the process. */
+  void signalKill(int server) {
+    Process _ = running[server].destroyForcibly();
+  }
+
   boolean isRunning(int server) {
     return running[server] != null && running[server].isAlive();
   }

@@ -97,13 +97,15 @@ final class MoveFaults {
     boolean hit;
     try (ServerLogTail logs = cluster.tailLogs()) {
       startAndAwait(move, kill.step(), logs);
-      cluster.servers().kill(victim);
+      // Removing a process can take longer than a short step, so the step is read at the signal.
+      cluster.servers().signalKill(victim);
       hit =
           (kill.step() == Step.FINISHED
                   ? cluster.hasFiles(move.from(), move.shard())
                   : !logs.contains(move.line(kill.step().end)))
               && (kill.victim() != Victim.LEADER || !logs.contains("acquired shard 0 "));
     }
+    cluster.servers().kill(victim);
     System.out.printf("%s of %s%s%n", kill, move, hit ? "" : " came too late");
     cluster.awaitServedWithout(List.of(victim), cluster.running().getFirst());
     cluster.servers().start(victim);
