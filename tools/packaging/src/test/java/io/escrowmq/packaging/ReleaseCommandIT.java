@@ -134,7 +134,7 @@ final class ReleaseCommandIT {
     Path maven =
         write(
             "bin/mvn",
-            "#!/bin/sh\nprintf '[INFO] Installing a file to %%s\\n' '%s' '%s'\n"
+            "#!/bin/sh\necho Apache Maven 3.10.0\nprintf '[INFO] Installing a file to %%s\\n' '%s' '%s'\n"
                 .formatted(
                     write(installed + ".pom", POM.formatted("1.9.0")),
                     write(installed + ".jar", "new code")));
@@ -152,7 +152,7 @@ final class ReleaseCommandIT {
         .hasContent("new code");
     assertThat(tree.resolve(legacy + ".pom")).hasContent(POM.formatted("0.1.0-SNAPSHOT"));
 
-    Files.writeString(maven, "#!/bin/sh\n");
+    Files.writeString(maven, "#!/bin/sh\necho Apache Maven 3.10.0\n");
     Run quiet = Commands.run(environment, "sh", tree.resolve("mq").toString(), "install");
     assertThat(quiet.code()).isOne();
     assertThat(quiet.printed()).contains("0.1.0-SNAPSHOT is not", "without Maven's -q");

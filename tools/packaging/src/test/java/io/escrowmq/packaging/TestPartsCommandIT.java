@@ -28,6 +28,7 @@ final class TestPartsCommandIT {
         touch pom.xml tests/parts/results.tsv m/src/test/SlowIT.java target/kept-checks/io/escrowmq/kept/KeptChecks.class
         cat >bin/mvn <<'END'
         #!/bin/sh
+        [ "$2" != -v ] || exec echo 'Apache Maven 3.10.0'
         echo "$*" >>target/calls
         echo "[INFO] Running io.escrowmq.${CLASS:-SlowIT}"
         echo "[INFO] Tests run: ${TESTS:-3}, Failures: ${FAILURES:-0}, Errors: 0, Skipped: ${SKIPPED:-0}"
