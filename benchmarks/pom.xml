@@ -121,7 +121,7 @@
     <dependency>
       <groupId>org.knowm.xchart</groupId>
       <artifactId>xchart</artifactId>
-      <version>3.8.8</version>
+      <version>4.0.4</version>
       <exclusions>
         <!-- Its dependencies write PDF, SVG and GIF; the benchmarks write only PNG. -->
         <exclusion>

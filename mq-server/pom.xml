@@ -29,7 +29,7 @@
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
-        <version>10.9.1</version>
+        <version>10.11.2</version>
       </dependency>
       <dependency>
         <groupId>com.alipay.sofa</groupId>

@@ -49,7 +49,7 @@
       <!-- Ignite's client brings 0.8.24, which has CVE-2026-21452. -->
       <groupId>org.msgpack</groupId>
       <artifactId>msgpack-core</artifactId>
-      <version>0.9.12</version>
+      <version>0.9.15</version>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

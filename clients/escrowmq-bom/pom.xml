@@ -103,7 +103,7 @@
         <!-- As in the root pom. Maven's default version does not accept the repository that ./mq release names. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-deploy-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
       </plugin>
     </plugins>
   </build>

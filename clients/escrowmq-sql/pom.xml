@@ -45,6 +45,7 @@
       <!-- Only the parser, the validator and the relational tree are used: no code generator, JDBC driver or function library. -->
       <groupId>org.apache.calcite</groupId>
       <artifactId>calcite-core</artifactId>
+      <!-- This version defines the accepted SQL. 1.43 drops ORDER BY PROCTIME() from OVER, and accepts a FILTER there, which must be refused. -->
       <version>1.42.0</version>
       <exclusions>
         <exclusion>
@@ -116,7 +117,7 @@
     <dependency>
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
-      <version>1.8</version>
+      <version>1.9</version>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

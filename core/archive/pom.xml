@@ -15,7 +15,7 @@
   <description>Tiered storage: keeps the messages of any engine in an S3 bucket or a directory.</description>
 
   <properties>
-    <aws-sdk.version>2.59.16</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
   </properties>
 
   <dependencies>
@@ -116,7 +116,7 @@
                     <artifactItem>
                       <groupId>org.gaul</groupId>
                       <artifactId>s3proxy</artifactId>
-                      <version>4.0.0</version>
+                      <version>4.1.0</version>
                       <classifier>jar-with-dependencies</classifier>
                       <outputDirectory>${project.build.directory}/servers</outputDirectory>
                       <destFileName>s3proxy.jar</destFileName>

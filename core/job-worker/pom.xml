@@ -143,7 +143,7 @@
         <dependency>
           <groupId>com.standardwebhooks</groupId>
           <artifactId>standardwebhooks</artifactId>
-          <version>1.1.1</version>
+          <version>1.3.0</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

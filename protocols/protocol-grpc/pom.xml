@@ -14,6 +14,11 @@
   <name>EscrowMQ :: protocol-grpc</name>
   <description>The RocketMQ gRPC protocol (version 2) as an adapter over the protocol SPI.</description>
 
+  <properties>
+    <!-- The code that protoc generates falls through cases. Error Prone checks the other sources for that. -->
+    <xlint.extra>,-fallthrough</xlint.extra>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
@@ -73,15 +78,15 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
-          <binaryMavenPlugins>
-            <binaryMavenPlugin>
+          <protoc>${protobuf.version}</protoc>
+          <plugins>
+            <plugin kind="binary-maven">
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
               <version>${grpc.version}</version>
               <options>@generated=omit</options>
-            </binaryMavenPlugin>
-          </binaryMavenPlugins>
+            </plugin>
+          </plugins>
         </configuration>
         <executions>
           <execution>

@@ -161,7 +161,7 @@
     <dependency>
       <groupId>org.commonmark</groupId>
       <artifactId>commonmark</artifactId>
-      <version>0.29.0</version>
+      <version>0.33.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

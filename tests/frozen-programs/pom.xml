@@ -16,6 +16,8 @@
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
+    <!-- Applications keep their Spring Boot when they upgrade the starter, so this is the version of the release 1.1.0. -->
+    <spring-boot.version>4.1.3</spring-boot.version>
   </properties>
 
   <dependencyManagement>

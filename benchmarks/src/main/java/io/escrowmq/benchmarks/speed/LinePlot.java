@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.knowm.xchart.BitmapEncoder;
+import org.knowm.xchart.ChartEncoder;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
 import org.knowm.xchart.XYSeries;
@@ -96,8 +96,7 @@ final class LinePlot {
         .forEach(this::draw);
     spanWholeDecades();
     return Files.write(
-        Files.createDirectories(directory).resolve(fileName),
-        BitmapEncoder.getBitmapBytes(chart, BitmapEncoder.BitmapFormat.PNG));
+        Files.createDirectories(directory).resolve(fileName), ChartEncoder.getBytes(chart, "png"));
   }
 
   private void draw(Line line) {

@@ -3,6 +3,7 @@ package io.escrowmq.archive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -22,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -91,7 +93,11 @@ final class S3CredentialsTest {
       assertThat(s3.requests).isEmpty();
 
       write("brief");
-      assertSignedWith(bucket, "id-brief", "session-brief");
+      // The SDK repeats a refusal for up to 5 s without a new request (CachedSupplier).
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreException(ArchiveException.class)
+          .untilAsserted(() -> assertSignedWith(bucket, "id-brief", "session-brief"));
       write("lasting\n");
       assertSignedWith(bucket, "id-lasting", "session-lasting");
       assertSignedWith(bucket, "id-lasting", "session-lasting");

@@ -169,11 +169,6 @@ public final class OtlpSpanRecorder implements SpanRecorder, AutoCloseable {
     INSTANCE;
 
     @Override
-    public Iterable<String> keys(Map<String, String> properties) {
-      return properties.keySet();
-    }
-
-    @Override
     public @Nullable String get(@Nullable Map<String, String> properties, String name) {
       return properties == null ? null : properties.get(name);
     }

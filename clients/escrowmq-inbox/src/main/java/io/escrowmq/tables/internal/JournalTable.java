@@ -220,6 +220,7 @@ public final class JournalTable {
     return sql.texts(query + dialect.limit(limit), after, before);
   }
 
+  @SuppressWarnings("DistinctVarargsChecker")
   public int delete(List<String> keys) throws SQLException {
     int deleted = 0;
     for (List<String> part : Sql.parts(keys, MAX_KEYS_PER_STATEMENT)) {

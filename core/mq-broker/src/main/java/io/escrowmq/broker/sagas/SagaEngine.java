@@ -174,6 +174,7 @@ public final class SagaEngine implements AutoCloseable, BrokerFeature.QueueWatch
   }
 
   /** Returns the start time of the store's oldest open saga, or the largest time. Blocks. */
+  @SuppressWarnings("DistinctVarargsChecker")
   public static long oldestOpenMs(Tables tables) {
     SagaTables sagas = new SagaTables(tables);
     // One pass can miss a saga that moves to a status which the pass has already read.
