@@ -83,6 +83,7 @@ public final class ForwardReceiver {
     return catchUp(source, peers.tablesWithoutTimeout(source));
   }
 
+  @SuppressWarnings("LoopConditionChecker") // The loop ends with a break.
   private boolean catchUp(int source, Tables sourceTables) {
     ForwardRows sourceRows = new ForwardRows(sourceTables);
     ForwardRows.Cursor sent = sourceRows.sentTo(peers.self());

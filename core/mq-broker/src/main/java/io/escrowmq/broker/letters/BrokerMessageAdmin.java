@@ -96,6 +96,7 @@ public final class BrokerMessageAdmin implements MessageDesk {
    * Lists delayed messages in order of delivery time. A scan stops after {@code MAX_SCAN_NANOS},
    * and returns a cursor from which the next request continues. Blocks.
    */
+  @SuppressWarnings("LoopConditionChecker") // The loop ends with a break.
   private DelayedPage delayedPage(Optional<String> topic, Optional<String> cursor, int limit) {
     Optional<HoldEntry> after = cursor.map(BrokerMessageAdmin::parseCursor);
     long total = countDelayed(topic);
