@@ -73,7 +73,7 @@ build_release() {
     rm -rf "$api"
   fi
   maven mq-release.log show_build -T 1C -Dquick "-P$profiles" -Dmaven.install.skip=true \
-    "-DaltDeploymentRepository=release::file:$ROOT/target/libraries" \
+    "-DaltDeploymentRepository=release::file:target/libraries" \
     -pl "$(projects "$LIBRARIES,$PLUGIN_LIBRARIES,$others")" -am deploy || { show_errors >&2; echo "the whole log is $log" >&2; return 1; }
   [ ! -t 2 ] || printf '\r%s' "$EOL" >&2
   # shellcheck disable=SC2046
