@@ -164,7 +164,8 @@ prepare_start_cache() {
   (
     cd "$scratch" && mkdir no-plugins || exit
     # shellcheck disable=SC2086
-    exec env -i "PATH=$PATH" MQ_PLUGINS=no-plugins "$JAVA_HOME/bin/java" $SERVER_FLAGS "-Xmx${MQ_HEAP:-1g}" "-XX:AOTCacheOutput=$START_CACHE" -jar "$SERVER_JAR" \
+    # Without the character set, a JDK in a folder with a non-ASCII name cannot load its libraries.
+    exec env -i "PATH=$PATH" "LC_CTYPE=${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}" MQ_PLUGINS=no-plugins "$JAVA_HOME/bin/java" $SERVER_FLAGS "-Xmx${MQ_HEAP:-1g}" "-XX:AOTCacheOutput=$START_CACHE" -jar "$SERVER_JAR" \
       rehearsal "--escrowmq.data-dir=$scratch/data" --escrowmq.remoting.name-server-port=0 --escrowmq.remoting.port=0 \
       --server.port=0
   ) >"$1" 2>&1 &
