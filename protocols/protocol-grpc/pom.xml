@@ -14,11 +14,6 @@
   <name>EscrowMQ :: protocol-grpc</name>
   <description>The RocketMQ gRPC protocol (version 2) as an adapter over the protocol SPI.</description>
 
-  <properties>
-    <!-- The code that protoc generates falls through cases. Error Prone checks the other sources for that. -->
-    <xlint.extra>,-fallthrough</xlint.extra>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
