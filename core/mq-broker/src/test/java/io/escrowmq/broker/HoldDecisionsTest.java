@@ -278,6 +278,26 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     assertThat(receiver.credits).containsExactly("d1", "d2", "a1");
   }
 
+  @Test
+  void aLatePullDoesNotCountAsTheReplayAfterARestore() {
+    Backup backup = receiver.backUp();
+    bank.send("d1", "d2");
+    receiver.running = false;
+    long position = pullAndCredit(0);
+    fixture.broker.offsets().commit(GROUP, QUEUE, position);
+    receiver.restore(backup);
+    pass(8);
+
+    receiver.pull(0).close();
+    for (int round = 0; round < 4; round++) {
+      fixture.broker.offsets().commit(GROUP, QUEUE, position);
+      position = pullAndCredit(position);
+      pass(1);
+    }
+
+    assertThat(receiver.credits).containsExactly("d1", "d2");
+  }
+
   private long pullAndCredit(long offset) {
     try (PullAnswer answer = receiver.pull(offset)) {
       answer.messages().forEach(it -> receiver.credit(SampleMessages.textOf(it)));

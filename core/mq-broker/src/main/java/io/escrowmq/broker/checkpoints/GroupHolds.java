@@ -113,14 +113,12 @@ final class GroupHolds {
           it.queue(), (_, offset) -> it.beforeReturn(offset, deliveredAfterMs, rows));
     }
     replays.begin(group, targets.keySet(), report);
-    StoreWrites.thenFinish(
-        () -> offsets.reset(group, targets, () -> rows), () -> afterReset.accept(targets));
+    reset(targets, rows);
   }
 
-  private void returnToReleased(QueueId queue, long offset, List<Mutation> rows) {
+  private void reset(Map<QueueId, Long> targets, List<Mutation> rows) {
     StoreWrites.thenFinish(
-        () -> offsets.returnToReleased(group, queue, offset, rows),
-        () -> afterReset.accept(Map.of(queue, offset)));
+        () -> offsets.resetForReplay(group, targets, rows), () -> afterReset.accept(targets));
   }
 
   /** Ends the finished checks and replays, and releases the messages that need not wait. */
@@ -135,7 +133,7 @@ final class GroupHolds {
     replays.endFinished(group, queue -> !in(queue).awaitsReturn());
     for (QueueHolds it : active) {
       it.updatePass(() -> committed(it.queue()))
-          .ifPresent(offset -> returnToReleased(it.queue(), offset, List.of()));
+          .ifPresent(offset -> reset(Map.of(it.queue(), offset), List.of()));
     }
   }
 
@@ -166,7 +164,7 @@ final class GroupHolds {
             .or(() -> first.reports().stream().skip(1).findFirst())
             .orElseGet(() -> recovery.reportOf(first));
     replays.begin(group, Set.of(queue), report);
-    returnToReleased(queue, from, holds.beginPass(from, committed));
+    reset(Map.of(queue, from), holds.beginPass(from, committed));
   }
 
   private long committed(QueueId queue) {

@@ -670,10 +670,10 @@ public final class GroupCursor {
   }
 
   /**
-   * Whether a pull from the offset of a return to released messages must be redirected to that same
-   * offset, which happens once for each connection. The pull may be a late one that its client gave
-   * up before the reset. Serving it would extend the fence to a reader that has not returned, and
-   * that reader would skip the released messages. Only a client that awaits the response repeats.
+   * Whether a pull from the first offset of a replay must be redirected to that same offset, which
+   * happens once for each connection. The pull may be a late one that its client gave up before the
+   * reset. Serving it would extend the fence to a reader that has not returned, and that reader
+   * would skip the replayed messages. Only a client that awaits the response repeats.
    */
   public boolean mustRepeat(PullRequest request) {
     ResetFence fence = fences.get(fencedReader(request));

@@ -234,20 +234,16 @@ public final class GroupCursors implements AutoCloseable {
    * audit record. If the store rejects the write, no offset changes.
    */
   public void reset(String group, Map<QueueId, Long> offsets) {
-    reset(group, offsets, () -> replays().rowsOfReset(group, offsets));
-  }
-
-  /** Resets a group's offsets with other rows than those of the {@link Replays}. */
-  public void reset(String group, Map<QueueId, Long> offsets, Supplier<List<Mutation>> otherRows) {
-    reset(group, offsets, otherRows, false);
+    reset(group, offsets, () -> replays().rowsOfReset(group, offsets), false);
   }
 
   /**
-   * Returns a group to a released message, while its consumers keep their positions until a pull is
-   * redirected. See {@link GroupCursor#mustRepeat}.
+   * Returns a group to a checkpoint or to a released message, with other rows than those of the
+   * {@link Replays}. Its consumers keep their positions until a pull is redirected. See {@link
+   * GroupCursor#mustRepeat}.
    */
-  public void returnToReleased(String group, QueueId queue, long offset, List<Mutation> rows) {
-    reset(group, Map.of(queue, offset), () -> rows, true);
+  public void resetForReplay(String group, Map<QueueId, Long> offsets, List<Mutation> rows) {
+    reset(group, offsets, () -> rows, true);
   }
 
   private void reset(
@@ -294,7 +290,7 @@ public final class GroupCursors implements AutoCloseable {
     synchronized (writeLock) {
       boolean unchanged = find(group, queue).orElse(0) == expected;
       if (unchanged) {
-        reset(group, Map.of(queue, offset + 1), () -> rows);
+        reset(group, Map.of(queue, offset + 1), () -> rows, false);
       }
       return unchanged;
     }
