@@ -57,6 +57,13 @@
       <groupId>io.escrowmq</groupId>
       <artifactId>command-line</artifactId>
       <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <!-- A part of Netty 4.2. The official client's Netty 4.1 has these classes in netty-codec. -->
+          <groupId>io.netty</groupId>
+          <artifactId>netty-codec-base</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>

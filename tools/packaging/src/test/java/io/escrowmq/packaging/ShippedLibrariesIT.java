@@ -76,6 +76,18 @@ final class ShippedLibrariesIT {
     assertThat(compared).contains("slf4j-api");
   }
 
+  /** Netty 4.2 has moved classes to new artifacts, which the BOM of 4.1 does not manage. */
+  @ParameterizedTest
+  @ValueSource(strings = {"mq-server", "migration"})
+  void aProgramHasOneVersionOfNetty(String program) throws IOException {
+    assertThat(
+            shippedVersions(program).entrySet().stream()
+                .filter(it -> it.getKey().startsWith("netty-"))
+                .map(it -> it.getValue().split("-", -1)[1])
+                .distinct())
+        .hasSize(1);
+  }
+
   /** Returns the versions and classifiers of each artifact's jars, between hyphens. */
   private static Map<String, String> shippedVersions(String program) throws IOException {
     Path jar = SourceTree.at(Commands.tree()).target(program).resolve(program + ".jar");
