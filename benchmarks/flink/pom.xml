@@ -16,6 +16,7 @@
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
+    <!-- The reference release of the benchmarks. -->
     <flink.version>2.2.1</flink.version>
   </properties>
 

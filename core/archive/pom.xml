@@ -116,6 +116,7 @@
                     <artifactItem>
                       <groupId>org.gaul</groupId>
                       <artifactId>s3proxy</artifactId>
+                      <!-- Release 4.4.0 has no runnable jar. -->
                       <version>4.1.0</version>
                       <classifier>jar-with-dependencies</classifier>
                       <outputDirectory>${project.build.directory}/servers</outputDirectory>

@@ -16,6 +16,7 @@
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
+    <!-- The same release as in benchmarks/flink. -->
     <flink.version>2.2.1</flink.version>
   </properties>
 
