@@ -200,6 +200,9 @@ final class CheckpointScenariosTest {
           credit(SampleMessages.textOf(message));
         }
         next = answer.nextOffset();
+        if (answer.status() == PullAnswer.Status.OFFSET_MOVED && next == request.offset()) {
+          process();
+        }
       }
     }
 
