@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Operators' decisions on held messages, and the passes that deliver released ones. */
@@ -278,17 +279,21 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     assertThat(receiver.credits).containsExactly("d1", "d2", "a1");
   }
 
-  @Test
-  void aLatePullDoesNotCountAsTheReplayAfterARestore() {
+  @ParameterizedTest
+  @CsvSource({"0, false", "0, true", "2, false", "2, true"})
+  void aLatePullDoesNotCountAsTheReplayAfterARestore(long lateOffset, boolean restart) {
     Backup backup = receiver.backUp();
     bank.send("d1", "d2");
     receiver.running = false;
     long position = pullAndCredit(0);
     fixture.broker.offsets().commit(GROUP, QUEUE, position);
     receiver.restore(backup);
+    if (restart) {
+      fixture.restart();
+    }
     pass(8);
 
-    receiver.pull(0).close();
+    receiver.pull(lateOffset).close();
     for (int round = 0; round < 4; round++) {
       fixture.broker.offsets().commit(GROUP, QUEUE, position);
       position = pullAndCredit(position);

@@ -118,7 +118,7 @@ final class GroupHolds {
 
   private void reset(Map<QueueId, Long> targets, List<Mutation> rows) {
     StoreWrites.thenFinish(
-        () -> offsets.resetForReplay(group, targets, rows), () -> afterReset.accept(targets));
+        () -> offsets.reset(group, targets, () -> rows), () -> afterReset.accept(targets));
   }
 
   /** Ends the finished checks and replays, and releases the messages that need not wait. */

@@ -138,11 +138,12 @@ public final class GroupCursor {
 
     private final long offset;
     private final Set<String> informedConnections = new HashSet<>();
+
+    /** The connections that were told to repeat the first pull of a replay. */
+    private final Set<String> repeatingConnections = new HashSet<>();
+
     private long servedUntil;
     private boolean passed;
-
-    /** The connections that were told to repeat a pull; null if the reset needs no such proof. */
-    private @Nullable Set<String> repeatingConnections;
 
     private ResetFence(long offset, boolean restored) {
       this.offset = offset;
@@ -562,16 +563,11 @@ public final class GroupCursor {
 
   // Reset
 
-  /**
-   * Returns the change that moves the group to the offset. May block.
-   *
-   * @param repeatFirstPull see {@link #mustRepeat}
-   */
-  Change prepareReset(
-      long committed, long to, RangeEvidence.Skipped skip, boolean repeatFirstPull) {
+  /** Returns the change that moves the group to the offset. May block. */
+  Change prepareReset(long committed, long to, RangeEvidence.Skipped skip) {
     mayHaveRow = true;
     return prepareSkip(unfinished(committed, to), skip)
-        .and(OffsetRows.putReset(key, to), () -> onReset(to, repeatFirstPull));
+        .and(OffsetRows.putReset(key, to), () -> onReset(to));
   }
 
   /** Omits the messages that POP consumers have acknowledged out of order. */
@@ -591,17 +587,15 @@ public final class GroupCursor {
         .orElse(List.of(new OffsetRange(committed, to)));
   }
 
-  private synchronized void onReset(long offset, boolean repeatFirstPull) {
+  private synchronized void onReset(long offset) {
     // Discard the offset that a member committed before the reset.
     setUnwrittenOffset(NONE);
     moveTo(offset);
     forgetClients();
     startsAtFirstRead = false;
     readUntil = offset;
-    ResetFence ofGroup = new ResetFence(offset, false);
-    ofGroup.repeatingConnections = repeatFirstPull ? new HashSet<>() : null;
     Map<String, ResetFence> added = new HashMap<>();
-    added.put(WHOLE_GROUP, ofGroup);
+    added.put(WHOLE_GROUP, new ResetFence(offset, false));
     shard.consumers().all(group()).stream()
         .filter(it -> it.membership().model() == Heartbeat.MessageModel.BROADCASTING)
         .forEach(it -> added.put(it.clientId(), new ResetFence(offset, false)));
@@ -622,8 +616,8 @@ public final class GroupCursor {
   /**
    * Returns the offset to which a pull must be redirected, so that consumers obey a reset whether
    * or not they act on its notification (request 220). A pull outside the fence is redirected once
-   * for each connection; a second such pull is a deliberate seek. The fence ends with a seek, or
-   * with the first progress outside a replay. May block.
+   * for each connection; a second such pull is a deliberate seek, unless it would skip a part of a
+   * replay. The fence ends with a seek, or with the first progress outside a replay. May block.
    */
   public OptionalLong redirection(PullRequest request, boolean takesTurns) {
     String reader = fencedReader(request);
@@ -648,6 +642,13 @@ public final class GroupCursor {
     if (covered) {
       onCoveredPull(reader, fence, request.offset());
       return OptionalLong.empty();
+    }
+    if (isReplaying(reader)) {
+      // The client may have given up the pull that got the first redirection.
+      long committed = Math.max(popped, shard.find(group(), queue()).orElse(fence.offset));
+      if (request.offset() > committed) {
+        return OptionalLong.of(committed);
+      }
     }
     OptionalLong target = first ? targetOf(reader, fence, popped) : OptionalLong.empty();
     if (target.isEmpty()) {
@@ -676,23 +677,20 @@ public final class GroupCursor {
    * would skip the replayed messages. Only a client that awaits the response repeats.
    */
   public boolean mustRepeat(PullRequest request) {
-    ResetFence fence = fences.get(fencedReader(request));
-    if (fence == null || request.offset() != fence.offset) {
+    String reader = fencedReader(request);
+    ResetFence fence = fences.get(reader);
+    if (fence == null || request.offset() != fence.offset || !isReplaying(reader)) {
       return false;
     }
-    String connection = request.connection().id();
     synchronized (this) {
-      Set<String> repeating = fence.repeatingConnections;
-      if (repeating == null
-          || fence.servedUntil > fence.offset
-          || repeating.size() >= MAX_INFORMED_CONNECTIONS
-          || !repeating.add(connection)) {
-        return false;
-      }
-      // After a late pull, the connection's next pull outside the fence is no seek.
-      fence.informedConnections.remove(connection);
-      return true;
+      return fence.servedUntil == fence.offset
+          && fence.repeatingConnections.size() < MAX_INFORMED_CONNECTIONS
+          && fence.repeatingConnections.add(request.connection().id());
     }
+  }
+
+  private boolean isReplaying(String reader) {
+    return reader.equals(WHOLE_GROUP) && shard.replays().isReplaying(group(), queue());
   }
 
   private void onCoveredPull(String reader, ResetFence fence, long offset) {

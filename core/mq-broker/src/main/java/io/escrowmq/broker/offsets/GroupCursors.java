@@ -234,23 +234,11 @@ public final class GroupCursors implements AutoCloseable {
    * audit record. If the store rejects the write, no offset changes.
    */
   public void reset(String group, Map<QueueId, Long> offsets) {
-    reset(group, offsets, () -> replays().rowsOfReset(group, offsets), false);
+    reset(group, offsets, () -> replays().rowsOfReset(group, offsets));
   }
 
-  /**
-   * Returns a group to a checkpoint or to a released message, with other rows than those of the
-   * {@link Replays}. Its consumers keep their positions until a pull is redirected. See {@link
-   * GroupCursor#mustRepeat}.
-   */
-  public void resetForReplay(String group, Map<QueueId, Long> offsets, List<Mutation> rows) {
-    reset(group, offsets, () -> rows, true);
-  }
-
-  private void reset(
-      String group,
-      Map<QueueId, Long> offsets,
-      Supplier<List<Mutation>> otherRows,
-      boolean repeatFirstPull) {
+  /** Resets a group's offsets with other rows than those of the {@link Replays}. */
+  public void reset(String group, Map<QueueId, Long> offsets, Supplier<List<Mutation>> otherRows) {
     if (offsets.isEmpty()) {
       return;
     }
@@ -262,8 +250,7 @@ public final class GroupCursors implements AutoCloseable {
       var skip = RangeEvidence.Skipped.by(Author.current(), runtime.time().nowMs());
       offsets.forEach((queue, offset) -> {
         OptionalLong previous = find(group, queue);
-        changes.add(
-            of(group, queue).prepareReset(previous.orElse(0), offset, skip, repeatFirstPull));
+        changes.add(of(group, queue).prepareReset(previous.orElse(0), offset, skip));
         previous.ifPresent(old -> before.put(OffsetRows.nameOf(queue), old));
         after.put(OffsetRows.nameOf(queue), offset);
       });
@@ -290,7 +277,7 @@ public final class GroupCursors implements AutoCloseable {
     synchronized (writeLock) {
       boolean unchanged = find(group, queue).orElse(0) == expected;
       if (unchanged) {
-        reset(group, Map.of(queue, offset + 1), () -> rows, false);
+        reset(group, Map.of(queue, offset + 1), () -> rows);
       }
       return unchanged;
     }
