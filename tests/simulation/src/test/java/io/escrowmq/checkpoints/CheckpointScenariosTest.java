@@ -46,8 +46,6 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.tables.ApplicationTable;
-import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.TableOwner;
@@ -67,7 +65,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
-import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,45 +86,9 @@ final class CheckpointScenariosTest {
   private final InMemoryStorage storage =
       InMemoryStorage.openInline(
           StorageSettings.defaults(Path.of("unused")), new StorageContext(time, Disk.real()));
-  private final Database database = new Database();
+  private final ConsumerDatabase database = new ConsumerDatabase();
   private MessageBroker broker = startBroker();
   private Set<String> subscribed = Set.of(QUEUE.topic(), "fees");
-
-  private static final class Database {
-    private final JdbcDataSource source = new JdbcDataSource();
-
-    Database() {
-      source.setURL("jdbc:h2:mem:checkpoints" + NUMBERS.incrementAndGet() + ";DB_CLOSE_DELAY=-1");
-      execute(TableSchema.DEFAULT.script(DatabaseVendor.H2, ApplicationTable.INBOX));
-      execute(TableSchema.DEFAULT.script(DatabaseVendor.H2, ApplicationTable.INBOX_CHECKPOINT));
-      execute("create table ledger (n identity, entry varchar(9))");
-    }
-
-    private <T> T run(Sql.Mapper<Sql, T> work) {
-      try (Connection connection = source.getConnection()) {
-        return work.apply(Sql.on(connection));
-      } catch (SQLException e) {
-        throw new IllegalStateException(e);
-      }
-    }
-
-    void execute(String statements) {
-      run(sql -> sql.connection().createStatement().execute(statements));
-    }
-
-    List<String> backUp() {
-      return run(sql -> sql.texts("script"));
-    }
-
-    void restore(List<String> backup) {
-      execute("drop all objects");
-      execute(String.join("\n", backup));
-    }
-
-    String entries() {
-      return run(sql -> String.join("", sql.texts("select entry from ledger order by n")));
-    }
-  }
 
   private record TestConnection(
       String id, InetSocketAddress remoteAddress, String clientDescription, boolean isOpen)
@@ -147,7 +108,7 @@ final class CheckpointScenariosTest {
     private long next = -1;
     private TableOwner cluster = new TableOwner("production", "mq1");
 
-    Instance(Database own) {
+    Instance(ConsumerDatabase own) {
       this(Map.of("", own.source));
     }
 
@@ -407,7 +368,7 @@ final class CheckpointScenariosTest {
   @ValueSource(booleans = {false, true})
   void aCopyIsRefusedEvenIfItReachesARestartedBrokerFirst(boolean outdated) throws SQLException {
     Instance production = new Instance(database).consume("a");
-    Database copy = new Database();
+    ConsumerDatabase copy = new ConsumerDatabase();
     copy.restore(database.backUp());
     production.consume(outdated ? "b" : "");
     restartBroker();
@@ -684,7 +645,7 @@ final class CheckpointScenariosTest {
 
   @Test
   void oneTenantFailsAndIsRestoredWhileTheOtherContinues() throws SQLException {
-    Database upper = new Database();
+    ConsumerDatabase upper = new ConsumerDatabase();
     Instance instance =
         new Instance(Map.of("lower", database.source, "upper", upper.source)).consume("aA");
     List<String> backup = upper.backUp();
