@@ -6,7 +6,7 @@
 
   <groupId>io.escrowmq</groupId>
   <artifactId>escrowmq</artifactId>
-  <version>1.1.1-SNAPSHOT</version>
+  <version>1.2.0</version>
   <packaging>pom</packaging>
   <name>EscrowMQ</name>
   <description>Transactional messaging middleware with pluggable storage and protocols.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.escrowmq</groupId>
     <artifactId>escrowmq</artifactId>
-    <version>1.1.1-SNAPSHOT</version>
+    <version>1.2.0</version>
     <relativePath>../pom.xml</relativePath>
   </parent>
 
