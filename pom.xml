@@ -6,7 +6,7 @@
 
   <groupId>io.escrowmq</groupId>
   <artifactId>escrowmq</artifactId>
-  <version>1.2.0</version>
+  <version>1.2.1-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>EscrowMQ</name>
   <description>Transactional messaging middleware with pluggable storage and protocols.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.escrowmq</groupId>
     <artifactId>escrowmq</artifactId>
-    <version>1.2.0</version>
+    <version>1.2.1-SNAPSHOT</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
 
