@@ -130,6 +130,16 @@ final class InstalledCommandIT {
     }
   }
 
+  @Test
+  void helpEndsIfItsFileIsMissing() throws Exception {
+    Files.delete(mq.resolveSibling("../lib/help.txt"));
+
+    Run run = Commands.run(Map.of(), mq.toString(), "help");
+
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(run.printed()).contains("help.txt cannot be read");
+  }
+
   private String withoutJava(String... command) throws Exception {
     Run run = Commands.run(Map.of("MQ_JAVA_HOME", directory.toString()), command);
     assertThat(run.code()).as(run.printed()).isZero();
