@@ -1,0 +1,1 @@
+create table booking (payee varchar(40) not null, cents bigint not null);
