@@ -60,7 +60,7 @@ class PostgresRoutineSchemasIT {
 
   @Test
   void anUpgradeDoesNotMoveATenantToOtherTables() throws SQLException {
-    home.installReleased();
+    home.installReleased(1);
     try (SqlSession admin = SqlSession.open(home.adminUrl());
         Statement statement = admin.connection().createStatement()) {
       statement.execute(SqlRoutines.script(home.vendor(), TableSchema.DEFAULT));

@@ -73,10 +73,17 @@ record RoutineDatabase(String adminUrl, DatabaseVendor vendor, String schema) {
     runScript(SqlRoutines.script(vendor, TableSchema.DEFAULT));
   }
 
-  /** Installs the routines of 1.1.0. */
-  void installReleased() throws SQLException {
-    runScript(
-        TableSchema.read("/released/" + (isPostgres() ? "postgresql" : "mysql") + "-routines.sql"));
+  /** Installs a released version of the routines: 1.1.0 has version 1, and 1.2.0 version 2. */
+  void installReleased(int version) throws SQLException {
+    runScript(releasedScript(version));
+  }
+
+  /** Version 1 has one script for MySQL and MariaDB. */
+  String releasedScript(int version) {
+    return TableSchema.read(
+        version == 1
+            ? "/released/" + (isPostgres() ? "postgresql" : "mysql") + "-routines.sql"
+            : "/released/" + vendor.id() + "-routines-" + version + ".sql");
   }
 
   private void runScript(String script) throws SQLException {

@@ -20,10 +20,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The routines of 1.1.0 are upgraded in place, under a program that was written for them. */
+/** Released routines are upgraded in place, under a program that was written for them. */
 public abstract class RoutineUpgradeContract {
   private static final int MISSING_PROCEDURE = 1305;
+  private static final int LATEST_RELEASED = 2;
 
   private RoutineDatabase database;
 
@@ -40,7 +43,7 @@ public abstract class RoutineUpgradeContract {
     assertThat(installedVersion(TableSchema.DEFAULT)).isEmpty();
     database.install();
     assertThat(installedVersion(TableSchema.DEFAULT)).hasValue(SqlRoutines.version());
-    database.installReleased();
+    database.installReleased(1);
     assertThat(installedVersion(TableSchema.DEFAULT)).hasValue(1);
 
     TableSchema named = TableSchema.of(database.schema());
@@ -49,15 +52,26 @@ public abstract class RoutineUpgradeContract {
     assertThat(installedVersion(TableSchema.of("missing"))).isEmpty();
   }
 
+  /** Otherwise, nothing would tell an operator to install the changed script. */
+  @Test
+  void theVersionIncreasesIfAndOnlyIfTheScriptDiffersFromTheLatestRelease() {
+    boolean changed =
+        !SqlRoutines.script(database.vendor(), TableSchema.DEFAULT)
+            .equals(database.releasedScript(LATEST_RELEASED));
+
+    assertThat(SqlRoutines.version()).isEqualTo(changed ? LATEST_RELEASED + 1 : LATEST_RELEASED);
+  }
+
   private OptionalInt installedVersion(TableSchema schema) throws SQLException {
     try (SqlSession application = SqlSession.open(database.applicationUrl())) {
       return SqlRoutines.installedVersion(application.connection(), schema);
     }
   }
 
-  @Test
-  void anOpenTransactionContinuesWithItsIdsAndHashes() throws SQLException {
-    installRunnableRelease();
+  @ParameterizedTest
+  @ValueSource(ints = {1, LATEST_RELEASED})
+  void anOpenTransactionContinuesWithItsIdsAndHashes(int version) throws SQLException {
+    installRunnableRelease(version);
     String command = RoutineScenario.command(1, "do");
     try (SqlSession receiver = SqlSession.open(database.applicationUrl());
         SqlSession step = SqlSession.open(database.applicationUrl())) {
@@ -89,7 +103,7 @@ public abstract class RoutineUpgradeContract {
 
   @Test
   void aLongTransactionCannotHoldUpTheOthersThroughTheUpgrade() throws SQLException {
-    installRunnableRelease();
+    installRunnableRelease(1);
     try (SqlSession open = SqlSession.open(database.applicationUrl());
         SqlSession other = SqlSession.open(database.applicationUrl())) {
       send(open);
@@ -110,7 +124,7 @@ public abstract class RoutineUpgradeContract {
 
   @Test
   void aRunningReceiverAppliesEachMessageOnce() throws Exception {
-    installRunnableRelease();
+    installRunnableRelease(1);
     AtomicInteger received = new AtomicInteger();
     AtomicBoolean stop = new AtomicBoolean();
     try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
@@ -164,7 +178,7 @@ public abstract class RoutineUpgradeContract {
   /** MySQL itself revokes the privileges on a single procedure, unless it is told not to. */
   @Test
   void privilegesOnSingleRoutinesStay() throws SQLException {
-    database.installReleased();
+    database.installReleased(1);
     String user = database.user();
     List<String> script = new ArrayList<>();
     if (database.isPostgres()) {
@@ -203,13 +217,10 @@ public abstract class RoutineUpgradeContract {
   }
 
   /** The routines of 1.1.0 need MD5, which MySQL 9 has moved into a component. */
-  private void installRunnableRelease() throws SQLException {
-    String version = database.query("select version()").getFirst();
-    if (database.vendor() == DatabaseVendor.MYSQL && !version.startsWith("8.")) {
-      database.install();
-    } else {
-      database.installReleased();
-    }
+  private void installRunnableRelease(int version) throws SQLException {
+    String server = database.query("select version()").getFirst();
+    boolean lacksMd5 = database.vendor() == DatabaseVendor.MYSQL && !server.startsWith("8.");
+    database.installReleased(lacksMd5 ? Math.max(version, 2) : version);
   }
 
   private static void send(SqlSession session) throws SQLException {
