@@ -18,11 +18,9 @@ import org.springframework.core.io.ClassPathResource;
  * rehearsal: STEP on VENDOR -->}. A step can have several blocks.
  */
 public record Manual(List<Block> blocks) {
+  private static final String GUIDE = "docs/operating/production.md";
   private static final List<String> PAGES =
-      List.of(
-          "docs/operating/production.md",
-          "docs/operating/runbooks.md",
-          "docs/operating/recovery.md");
+      List.of(GUIDE, "docs/operating/runbooks.md", "docs/operating/recovery.md");
   private static final String EARLIER_STEPS = "before-1.2.md";
   private static final Pattern BLOCK =
       Pattern.compile(
@@ -72,6 +70,12 @@ public record Manual(List<Block> blocks) {
       }
     }
     return blocks;
+  }
+
+  /** Returns the manual that installs the servers of a source tree, which may be a release's. */
+  Manual forServersOf(Path tree, Vendor vendor) throws IOException {
+    boolean hasPreset = Files.readString(tree.resolve(GUIDE)).contains("escrowmq.preset");
+    return hasPreset ? this : beforePreset(vendor);
   }
 
   /** Returns this manual with the steps that install a release before 1.2. */

@@ -10,8 +10,8 @@ import java.nio.file.Path;
  * @param hasRepairs whether its servers support the applications' {@code recovery} settings
  */
 public record ReleaseBuild(String commit, boolean hasRepairs) {
-  /** The release 1.1.0. */
-  public static final ReleaseBuild LATEST = new ReleaseBuild("81264f81", true);
+  /** The release 1.2.0. */
+  public static final ReleaseBuild LATEST = new ReleaseBuild("0336f987", true);
 
   public static final ReleaseBuild WITHOUT_CATALOG = new ReleaseBuild("ab151b06", false);
 

@@ -74,7 +74,7 @@ public record Site(
             List.of(
                 machines.create("staging-db", product.account()),
                 secondMachines.create("staging-second-db", product.account())));
-    Manual installation = serverTree.equals(tree) ? manual : manual.beforePreset(product.vendor());
+    Manual installation = manual.forServersOf(serverTree, product.vendor());
     for (Machine server : servers.machines()) {
       servers.installPrograms(server, serverTree);
       server.useManual(installation);

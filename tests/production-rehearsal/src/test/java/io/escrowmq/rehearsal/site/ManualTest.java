@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.yaml.snakeyaml.Yaml;
@@ -85,6 +86,20 @@ final class ManualTest {
         .noneMatch(block -> block.text().contains("escrowmq.preset"))
         .extracting(Manual.Block::step)
         .hasSameElementsAs(manual.blocks().stream().map(Manual.Block::step).toList());
+  }
+
+  @Test
+  void onlyAReleaseWhoseGuideHasThePresetIsInstalledWithIt(@TempDir Path release)
+      throws IOException {
+    Vendor vendor = Vendor.POSTGRESQL;
+    Manual manual = Manual.read(TREE, vendor);
+    Path guide =
+        Files.createDirectories(release.resolve("docs/operating")).resolve("production.md");
+
+    Files.writeString(guide, "escrowmq.storage.type: jdbc");
+    assertThat(manual.forServersOf(release, vendor)).isEqualTo(manual.beforePreset(vendor));
+    Files.writeString(guide, "escrowmq.preset: production");
+    assertThat(manual.forServersOf(release, vendor)).isEqualTo(manual);
   }
 
   @Test
