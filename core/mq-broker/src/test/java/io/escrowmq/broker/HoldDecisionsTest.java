@@ -270,11 +270,7 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
 
     // The client gave this pull up before it read further, and ignores the response.
     receiver.pull(0).close();
-    for (int round = 0; round < 4; round++) {
-      fixture.broker.offsets().commit(GROUP, QUEUE, position);
-      position = pullAndCredit(position);
-      pass(1);
-    }
+    commitAndPullFrom(position);
 
     assertThat(receiver.credits).containsExactly("d1", "d2", "a1");
   }
@@ -294,13 +290,37 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     pass(8);
 
     receiver.pull(lateOffset).close();
+    commitAndPullFrom(position);
+
+    assertThat(receiver.credits).containsExactly("d1", "d2");
+  }
+
+  @Test
+  void aLatePullFromBelowTheCheckpointIsNoSeek() {
+    bank.send("d0");
+    pass(2);
+    Backup backup = receiver.backUp();
+    receiver.running = false;
+    bank.send("d1", "d2");
+    long position = pullAndCredit(1);
+    fixture.broker.offsets().commit(GROUP, QUEUE, position);
+    receiver.restore(backup);
+    pass(8);
+
+    pullAndCredit(position); // takes the connection's first redirection
+    receiver.pull(0).close();
+    commitAndPullFrom(position);
+
+    assertThat(receiver.credits).containsExactly("d0", "d1", "d2");
+  }
+
+  private void commitAndPullFrom(long offset) {
+    long position = offset;
     for (int round = 0; round < 4; round++) {
       fixture.broker.offsets().commit(GROUP, QUEUE, position);
       position = pullAndCredit(position);
       pass(1);
     }
-
-    assertThat(receiver.credits).containsExactly("d1", "d2");
   }
 
   private long pullAndCredit(long offset) {

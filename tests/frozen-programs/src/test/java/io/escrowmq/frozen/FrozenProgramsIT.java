@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -31,8 +30,8 @@ final class FrozenProgramsIT {
   /** With one queue, an application's last message follows any duplicate. */
   private static final List<String> SETTINGS = List.of("--escrowmq.topics.default-queues=1");
 
-  /** CI leaves these programs out, because those of 1.2.0 have all their habits. */
-  private static final Set<String> CAMPAIGN_ONLY = Set.of("81264f81", "469a5174");
+  /** CI leaves these programs out, because those of 469a5174 have all their habits. */
+  private static final String CAMPAIGN_ONLY = "81264f81";
 
   @AutoClose private static DevPostgres postgres;
   @AutoClose private static ServerProcess server;
@@ -49,7 +48,7 @@ final class FrozenProgramsIT {
     try (Stream<Path> folders = Files.list(RELEASES)) {
       return folders
           .map(it -> it.getFileName().toString())
-          .filter(it -> !CAMPAIGN_ONLY.contains(it) || Boolean.getBoolean("escrowmq.campaign"))
+          .filter(it -> !it.equals(CAMPAIGN_ONLY) || Boolean.getBoolean("escrowmq.campaign"))
           .sorted()
           .toList();
     }

@@ -155,6 +155,13 @@ public final class GroupCursor {
       return position > offset && covers(position);
     }
 
+    /** Whether nothing was served, and the pull's connection has yet to be told to repeat. */
+    private boolean awaitsRepeat(PullRequest request) {
+      return servedUntil == offset
+          && repeatingConnections.size() < MAX_INFORMED_CONNECTIONS
+          && !repeatingConnections.contains(request.connection().id());
+    }
+
     private boolean covers(long position) {
       return position >= offset && position <= servedUntil;
     }
@@ -359,8 +366,12 @@ public final class GroupCursor {
         servedByClient = HashMap.newHashMap(1);
       }
       servedByClient.merge(request.clientId(), until, Math::max);
-      ResetFence fence = fences.get(fencedReader(request));
-      if (fence != null && fence.covers(request.offset())) {
+      String reader = fencedReader(request);
+      ResetFence fence = fences.get(reader);
+      // A read that began before the replay's reset has not been repeated.
+      if (fence != null
+          && fence.covers(request.offset())
+          && !(isReplaying(reader) && fence.awaitsRepeat(request))) {
         fence.servedUntil = Math.max(fence.servedUntil, until);
       }
       if (takesTurns) {
@@ -616,8 +627,8 @@ public final class GroupCursor {
   /**
    * Returns the offset to which a pull must be redirected, so that consumers obey a reset whether
    * or not they act on its notification (request 220). A pull outside the fence is redirected once
-   * for each connection; a second such pull is a deliberate seek, unless it would skip a part of a
-   * replay. The fence ends with a seek, or with the first progress outside a replay. May block.
+   * for each connection; a second such pull is a deliberate seek, except during a replay. The fence
+   * ends with a seek, or with the first progress outside a replay. May block.
    */
   public OptionalLong redirection(PullRequest request, boolean takesTurns) {
     String reader = fencedReader(request);
@@ -646,7 +657,7 @@ public final class GroupCursor {
     if (isReplaying(reader)) {
       // The client may have given up the pull that got the first redirection.
       long committed = Math.max(popped, shard.find(group(), queue()).orElse(fence.offset));
-      if (request.offset() > committed) {
+      if (request.offset() != committed) {
         return OptionalLong.of(committed);
       }
     }
@@ -683,8 +694,7 @@ public final class GroupCursor {
       return false;
     }
     synchronized (this) {
-      return fence.servedUntil == fence.offset
-          && fence.repeatingConnections.size() < MAX_INFORMED_CONNECTIONS
+      return fence.awaitsRepeat(request)
           && fence.repeatingConnections.add(request.connection().id());
     }
   }

@@ -38,6 +38,8 @@ final class GroupCursorsTest {
   private final RestorableBroker site =
       new RestorableBroker("a", BrokerSettings.DEFAULT, "orders", "news");
 
+  private boolean replaying;
+
   @Test
   void aCommitDuringAFlushIsWrittenByTheNextOne() {
     GroupCursors cursors = load();
@@ -116,22 +118,43 @@ final class GroupCursorsTest {
     assertThat(load().inTopics(Set.of("news"))).isEqualTo(Map.of("g", Map.of(NEWS, 2L)));
   }
 
+  /** Such a read has passed the check for a repeat before the replay's reset, and then stalled. */
+  @Test
+  void aReadThatWasNotRepeatedIsNoProgressOfAReplay() {
+    site.broker.operations().groups().progress().move("g", Map.of(ORDERS, 2L));
+    GroupCursor cursor = load().of("g", ORDERS);
+    PullRequest pull = pullOf(ORDERS);
+    replaying = true;
+
+    read(cursor, pull);
+    assertThat(cursor.fence()).matches(it -> !it.isProgress(5));
+
+    assertThat(cursor.mustRepeat(pull)).isTrue();
+    read(cursor, pull);
+    assertThat(cursor.fence()).matches(it -> it.isProgress(5));
+  }
+
   private static void read(GroupCursors cursors, QueueId queue) {
-    var pull =
-        new PullRequest(
-            new FakeConnection("c"),
-            "",
-            "g",
-            queue,
-            2,
-            32,
-            Integer.MAX_VALUE,
-            OptionalLong.of(-1),
-            0,
-            Optional.empty(),
-            0);
-    GroupCursor cursor = cursors.of("g", queue);
+    read(cursors.of("g", queue), pullOf(queue));
+  }
+
+  private static void read(GroupCursor cursor, PullRequest pull) {
     cursor.onRead(pull, cursor.onPull(pull), new OffsetRange(2, 5), RangeEvidence.Read.ALL, true);
+  }
+
+  private static PullRequest pullOf(QueueId queue) {
+    return new PullRequest(
+        new FakeConnection("c"),
+        "",
+        "g",
+        queue,
+        2,
+        32,
+        Integer.MAX_VALUE,
+        OptionalLong.of(-1),
+        0,
+        Optional.empty(),
+        0);
   }
 
   /** Returns whether the group has an offset, a fence, evidence, read marks and the turn. */
@@ -157,7 +180,7 @@ final class GroupCursorsTest {
         new GroupCursors(site.storage, runtime, counters, audit, consumers, site.settings);
     cursors.connect(
         new GroupCursors.Dependents(
-            new NoReplays(),
+            new FakeReplays(),
             null, // Only resets and deleted groups need the resize gate.
             _ -> {
               throw new AssertionError("no POP state is current");
@@ -167,10 +190,10 @@ final class GroupCursorsTest {
     return cursors;
   }
 
-  private static final class NoReplays implements GroupCursors.Replays {
+  private final class FakeReplays implements GroupCursors.Replays {
     @Override
     public boolean isReplaying(String group, QueueId queue) {
-      return false;
+      return replaying;
     }
 
     @Override
