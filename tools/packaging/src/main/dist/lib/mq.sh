@@ -48,7 +48,7 @@ help_page() {
 # help [COMMAND...]: prints the overview, or the help of a command.
 help() {
   case "${1:--h}" in -h|--help) set -- help ;; esac
-  [ -r "$HELP" ] || die "help: $HELP cannot be read; restore it from the release"
+  help_page help >/dev/null || die "help: $HELP is missing or damaged; restore it from the release"
   # Printing also fails on a closed pipe, which says nothing about the page.
   help_page "$*" >/dev/null || exec sh "$0" "$@" --help
   help_page "$*"

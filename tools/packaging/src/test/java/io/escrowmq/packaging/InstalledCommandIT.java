@@ -131,13 +131,16 @@ final class InstalledCommandIT {
   }
 
   @Test
-  void helpEndsIfItsFileIsMissing() throws Exception {
-    Files.delete(mq.resolveSibling("../lib/help.txt"));
+  void helpEndsIfItsFileIsEmptyOrMissing() throws Exception {
+    Path file = Files.writeString(mq.resolveSibling("../lib/help.txt"), "");
+    Run empty = Commands.run(Map.of(), mq.toString(), "help");
+    Files.delete(file);
+    Run missing = Commands.run(Map.of(), mq.toString(), "help");
 
-    Run run = Commands.run(Map.of(), mq.toString(), "help");
-
-    assertThat(run.code()).isEqualTo(1);
-    assertThat(run.printed()).contains("help.txt cannot be read");
+    for (Run run : List.of(empty, missing)) {
+      assertThat(run.code()).isEqualTo(1);
+      assertThat(run.printed()).contains("help.txt is missing or damaged");
+    }
   }
 
   private String withoutJava(String... command) throws Exception {
