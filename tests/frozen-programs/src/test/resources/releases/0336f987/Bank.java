@@ -80,9 +80,10 @@ public class Bank {
       messages.send("events-120", new Event<>(new Deposit("by-argument", 30)));
       messages.send("events-120", new Event<>(new Withdrawal("by-argument", 2)));
     });
-    pay("nested", 29 * 12, () -> {
+    transactions.executeWithoutResult(status -> {
       for (int i = 0; i < 12; i++) {
-        messages.send("audited-120", new Credit("nested", 29));
+        book("nested-" + i, -29);
+        messages.send("audited-120", new Credit("nested-" + i, 29));
       }
     });
     try {
@@ -169,6 +170,7 @@ public class Bank {
   static class Audit {
     @Autowired JdbcTemplate database;
 
+    /** Books no money, because a repeated call adds a second row. */
     @Transactional(propagation = Propagation.REQUIRES_NEW)
     public void record() {
       database.update("insert into booking values ('audit', 0)");
@@ -215,6 +217,10 @@ public class Bank {
     return database.queryForObject("select count(*) from booking where cents < 0", Integer.class);
   }
 
+  int audits() {
+    return database.queryForObject("select count(*) from booking where payee = 'audit'", Integer.class);
+  }
+
   void awaitCredits() throws InterruptedException {
     for (int i = 0; !unbalanced().isEmpty(); i++) {
       if (i == 1200) {
@@ -228,13 +234,17 @@ public class Bank {
     try (var context = SpringApplication.run(Bank.class, arguments)) {
       Bank bank = context.getBean(Bank.class);
       int before = bank.debits();
+      int auditsBefore = bank.audits();
       bank.payAll();
       bank.awaitCredits();
-      // The topic has one queue, so a duplicate arrives before this transfer.
+      // The topic has one queue, so its duplicates arrive before this transfer.
       bank.pay("last", 1, () -> bank.messages.send("transfers-120", new Transfer("ann", "last", 1, "end")));
       bank.awaitCredits();
-      if (bank.debits() - before != 20) {
+      if (bank.debits() - before != 31) {
         throw new IllegalStateException((bank.debits() - before) + " debits were committed");
+      }
+      if (bank.audits() - auditsBefore < 12) {
+        throw new IllegalStateException((bank.audits() - auditsBefore) + " credits were audited");
       }
       System.out.println("recount ok");
     }
