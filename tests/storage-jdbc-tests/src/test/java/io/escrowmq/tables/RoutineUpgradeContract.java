@@ -54,7 +54,7 @@ public abstract class RoutineUpgradeContract {
 
   /** Otherwise, nothing would tell an operator to install the changed script. */
   @Test
-  void theVersionIncreasesIfAndOnlyIfTheScriptDiffersFromTheLatestRelease() {
+  void aScriptThatDiffersFromTheLatestReleaseHasTheNextVersion() {
     boolean changed =
         !SqlRoutines.script(database.vendor(), TableSchema.DEFAULT)
             .equals(database.releasedScript(LATEST_RELEASED));
