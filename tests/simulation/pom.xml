@@ -17,6 +17,8 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- SeededScheduler runs virtual threads itself, and leaves those of killed servers to the garbage collector. -->
+    <simulation.jvm-args>--add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</simulation.jvm-args>
   </properties>
 
   <dependencies>
@@ -84,8 +86,13 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- SeededScheduler runs virtual threads itself, and leaves those of killed servers to the garbage collector. -->
-          <argLine>${test.jvm-args} --add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</argLine>
+          <argLine>${test.jvm-args} ${simulation.jvm-args}</argLine>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <argLine>${test.jvm-args} ${simulation.jvm-args}</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Runs fixed seeds on clusters. {@code ./mq test --simulate --clusters} runs new ones. */
-class ClusterSimulationTest {
+class ClusterSimulationIT {
   /** Cheap seeds that together cover all kinds of steps. */
   private static final List<Integer> SEEDS = List.of(5, 9, 10, 14, 16, 292);
 

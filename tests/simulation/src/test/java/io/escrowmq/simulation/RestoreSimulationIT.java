@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs fixed scenarios. {@code ./mq test --simulate --restores} runs new ones. */
-class RestoreSimulationTest {
+class RestoreSimulationIT {
   private static final int SENDER = 0;
   private static final int MIDDLE = 1;
   private static final int HOME_DATABASE = 0;
