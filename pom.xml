@@ -6,7 +6,7 @@
 
   <groupId>io.escrowmq</groupId>
   <artifactId>escrowmq</artifactId>
-  <version>1.2.1-SNAPSHOT</version>
+  <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>EscrowMQ</name>
   <description>Transactional messaging middleware with pluggable storage and protocols.</description>
@@ -117,7 +117,6 @@
   </modules>
 
   <properties>
-    <!-- Server modules are Java 25; application-side modules set 17. The JDK itself is always 25. -->
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Only the modules with a public API have a Javadoc jar, in the profile "javadoc". -->
     <maven.javadoc.skip>true</maven.javadoc.skip>

@@ -7,7 +7,7 @@
   <!-- No parent: the parent manages the server's dependency versions, and applications would import them too. -->
   <groupId>io.escrowmq</groupId>
   <artifactId>escrowmq-bom</artifactId>
-  <version>1.2.1-SNAPSHOT</version>
+  <version>2.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>EscrowMQ :: escrowmq-bom</name>
   <description>The versions of all EscrowMQ artifacts for applications.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.escrowmq</groupId>
     <artifactId>escrowmq</artifactId>
-    <version>1.2.1-SNAPSHOT</version>
+    <version>2.0.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -15,7 +15,6 @@
   <description>The code shared by the drivers for both versions of the OpenMessaging API.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <xlint.extra>,-deprecation</xlint.extra>
   </properties>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.escrowmq</groupId>
     <artifactId>escrowmq</artifactId>
-    <version>1.2.1-SNAPSHOT</version>
+    <version>2.0.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -15,7 +15,6 @@
   <description>For applications: starts sagas, and executes their steps with exactly-once effects. Java 17.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <!-- The simulation runs the server's own saga rules. -->
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -6,16 +6,12 @@
   <parent>
     <groupId>io.escrowmq</groupId>
     <artifactId>escrowmq</artifactId>
-    <version>1.2.1-SNAPSHOT</version>
+    <version>2.0.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>dev-ignite</artifactId>
   <name>EscrowMQ :: dev-ignite</name>
   <description>A throw-away Apache Ignite cluster for tests and demos. The project in the folder server downloads Ignite.</description>
-
-  <properties>
-    <maven.compiler.release>17</maven.compiler.release>
-  </properties>
 
   <build>
     <finalName>dev-ignite</finalName>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.escrowmq</groupId>
     <artifactId>escrowmq</artifactId>
-    <version>1.2.1-SNAPSHOT</version>
+    <version>2.0.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -15,7 +15,6 @@
   <description>A meter that publishes over MQTT, and a service that reads its messages and replies with the light client.</description>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
     <escrowmq.client-side>true</escrowmq.client-side>
   </properties>
 
