@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-inbox</artifactId>
   <name>EscrowMQ :: escrowmq-inbox</name>
-  <description>For applications with a database: an inbox that applies each message's effects exactly once, and a transaction journal. Plain JDBC, Java 17, no other library.</description>
+  <description>For applications with a database: an inbox that applies each message's effects exactly once, and a transaction journal. Plain JDBC, no other library.</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-light</artifactId>
   <name>EscrowMQ :: escrowmq-light</name>
-  <description>The light client: sends, receives and runs transactions without the official client. Java 17.</description>
+  <description>The light client: sends, receives and runs transactions without the official client.</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

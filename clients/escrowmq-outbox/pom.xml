@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-outbox</artifactId>
   <name>EscrowMQ :: escrowmq-outbox</name>
-  <description>For applications: a transactional outbox table and its relay, in plain JDBC. Java 17.</description>
+  <description>For applications: a transactional outbox table and its relay, in plain JDBC.</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

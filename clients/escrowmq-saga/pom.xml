@@ -12,11 +12,9 @@
 
   <artifactId>escrowmq-saga</artifactId>
   <name>EscrowMQ :: escrowmq-saga</name>
-  <description>For applications: starts sagas, and executes their steps with exactly-once effects. Java 17.</description>
+  <description>For applications: starts sagas, and executes their steps with exactly-once effects.</description>
 
   <properties>
-    <!-- The simulation runs the server's own saga rules. -->
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

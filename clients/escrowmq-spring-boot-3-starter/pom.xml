@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-spring-boot-3-starter</artifactId>
   <name>EscrowMQ :: escrowmq-spring-boot-3-starter</name>
-  <description>Adds EscrowMQ to a Spring Boot application with one dependency. Spring Boot 3.5, Java 17.</description>
+  <description>Adds EscrowMQ to a Spring Boot application with one dependency. Spring Boot 3.5,</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

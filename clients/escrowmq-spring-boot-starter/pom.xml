@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-spring-boot-starter</artifactId>
   <name>EscrowMQ :: escrowmq-spring-boot-starter</name>
-  <description>Adds EscrowMQ to a Spring Boot application with one dependency. Spring Boot 4, Java 17.</description>
+  <description>Adds EscrowMQ to a Spring Boot application with one dependency. Spring Boot 4,</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

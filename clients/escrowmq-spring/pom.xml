@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-spring</artifactId>
   <name>EscrowMQ :: escrowmq-spring</name>
-  <description>Sends messages within Spring transactions, and runs listener methods with exactly-once effects. Spring Framework 6.2 and 7, Java 17.</description>
+  <description>Sends messages within Spring transactions, and runs listener methods with exactly-once effects. Spring Framework 6.2 and 7,</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

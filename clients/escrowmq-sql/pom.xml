@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-sql</artifactId>
   <name>EscrowMQ :: escrowmq-sql</name>
-  <description>For applications and jobs: compiles SQL scripts to stream topologies. Java 17.</description>
+  <description>For applications and jobs: compiles SQL scripts to stream topologies.</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-streams</artifactId>
   <name>EscrowMQ :: escrowmq-streams</name>
-  <description>For applications: exactly-once counts, windows and joins of messages, with state stored on the server. Java 17.</description>
+  <description>For applications: exactly-once counts, windows and joins of messages, with state stored on the server.</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

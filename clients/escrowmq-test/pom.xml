@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-test</artifactId>
   <name>EscrowMQ :: escrowmq-test</name>
-  <description>An EscrowMQ server for application tests, which control its clock and inject failures. JUnit 5.12 and 6, optionally Spring Boot 3.5 and 4, Java 17.</description>
+  <description>An EscrowMQ server for application tests, which control its clock and inject failures. JUnit 5.12 and 6, optionally Spring Boot 3.5 and 4,</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

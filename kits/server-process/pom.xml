@@ -11,7 +11,7 @@
   </parent>
   <artifactId>escrowmq-server-process</artifactId>
   <name>EscrowMQ :: server-process</name>
-  <description>Starts, kills and restarts a server in a separate JVM, for tests and benchmarks. Plain Java 17, no other library.</description>
+  <description>Starts, kills and restarts a server in a separate JVM, for tests and benchmarks. Plain Java, no other library.</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-codec</artifactId>
   <name>EscrowMQ :: codec</name>
-  <description>The byte reader and writer, bounded decompression and JSON string escaping that the server and application libraries share. Java 17.</description>
+  <description>The byte reader and writer, bounded decompression and JSON string escaping that the server and application libraries share.</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

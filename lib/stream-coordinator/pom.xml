@@ -12,7 +12,7 @@
 
   <artifactId>escrowmq-stream-coordinator</artifactId>
   <name>EscrowMQ :: stream-coordinator</name>
-  <description>The requests and responses between stream applications and brokers, and the rules for tasks; no threads, no store. Java 17.</description>
+  <description>The requests and responses between stream applications and brokers, and the rules for tasks; no threads, no store.</description>
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -1,7 +1,7 @@
 /*
  * What the transaction coordinator promises, for SPIN (https://spinroot.com): one transaction of
  * several holds, two servers that own the store one after the other, a producer with a database, a
- * member of its group that is asked, and an operator. docs/transactions.md says it in words.
+ * member of its group that is asked, and an operator. docs/reference/transactions.md says it in words.
  *
  * Messages are facts: once sent, any server may receive them, in any order, any number of times or
  * never. A server or the producer may stop between any two steps; so may the owner of the store,

@@ -93,7 +93,7 @@ persistence:
 # Limit of each emptyDir: /tmp, and the data directory in the mode database. At least 1Gi; default: none.
 emptyDirSizeLimit: ""
 
-# Further settings of docs/operating/settings.md, by their full names: escrowmq.storage.retention.max-age: 7d
+# Further settings of docs/reference/settings.md, by their full names: escrowmq.storage.retention.max-age: 7d
 settings: {}
 
 resources:

@@ -13,9 +13,10 @@ import java.util.Optional;
 
 /**
  * The attributes that the coordinator stores with a held message. The layout is big-endian and is
- * drawn in {@code docs/formats/transaction-attributes.md}: int8 0x54, int8 version, int8 decided,
- * int8 parked, int32 attempts, int64 held at, int64 first check at, int64 deliver at, int64 last
- * asked at, then group, unique key, sender and last asked, each as uint8 length and UTF-8.
+ * drawn in {@code docs/internals/formats/transaction-attributes.md}: int8 0x54, int8 version, int8
+ * decided, int8 parked, int32 attempts, int64 held at, int64 first check at, int64 deliver at,
+ * int64 last asked at, then group, unique key, sender and last asked, each as uint8 length and
+ * UTF-8.
  *
  * @param producerGroup the group that may decide the transaction
  * @param uniqueKey the unique key, shortened if it is long; empty if there is none

@@ -109,7 +109,9 @@ final class MultiMessageBatches {
         .build();
   }
 
-  /** Returns the batch that holds more messages (row T4 in {@code docs/transactions.md}). */
+  /**
+   * Returns the batch that holds more messages (row T4 in {@code docs/reference/transactions.md}).
+   */
   WriteBatch add(List<MessageAddition> additions, long registerVersion, OrderingState ordering) {
     TxHandle transaction = additions.getFirst().message().transaction();
     List<Mutation> batch = preconditions(transaction, registerVersion);
@@ -201,7 +203,7 @@ final class MultiMessageBatches {
 
   /**
    * Returns the batch that decides all messages at once (rows T5 and T7 in {@code
-   * docs/transactions.md}).
+   * docs/reference/transactions.md}).
    *
    * @param mustWait whether committed messages stay held for an earlier ordered transaction
    */

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 /**
  * The rows that record which messages belong to a multi-message transaction. Both kinds of rows are
  * deleted when the messages are released or discarded. The layout is big-endian and is drawn in
- * {@code docs/formats/native-transactions.md}:
+ * {@code docs/internals/formats/native-transactions.md}:
  *
  * <ul>
  *   <li>the register row: the key is int64 a, int64 b of the handle; the value is the transaction's

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * A transaction's place in the {@link ReleaseOrder}, as stored in its register row. The layout is
- * drawn in {@code docs/formats/native-transactions.md}.
+ * drawn in {@code docs/internals/formats/native-transactions.md}.
  *
  * @param position increases with each ordered message that the broker holds; a transaction has the
  *     position of its last one

@@ -86,8 +86,8 @@ final class TransactionEffects {
   }
 
   /**
-   * Handles a conflicting request (row T8 in {@code docs/transactions.md}). The recorded decision
-   * is kept, and the request is written to the audit trail before the response.
+   * Handles a conflicting request (row T8 in {@code docs/reference/transactions.md}). The recorded
+   * decision is kept, and the request is written to the audit trail before the response.
    */
   <R> Step<R> conflict(DecisionRequest request, Decision recorded, R response) {
     return new Step.Write<>(

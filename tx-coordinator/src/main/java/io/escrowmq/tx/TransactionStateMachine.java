@@ -32,7 +32,7 @@ import java.util.Optional;
 /**
  * The transaction state machine: maps an event and the known state to a reply or to one atomic
  * batch. It is pure: no clock, no I/O, no state. It implements the transitions T1 to T18 in the
- * table of {@code docs/transactions.md}.
+ * table of {@code docs/reference/transactions.md}.
  *
  * <p>Every batch that decides contains {@link Mutation.RequireHeld}, so exactly one of any number
  * of concurrent deciders wins, even if their state was stale. A message with a delivery time stays

@@ -28,7 +28,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** One test or more for each row of the transition table in {@code docs/transactions.md}. */
+/**
+ * One test or more for each row of the transition table in {@code docs/reference/transactions.md}.
+ */
 final class TransactionTableTest {
 
   private final Scene scene = new Scene();

@@ -2,7 +2,7 @@ package io.escrowmq.client;
 
 /**
  * The request and response codes of multi-message transactions; see {@code
- * docs/formats/native-transactions.md}.
+ * docs/internals/formats/native-transactions.md}.
  */
 final class TransactionCodes {
   /** RocketMQ's GET_ROUTEINFO_BY_TOPIC. */

@@ -27,8 +27,8 @@ import javax.sql.DataSource;
  * {@code A}, has room for only one of them: the transaction of the other cannot commit, and its
  * check-backs get no outcome until the first row is deleted or the collation is corrected.
  *
- * <p>A server can also query this table directly; see {@code docs/transactions.md}. Immutable and
- * thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2.
+ * <p>A server can also query this table directly; see {@code docs/reference/transactions.md}.
+ * Immutable and thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2.
  */
 public final class Journal {
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The DDL of the stored procedures with which programs in any language use the outbox, the inbox
- * and the saga fence ({@code docs/sql-routines.md}). The procedures share their tables with the
- * Java libraries. Stateless.
+ * and the saga fence ({@code docs/reference/sql-routines.md}). The procedures share their tables
+ * with the Java libraries. Stateless.
  */
 public final class SqlRoutines {
   /** Increases in each release that changes a script. The routines of 1.1.0 have version 1. */

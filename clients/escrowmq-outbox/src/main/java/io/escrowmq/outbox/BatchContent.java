@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The column {@code messages} of a kept batch, as {@code docs/formats/outbox-tables.md} specifies
- * it.
+ * The column {@code messages} of a kept batch, as {@code docs/internals/formats/outbox-tables.md}
+ * specifies it.
  *
  * @param layouts for each resized topic, the layout version of the last message to the batch's
  *     broker

@@ -70,7 +70,10 @@ record StartDigest(JsonMembers report) {
         .collect(Collectors.joining());
   }
 
-  /** Computes the digest of a start message as the server does ({@code docs/formats/sagas.md}). */
+  /**
+   * Computes the digest of a start message as the server does ({@code
+   * docs/internals/formats/sagas.md}).
+   */
   private static String digest(String message) {
     MessageDigest digest;
     try {

@@ -144,7 +144,7 @@ public final class EscrowStreams implements SmartLifecycle {
       throw failure(
           "The topology " + topology.application() + " cannot run",
           e,
-          "Correct its bean, or its StreamsCustomizer; see docs/streams.md.");
+          "Correct its bean, or its StreamsCustomizer; see docs/guide/streams.md.");
     }
   }
 

@@ -102,7 +102,7 @@ public final class IntakeMonitor implements SmartInitializingSingleton, AutoClos
         "Committed messages are waiting in "
             + table
             + ", and no server is moving them. Start a server that has this intake"
-            + " (escrowmq.intake.NAME.url, docs/enqueue.md), or check that server's log");
+            + " (escrowmq.intake.NAME.url, docs/reference/enqueue.md), or check that server's log");
   }
 
   /** Returns one line for each intake table that was stalled or unreadable at the last check. */

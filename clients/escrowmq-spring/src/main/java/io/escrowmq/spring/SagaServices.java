@@ -77,7 +77,8 @@ public final class SagaServices implements SmartLifecycle {
       }
     } catch (IllegalArgumentException e) {
       stop();
-      throw new SetupException("A saga cannot be served: " + e.getMessage(), "See docs/sagas.md.");
+      throw new SetupException(
+          "A saga cannot be served: " + e.getMessage(), "See docs/guide/sagas.md.");
     }
   }
 

@@ -51,7 +51,8 @@ public final class WatchedTransactions implements BeanPostProcessor {
   /**
    * Returns a post-processor that also watches the connections of JDBC transactions, so that outbox
    * and inbox rows can share the round trip of the commit. A database's refusal of a row then fails
-   * a later statement or the commit, instead of the send. See "Round trips" in docs/spring.md.
+   * a later statement or the commit, instead of the send. See "Round trips" in
+   * docs/reference/spring.md.
    */
   public static WatchedTransactions savingRoundTrips() {
     // A native image would need hints for the proxies and for the driver's accessors.

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compiles SQL scripts to stream topologies. {@code docs/sql-reference.md} describes the language.
- * Thread-safe.
+ * Compiles SQL scripts to stream topologies. {@code docs/reference/sql-reference.md} describes the
+ * language. Thread-safe.
  */
 public final class Sql {
   /** The maximum size of a script in UTF-8. */

@@ -125,7 +125,7 @@ class ExpressionsTest {
 
   @Test
   void theReferenceNamesEveryFunction() throws IOException {
-    assertThat(Files.readString(Path.of("../../docs/sql-reference.md")))
+    assertThat(Files.readString(Path.of("../../docs/reference/sql-reference.md")))
         .contains(
             new FunctionRegistry(3)
                 .scalarNames().stream()

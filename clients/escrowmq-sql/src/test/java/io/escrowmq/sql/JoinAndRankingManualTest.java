@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class JoinAndRankingManualTest {
   @Test
   void theExamplesKeepTheirStateSignatures() throws IOException {
-    String manual = Files.readString(Path.of("../../docs/sql-joins-and-rankings.md"));
+    String manual = Files.readString(Path.of("../../docs/reference/sql-joins-and-rankings.md"));
     String script =
         Pattern.compile("(?s)```sql(.*?)```")
             .matcher(manual)

@@ -160,7 +160,7 @@ class TablesTest {
   void theScriptsOfTheReferenceCompile() throws IOException {
     assertThat(
             Pattern.compile("(?s)```sql(.*?)```")
-                .matcher(Files.readString(Path.of("../../docs/sql-reference.md")))
+                .matcher(Files.readString(Path.of("../../docs/reference/sql-reference.md")))
                 .results())
         .isNotEmpty()
         .allSatisfy(

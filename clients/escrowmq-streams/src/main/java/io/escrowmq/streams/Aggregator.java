@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Aggregates many events into one result. The accumulator is a byte array that is stored unchanged
- * ({@code docs/formats/streams.md}).
+ * ({@code docs/internals/formats/streams.md}).
  *
  * @param kind the name of the aggregate, such as {@code count}. It is part of the store's state
  *     signature, which brokers store and compare at each start, so it must never change

@@ -73,7 +73,7 @@ final class StandardFormats {
     }
   }
 
-  /** The format of messages with their id and times ({@code docs/formats/streams.md}). */
+  /** The format of messages with their id and times ({@code docs/internals/formats/streams.md}). */
   record OfInputs<V>(OfMessages<V> messages) implements Format<InputMessage<V>> {
     private static final int VERSION = 1;
 

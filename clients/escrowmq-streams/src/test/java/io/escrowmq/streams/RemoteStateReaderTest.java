@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * The stored format of state ({@code docs/formats/streams.md}). Rows in this format must stay
- * readable.
+ * The stored format of state ({@code docs/internals/formats/streams.md}). Rows in this format must
+ * stay readable.
  */
 final class RemoteStateReaderTest {
   private static final Format<String> TEXT = Format.text();

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The behavior that {@code docs/streams.md} describes. Event times are seconds from 1970. */
+/** The behavior that {@code docs/guide/streams.md} describes. Event times are seconds from 1970. */
 final class SemanticsTest {
   private static final Format<String> TEXT = Format.text();
   private static final Duration MINUTE = Duration.ofSeconds(60);

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The behavior that {@code docs/streams-tables.md} describes. */
+/** The behavior that {@code docs/reference/streams-tables.md} describes. */
 final class TableOperatorsTest {
   private static final Format<String> TEXT = Format.text();
   private static final Duration MINUTE = Duration.ofMinutes(1);

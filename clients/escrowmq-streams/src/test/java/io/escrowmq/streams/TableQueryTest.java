@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The behavior that {@code docs/streams-queries.md} describes. */
+/** The behavior that {@code docs/reference/streams-queries.md} describes. */
 final class TableQueryTest {
   private static final Format<String> TEXT = Format.text();
   private static final Duration MINUTE = Duration.ofMinutes(1);

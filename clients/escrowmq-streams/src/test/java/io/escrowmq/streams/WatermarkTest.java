@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules of {@code docs/streams-time.md} for watermarks. An event is its key and its time. */
+/**
+ * The rules of {@code docs/reference/streams-time.md} for watermarks. An event is its key and its
+ * time.
+ */
 final class WatermarkTest {
   private static final Format<String> TEXT = Format.text();
 

@@ -13,7 +13,7 @@ final class LinkProperties {
 
   /**
    * Flags in the second byte of the Base64 property {@code PropertyNames.DEVICE}; see {@code
-   * docs/formats/devices.md}.
+   * docs/internals/formats/devices.md}.
    */
   private static final int RETAIN = 0x04;
 

@@ -18,6 +18,6 @@ public final class ScriptRejectedException extends HttpProblemException {
         OwnCommand.in(
             (cause.line() > 0 ? "line " + cause.line() + ", column " + cause.column() + ": " : "")
                 + cause.reason()),
-        "docs/sql-reference.md describes the language.");
+        "docs/reference/sql-reference.md describes the language.");
   }
 }

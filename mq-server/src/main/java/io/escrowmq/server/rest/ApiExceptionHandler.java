@@ -76,7 +76,7 @@ public final class ApiExceptionHandler extends ResponseEntityExceptionHandler {
     if (body instanceof ProblemDetail problem) {
       problem.setProperty("code", "INVALID_REQUEST");
       problem.setProperty(
-          "hint", "docs/operating/rest.md and GET /api/v1/openapi.json describe the API.");
+          "hint", "docs/reference/rest.md and GET /api/v1/openapi.json describe the API.");
     }
     return super.createResponseEntity(body, headers, status, request);
   }

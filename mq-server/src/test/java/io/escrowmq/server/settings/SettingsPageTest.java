@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Writes the page with {@code -Descrowmq.docs.update=true}, else compares it with the code. */
 final class SettingsPageTest {
 
-  private static final Path PAGE = Path.of("..", "docs", "operating", "settings.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "settings.md");
 
   private static final String INTRODUCTION =
       """

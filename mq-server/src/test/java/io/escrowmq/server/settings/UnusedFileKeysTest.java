@@ -33,9 +33,9 @@ final class UnusedFileKeysTest {
     "server.prot, Did you mean 'server.port'?",
     "server.ssl.enabeld, Did you mean 'server.ssl.enabled'?",
     "management.sever.port, Did you mean 'management.server.port'?",
-    "trace.everything, docs/operating/settings.md",
-    "unrelated.enabled, docs/operating/settings.md",
-    "logging, docs/operating/settings.md"
+    "trace.everything, docs/reference/settings.md",
+    "unrelated.enabled, docs/reference/settings.md",
+    "logging, docs/reference/settings.md"
   })
   void aKeyWithoutEffectIsRefused(String key, String remedy) throws IOException {
     for (String file : List.of("a.properties", "a.yaml")) {

@@ -15,8 +15,9 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * The broker's services for relays, which run in applications and send the rows of an outbox table
- * exactly once ({@code docs/formats/outbox.md}). A source belongs to the first user that claims it;
- * calls of other users fail with {@link ErrorCode#NO_PERMISSION}. Thread-safe; never blocks.
+ * exactly once ({@code docs/internals/formats/outbox.md}). A source belongs to the first user that
+ * claims it; calls of other users fail with {@link ErrorCode#NO_PERMISSION}. Thread-safe; never
+ * blocks.
  */
 @Internal
 public interface OutboxServices {

@@ -3,7 +3,7 @@ package io.escrowmq.spi.storage;
 /**
  * The canonical record layout. Official remoting clients decode this layout from pull responses, so
  * a pull copies records without translating them (source: the stored message layout of the Apache
- * RocketMQ 4.x and 5.x remoting protocol, {@code docs/formats/remoting.md}). Big-endian.
+ * RocketMQ 4.x and 5.x remoting protocol, {@code docs/internals/formats/remoting.md}). Big-endian.
  *
  * <pre>
  * 0  int32 total size            40 int64 born time ms

@@ -8,7 +8,7 @@
  * syncs it. The write is then applied to the {@code views}, which serve all reads. {@link
  * LogRecovery} replays the end of the log through the same code. {@code ReplicaEngine} is the same
  * engine for a member of a replicated store, used by the package {@code replica}. The format is
- * described in {@code docs/formats/commitlog.md}.
+ * described in {@code docs/internals/formats/commitlog.md}.
  */
 @NullMarked
 package io.escrowmq.storage.commitlog;

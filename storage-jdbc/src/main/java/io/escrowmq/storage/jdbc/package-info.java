@@ -26,7 +26,7 @@
  * <p>The classes that need no JDBC are in the module {@code database-store}. Each package here
  * depends only on those named before it: {@code rows}, {@code database} (where a {@code SqlDialect}
  * holds the differences between databases), {@code buckets}, then {@code writing} and {@code
- * intake}, then this one. The tables are described in {@code docs/formats/jdbc.md}.
+ * intake}, then this one. The tables are described in {@code docs/internals/formats/jdbc.md}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc;

@@ -40,7 +40,7 @@ record ReplicaFiles(GroupSettings settings, MemberTransport transport, VoterAdmi
     } catch (IOException | NumberFormatException e) {
       throw StorageException.fatal(
           file + " cannot be used: " + e,
-          "Check the file's permissions, and its content against docs/formats/raft.md.",
+          "Check the file's permissions, and its content against docs/internals/formats/raft.md.",
           e);
     }
   }

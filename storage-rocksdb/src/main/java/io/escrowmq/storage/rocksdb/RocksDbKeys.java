@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Encodes keys so that unsigned byte order is the desired order; see {@code
- * docs/formats/rocksdb.md}. Stateless.
+ * docs/internals/formats/rocksdb.md}. Stateless.
  */
 final class RocksDbKeys {
 

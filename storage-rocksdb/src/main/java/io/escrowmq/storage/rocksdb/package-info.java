@@ -12,7 +12,7 @@
  * group entirely or not at all. Messages are stored in buckets ({@link
  * io.escrowmq.storage.rocksdb.MessageBucket}), one column family each, which {@link
  * io.escrowmq.storage.rocksdb.BucketRetention} drops as a whole. The key layouts are in {@code
- * docs/formats/rocksdb.md}.
+ * docs/internals/formats/rocksdb.md}.
  */
 @NullMarked
 package io.escrowmq.storage.rocksdb;

@@ -20,7 +20,7 @@ final class ApiScope {
       "ApplicationRow|StreamLimits|"
           + "Commit|Layout|Open|PackedEvents|Plan|ReadEvents|ReadState|StateSize|Take|TaskName|TaskRow";
 
-  /** Public types that {@code docs/compatibility.md} excludes from the API. */
+  /** Public types that {@code docs/reference/compatibility.md} excludes from the API. */
   private static final Pattern INTERNAL =
       Pattern.compile(
           "io/escrowmq/((light|tables)/internal/|light/(Wire|ClientLogin)\\b|streams/(runtime|internal)/|openmessaging/core/"

@@ -52,7 +52,8 @@ final class ApiTest {
                   .filter(folder -> Files.exists(folder.resolve("pom.xml")))
                   .map(folder -> folder.getFileName().toString())
                   .filter(library -> !WITHOUT_API.contains(library)))
-          .as("add a new library to Api, to this module's pom and to docs/compatibility.md")
+          .as(
+              "add a new library to Api, to this module's pom and to docs/reference/compatibility.md")
           .isNotEmpty()
           .isSubsetOf(Stream.of(Api.values()).map(Api::artifact).toList());
     }
@@ -96,7 +97,7 @@ final class ApiTest {
         .as(
             "%s: programs written against %s would break. Keep the old member, marked as"
                 + " deprecated, beside the new one; in an interface give new methods a default."
-                + " See docs/compatibility.md.",
+                + " See docs/reference/compatibility.md.",
             api.artifact(), baseline)
         .isEmpty();
   }

@@ -15,7 +15,9 @@ import org.eclipse.californium.core.network.CoapEndpoint;
 import org.eclipse.californium.elements.config.Configuration;
 import org.eclipse.californium.elements.config.UdpConfig;
 
-/** Calls each CoAP route of {@code docs/devices.md}, and records the responses as text. */
+/**
+ * Calls each CoAP route of {@code docs/reference/devices.md}, and records the responses as text.
+ */
 final class CoapTranscript {
   private static final long RESPONSE_TIMEOUT_MS = 90_000;
 

@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Calls each route of {@code docs/http.md}, and records the responses as lines of text. */
+/**
+ * Calls each route of {@code docs/reference/http.md}, and records the responses as lines of text.
+ */
 final class HttpTranscript {
   /** Fields with ids, with values that depend on the time, or with text for people. */
   private static final Set<String> VARIABLE =

@@ -7,7 +7,10 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Uses the MQTT features of {@code docs/devices.md}, and records the server's packets as text. */
+/**
+ * Uses the MQTT features of {@code docs/reference/devices.md}, and records the server's packets as
+ * text.
+ */
 final class MqttTranscript {
   private static final int MQTT_3_1_1 = 4;
   private static final int MQTT_5 = 5;

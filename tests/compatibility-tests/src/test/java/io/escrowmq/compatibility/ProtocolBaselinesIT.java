@@ -78,7 +78,9 @@ final class ProtocolBaselinesIT {
       Files.write(file, promised);
     }
     assertThat(transcript)
-        .as("released clients depend on the responses in %s; see docs/compatibility.md", file)
+        .as(
+            "released clients depend on the responses in %s; see docs/reference/compatibility.md",
+            file)
         .containsAll(promised.stream().filter(it -> !GRANTED_SINCE.contains(it)).toList());
   }
 }

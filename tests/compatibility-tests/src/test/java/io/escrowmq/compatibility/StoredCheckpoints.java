@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 
-/** The checkpoints of a consumer's database; see {@code docs/formats/checkpoints.md}. */
+/** The checkpoints of a consumer's database; see {@code docs/internals/formats/checkpoints.md}. */
 record StoredCheckpoints(ServerClients clients) implements StoredFeature {
 
   private static final String NAME = "checkpointed";

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * A discarded and a held message of a restored sender; see {@code docs/formats/held-messages.md}.
+ * A discarded and a held message of a restored sender; see {@code
+ * docs/internals/formats/held-messages.md}.
  */
 record StoredHeldMessages(ServerClients clients) implements StoredFeature {
 

@@ -11,7 +11,7 @@ import java.util.Properties;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 import tools.jackson.databind.JsonNode;
 
-/** The position and the report of an outbox relay; see {@code docs/formats/outbox.md}. */
+/** The position and the report of an outbox relay; see {@code docs/internals/formats/outbox.md}. */
 record StoredOutbox(ServerClients clients) implements StoredFeature {
 
   private static final String TOPIC = "relayed";

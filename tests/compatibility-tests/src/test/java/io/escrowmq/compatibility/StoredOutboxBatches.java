@@ -9,7 +9,7 @@ import java.util.Properties;
 
 /**
  * The batches of a relay that keeps them, and its change of the source; see {@code
- * docs/formats/outbox.md}.
+ * docs/internals/formats/outbox.md}.
  */
 record StoredOutboxBatches(ServerClients clients) implements StoredFeature {
 

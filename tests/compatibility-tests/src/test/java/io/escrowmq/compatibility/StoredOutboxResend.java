@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Properties;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
 
-/** An operator's resend that the relay has not confirmed; see {@code docs/formats/outbox.md}. */
+/**
+ * An operator's resend that the relay has not confirmed; see {@code
+ * docs/internals/formats/outbox.md}.
+ */
 record StoredOutboxResend(ServerClients clients) implements StoredFeature {
 
   private static final int CLAIM = 30_040;

@@ -9,7 +9,7 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A complete saga, an undone saga, and a saga that waits for the answer to its second step. The
- * messages have the format of {@code docs/formats/sagas.md}.
+ * messages have the format of {@code docs/internals/formats/sagas.md}.
  */
 record StoredSagas(ServerClients clients) implements StoredFeature {
   private static final String BOOK = "book-hotel";

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks the edge cases of functions, and the differences that {@code docs/sql-reference.md} lists.
+ * Checks the edge cases of functions, and the differences that {@code
+ * docs/reference/sql-reference.md} lists.
  */
 @Tag("campaign")
 final class DialectTest {

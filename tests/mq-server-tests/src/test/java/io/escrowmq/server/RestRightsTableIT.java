@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class RestRightsTableIT {
 
-  private static final Path PAGE = Path.of("..", "..", "docs", "operating", "rights.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "reference", "rights.md");
   private static final String TOPIC = "secret";
   private static final String GROUP = "others";
 

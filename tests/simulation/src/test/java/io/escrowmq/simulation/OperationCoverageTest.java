@@ -36,7 +36,7 @@ class OperationCoverageTest {
     List<String> listed = listed(classes.resolve(LIST));
 
     assertThat(unsimulated.stream().filter(it -> !listed.contains(it)))
-        .as("operations that need a step (docs/simulation.md), or a reason in " + LIST)
+        .as("operations that need a step (docs/internals/simulation.md), or a reason in " + LIST)
         .isEmpty();
     assertThat(listed.stream().filter(it -> !unsimulated.contains(it)))
         .as("entries of " + LIST + " that are simulated or do not exist")

@@ -22,7 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The receiver and the saga step of {@code docs/python-and-node.md} work with each driver. */
+/**
+ * The receiver and the saga step of {@code docs/guide/python-and-node.md} work with each driver.
+ */
 public abstract class ReceiverDriversContract {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String TEXT = "ü'\\?😀";

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The invariants of {@code docs/transaction-tests.md} that one coordinator can be held to, on every
- * engine.
+ * The invariants of {@code docs/internals/transaction-tests.md} that one coordinator can be held
+ * to, on every engine.
  */
 @ParameterizedClass
 @MethodSource("io.escrowmq.tx.RestartableStore#engines")

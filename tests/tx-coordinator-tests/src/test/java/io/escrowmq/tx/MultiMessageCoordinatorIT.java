@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rules of {@code docs/transactions.md} for several messages, on every engine. */
+/** The rules of {@code docs/reference/transactions.md} for several messages, on every engine. */
 @ParameterizedClass
 @MethodSource("io.escrowmq.tx.RestartableStore#engines")
 final class MultiMessageCoordinatorIT {

@@ -79,7 +79,7 @@ final class UserImportCommand implements Callable<Integer> {
           ExitCode.CONFLICT,
           "nothing was imported, because the server would have %s users, and the limit is %s"
               .formatted(importer.usersAfterwards(), User.MAX_USERS),
-          "Let devices log in with certificates, which need no users: docs/device-access.md.");
+          "Let devices log in with certificates, which need no users: docs/reference/device-access.md.");
     }
     if (!dryRun) {
       importer.run(this::reportProgress);

@@ -49,7 +49,8 @@ final class DocumentedPlugins {
             .map(Path::toString)
             .collect(Collectors.joining(File.pathSeparator));
     List<String> arguments = new ArrayList<>(List.of("-d", classes.toString(), "-cp", classPath));
-    Matcher block = MAIN_CODE.matcher(Files.readString(installation.resolve("docs").resolve(page)));
+    Matcher block =
+        MAIN_CODE.matcher(Files.readString(installation.resolve("docs/internals").resolve(page)));
     while (block.find()) {
       arguments.add(
           Files.writeString(scratch.resolve(block.group(1) + ".java"), block.group(2)).toString());

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Creates the files of {@code docs/tutorial.md} outside the source tree, and runs the page's
+ * Creates the files of {@code docs/guide/tutorial.md} outside the source tree, and runs the page's
  * commands against archives of this build. Only the ports and Maven's local repository differ.
  */
 final class TutorialIT {
@@ -54,7 +54,7 @@ final class TutorialIT {
       System.out.println("left out: TutorialIT needs a build without Maven's offline mode");
     }
     assumeTrue(listed, "the archive needs a build without Maven's offline mode");
-    String page = isolate(Files.readString(tree.folder().resolve("docs/tutorial.md")));
+    String page = isolate(Files.readString(tree.folder().resolve("docs/guide/tutorial.md")));
     writeArchives(tree, VERSION.matcher(page).results().findFirst().orElseThrow().group(1));
     for (MatchResult file : FILE.matcher(page).results().toList()) {
       write(folder.resolve(file.group(1)), file.group(2));

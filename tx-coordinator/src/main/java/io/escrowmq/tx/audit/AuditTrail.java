@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 /**
  * Builds the audit records of transactions. A record is an ordinary message on a system topic,
  * written in the same atomic batch as the change that it describes. The body is one JSON object
- * ({@code docs/formats/transaction-audit.md}), KEYS are the handle and the message's unique key,
- * and the tag is the event.
+ * ({@code docs/internals/formats/transaction-audit.md}), KEYS are the handle and the message's
+ * unique key, and the tag is the event.
  */
 public final class AuditTrail {
 

@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /**
  * The rows that distinguish a moved transaction from a rolled-back one; the anchors of both are
- * discarded. The layout is drawn in {@code docs/formats/native-transactions.md}. Reads block.
- * Thread-safe.
+ * discarded. The layout is drawn in {@code docs/internals/formats/native-transactions.md}. Reads
+ * block. Thread-safe.
  */
 public final class MovedTransactionRows {
 

@@ -16,7 +16,8 @@ import java.util.Set;
 
 /**
  * The rows from which other shards learn that a router has opened a key's transaction for the whole
- * cluster. The layout is drawn in {@code docs/formats/native-transactions.md}. Reads block.
+ * cluster. The layout is drawn in {@code docs/internals/formats/native-transactions.md}. Reads
+ * block.
  */
 public final class RoutedKeyRows {
 

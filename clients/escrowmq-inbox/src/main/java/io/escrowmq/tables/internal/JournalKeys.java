@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and reads the transaction keys of one producer group. A key is {@code
- * GROUP-TIME-JOURNAL-UNIQUE} in hexadecimal digits; see {@code docs/formats/journal.md}. The keys
- * of a group sort by age, so the cleaner needs no index besides the primary key. Thread-safe.
+ * GROUP-TIME-JOURNAL-UNIQUE} in hexadecimal digits; see {@code docs/internals/formats/journal.md}.
+ * The keys of a group sort by age, so the cleaner needs no index besides the primary key.
+ * Thread-safe.
  */
 public final class JournalKeys {
 

@@ -12,7 +12,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Encodes and decodes frames as specified in {@code docs/formats/remoting.md}. Stateless. */
+/**
+ * Encodes and decodes frames as specified in {@code docs/internals/formats/remoting.md}. Stateless.
+ */
 public final class ClientFrameCodec {
 
   /**

@@ -4,7 +4,7 @@ import java.util.Set;
 
 /**
  * The request codes, response codes and system topics of the protocol; see {@code
- * docs/formats/remoting.md}.
+ * docs/internals/formats/remoting.md}.
  */
 public final class ProtocolCodes {
 

@@ -13,8 +13,8 @@ import java.util.zip.Inflater;
 
 /**
  * Checks one record batch of a pull response and finds its entries; see {@code
- * docs/formats/remoting.md}. The entries are views of the response's memory, and take their shared
- * fields from the envelope, the message that wraps the batch.
+ * docs/internals/formats/remoting.md}. The entries are views of the response's memory, and take
+ * their shared fields from the envelope, the message that wraps the batch.
  */
 final class RecordBatchDecoder {
 

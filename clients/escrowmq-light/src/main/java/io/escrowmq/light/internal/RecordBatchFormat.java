@@ -1,6 +1,8 @@
 package io.escrowmq.light.internal;
 
-/** The constants of a record batch's payload; see {@code docs/formats/record-batches.md}. */
+/**
+ * The constants of a record batch's payload; see {@code docs/internals/formats/record-batches.md}.
+ */
 final class RecordBatchFormat {
 
   static final int VERSION = 1;

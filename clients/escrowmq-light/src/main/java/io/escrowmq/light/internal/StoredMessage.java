@@ -20,7 +20,7 @@ import java.util.zip.InflaterInputStream;
 
 /**
  * A message in the format in which brokers store and deliver it; see {@code
- * docs/formats/remoting.md}.
+ * docs/internals/formats/remoting.md}.
  *
  * @param earlierAttempts the number of previous deliveries to the group
  * @param body the body as stored, possibly compressed; a view of the frame

@@ -137,7 +137,7 @@ public final class DriverMessageDraft {
 
   /**
    * Encodes the message as an entry of a batch, without flag and checksum; see {@code
-   * docs/formats/remoting.md}.
+   * docs/internals/formats/remoting.md}.
    */
   byte[] encodeForBatch() {
     byte[] text = propertiesText().getBytes(UTF_8);

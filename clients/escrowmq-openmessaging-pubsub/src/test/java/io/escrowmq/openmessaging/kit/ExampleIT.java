@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The example to which {@code docs/openmessaging.md} links. */
+/** The example to which {@code docs/reference/openmessaging.md} links. */
 @Tag("campaign")
 final class ExampleIT {
 

@@ -30,7 +30,7 @@ final class DefaultsReport implements SmartInitializingSingleton {
     List<Default> outdated = outdated();
     if (!outdated.isEmpty() && !VersionedDefaults.isSet(environment, "defaults")) {
       log.warn(
-          "escrowmq.client.defaults is not set, so this application lacks the recommended {}. Set it to {}, or to {} to keep this behaviour (docs/spring.md)",
+          "escrowmq.client.defaults is not set, so this application lacks the recommended {}. Set it to {}, or to {} to keep this behaviour (docs/reference/spring.md)",
           outdated.stream()
               .map(it -> it.setting() + "=" + it.value())
               .collect(Collectors.joining(", ")),

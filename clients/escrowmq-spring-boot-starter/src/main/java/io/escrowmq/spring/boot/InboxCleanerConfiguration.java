@@ -55,7 +55,7 @@ class InboxCleanerConfiguration {
           && listeners.usesInbox()) {
         DefaultsWarnings.warn(
             "inbox.clean",
-            "The table escrow_inbox is not cleaned, and grows by about 300 bytes for each message and listener. Set escrowmq.client.inbox.clean=true, or set it to false if you delete the rows yourself (docs/spring-tables.md)");
+            "The table escrow_inbox is not cleaned, and grows by about 300 bytes for each message and listener. Set escrowmq.client.inbox.clean=true, or set it to false if you delete the rows yourself (docs/reference/spring-tables.md)");
       }
     };
   }

@@ -67,7 +67,7 @@ final class RequiredTables implements SmartInitializingSingleton {
             "Create them with the script of './mq ddl --vendor "
                 + database.access().inspect(DatabaseVendor::of).id()
                 + database.schema().map(it -> " --schema " + it).orElse("")
-                + "'; add --format flyway or --format liquibase for a migration (docs/spring-tables.md)."
+                + "'; add --format flyway or --format liquibase for a migration (docs/reference/spring-tables.md)."
                 + " In development, set escrowmq.client.create-tables=always.");
       }
     } catch (SQLException e) {

@@ -96,7 +96,7 @@ class SqlScriptsConfiguration {
         SetupException failure =
             new SetupException(
                 "The script escrowmq/" + name + ".sql cannot run: " + e.getMessage(),
-                "Correct the script; see docs/sql-reference.md.");
+                "Correct the script; see docs/reference/sql-reference.md.");
         failure.initCause(e);
         throw failure;
       }

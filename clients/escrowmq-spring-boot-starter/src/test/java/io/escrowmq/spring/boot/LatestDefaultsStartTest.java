@@ -296,7 +296,7 @@ class LatestDefaultsStartTest {
 
   @Test
   void theManualListsEachDefault() throws IOException {
-    String page = Files.readString(Path.of("../../docs/spring.md"));
+    String page = Files.readString(Path.of("../../docs/reference/spring.md"));
     String section = page.split("\n## Defaults\n", -1)[1].split("\n## ", -1)[0];
     assertThat(
             Pattern.compile("(?m)^\\| \\[`(.+?)`]\\S* \\| `(.+?)`")

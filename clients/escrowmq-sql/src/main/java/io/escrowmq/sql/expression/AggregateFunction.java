@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An SQL aggregate function, such as SUM. It ignores NULL values. Accumulators are immutable values
- * that {@link RowFormat} can store ({@code docs/formats/sql.md}); null is the empty accumulator.
+ * that {@link RowFormat} can store ({@code docs/internals/formats/sql.md}); null is the empty
+ * accumulator.
  */
 public final class AggregateFunction {
   public static final int MAX_DISTINCT_VALUES = 1_000;
@@ -60,7 +61,7 @@ public final class AggregateFunction {
       throw new IllegalArgumentException(
           "the aggregate "
               + kind
-              + " is not supported; docs/sql-reference.md lists the aggregates");
+              + " is not supported; docs/reference/sql-reference.md lists the aggregates");
     }
     if (distinct && kind == SqlKind.LAST_VALUE) {
       throw new IllegalArgumentException("LAST_VALUE does not support DISTINCT; remove DISTINCT");

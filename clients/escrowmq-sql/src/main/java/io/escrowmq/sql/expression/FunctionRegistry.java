@@ -209,7 +209,7 @@ public final class FunctionRegistry implements SqlOperatorTable {
                   + " is not supported; use JSON_VALUE, or declare nested JSON as ROW, ARRAY or MAP";
           default ->
               name
-                  + " is not a supported function here; see docs/sql-reference.md for the list, or add a Java function";
+                  + " is not a supported function here; see docs/reference/sql-reference.md for the list, or add a Java function";
         });
   }
 

@@ -195,7 +195,7 @@ public final class TranslationContext {
         node,
         "this form of query ("
             + node.getRelTypeName().replace("Logical", "")
-            + ") is not supported; docs/sql-reference.md lists the supported forms");
+            + ") is not supported; docs/reference/sql-reference.md lists the supported forms");
   }
 
   /**

@@ -1,7 +1,7 @@
 /**
  * The processors that compute OVER aggregates, LAG and rankings for the rows of one partition. They
  * know nothing of queries; start with {@code RowsFrameProcessor}. Their state is specified in
- * {@code docs/formats/sql.md}.
+ * {@code docs/internals/formats/sql.md}.
  */
 @NullMarked
 package io.escrowmq.sql.over;

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The stored state of MATCH_RECOGNIZE for one PARTITION BY key ({@code docs/formats/sql.md}). */
+/**
+ * The stored state of MATCH_RECOGNIZE for one PARTITION BY key ({@code
+ * docs/internals/formats/sql.md}).
+ */
 final class MatchState {
   /**
    * The searches for a match that have neither failed nor been emitted, in the order of the rows at

@@ -52,7 +52,7 @@ final class ValidationErrors {
         ScriptPosition.UNKNOWN.refuse(
             "this query cannot be planned ("
                 + summary(failure)
-                + "); docs/sql-reference.md lists the supported forms");
+                + "); docs/reference/sql-reference.md lists the supported forms");
     unsupported.initCause(failure);
     return unsupported;
   }
@@ -76,6 +76,6 @@ final class ValidationErrors {
         .filter(it -> message.replaceAll("TIMESTAMP\\(\\d", "TIMESTAMP(3").contains(it.getKey()))
         .map(it -> "; " + it.getValue())
         .findFirst()
-        .orElse("; docs/sql-reference.md lists the supported forms");
+        .orElse("; docs/reference/sql-reference.md lists the supported forms");
   }
 }

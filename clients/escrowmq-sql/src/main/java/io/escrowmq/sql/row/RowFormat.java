@@ -17,8 +17,8 @@ import org.apache.calcite.avatica.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored form of rows, keys and accumulators ({@code docs/formats/sql.md}). Equal rows have
- * equal bytes.
+ * The stored form of rows, keys and accumulators ({@code docs/internals/formats/sql.md}). Equal
+ * rows have equal bytes.
  */
 public final class RowFormat implements Format<Row>, LosslessFormat {
   public static final RowFormat INSTANCE = new RowFormat();

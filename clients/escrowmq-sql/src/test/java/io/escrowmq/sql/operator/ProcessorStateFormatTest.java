@@ -31,8 +31,8 @@ import org.apache.calcite.sql.SqlKind;
 import org.junit.jupiter.api.Test;
 
 /**
- * The stored state of joins, OVER and rankings ({@code docs/formats/sql-joins-and-rankings.md})
- * must not change.
+ * The stored state of joins, OVER and rankings ({@code
+ * docs/internals/formats/sql-joins-and-rankings.md}) must not change.
  */
 final class ProcessorStateFormatTest {
   private static final FrameAggregates SUM =

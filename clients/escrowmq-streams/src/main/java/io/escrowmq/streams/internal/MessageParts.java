@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A message with its metadata, as steps pass it on and store it ({@code docs/formats/streams.md}).
+ * A message with its metadata, as steps pass it on and store it ({@code
+ * docs/internals/formats/streams.md}).
  *
  * @param properties the tag, the keys and the user properties, in the wire format
  */

@@ -8,8 +8,8 @@ import java.util.Set;
  * Only the SQL compiler sets them.
  *
  * @param changelogStores the stores that keep short-lived keys in a changelog ({@code
- *     docs/formats/streams.md}), if they have timers. Such a store cannot be queried, and must keep
- *     the changelog in all later versions
+ *     docs/internals/formats/streams.md}), if they have timers. Such a store cannot be queried, and
+ *     must keep the changelog in all later versions
  * @param commutativeStores the stores whose results are the same for any order of their events; see
  *     {@link OrderDependencyAnalyzer}
  * @param arrivalExpiryStores the tables that keep the key of an old event for a whole lifetime; see

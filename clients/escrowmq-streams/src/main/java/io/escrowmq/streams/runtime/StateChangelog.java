@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the small, short-lived keys of one store partition in a few rows, called segments, instead
- * of a row for each slot and timer ({@code docs/formats/streams.md}). A key is either in the
- * changelog or in rows of its own, never in both. Keys in the changelog stay cached. Not
+ * of a row for each slot and timer ({@code docs/internals/formats/streams.md}). A key is either in
+ * the changelog or in rows of its own, never in both. Keys in the changelog stay cached. Not
  * thread-safe.
  */
 final class StateChangelog {

@@ -63,7 +63,7 @@ public final class StateKey implements Comparable<StateKey> {
 
   /**
    * Returns the key's partition. State is stored by partition, so this function must never change
-   * ({@code docs/formats/streams.md}).
+   * ({@code docs/internals/formats/streams.md}).
    */
   public int partition(int partitions) {
     return (int) (((hash * 0x9E3779B9L) & 0xFFFFFFFFL) * partitions >>> Integer.SIZE);

@@ -3,7 +3,7 @@ package io.escrowmq.streams.runtime;
 /**
  * Identifies one of the values that a store keeps for a key, such as one window or one buffered
  * event. A key's values are sorted by these three numbers, whose meaning depends on the store
- * ({@code docs/formats/streams.md}).
+ * ({@code docs/internals/formats/streams.md}).
  *
  * @param group the kind of value within the store, from 0 to 127
  */

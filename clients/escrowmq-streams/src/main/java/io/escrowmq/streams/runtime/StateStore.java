@@ -10,10 +10,10 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named state store, and the encoding of its row keys ({@code docs/formats/streams.md}). A store
- * has either one value per key, or several values per key that are identified by a {@link
- * StateSlot}. In the second case, each key also has one timer, which is set to the key's earliest
- * due action, such as closing a window.
+ * A named state store, and the encoding of its row keys ({@code
+ * docs/internals/formats/streams.md}). A store has either one value per key, or several values per
+ * key that are identified by a {@link StateSlot}. In the second case, each key also has one timer,
+ * which is set to the key's earliest due action, such as closing a window.
  */
 public final class StateStore {
   /** The due time when nothing is due. */

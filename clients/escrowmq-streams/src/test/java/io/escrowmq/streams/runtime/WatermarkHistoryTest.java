@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The history as a task's row stores it ({@code docs/formats/streams.md}). */
+/** The history as a task's row stores it ({@code docs/internals/formats/streams.md}). */
 final class WatermarkHistoryTest {
   private static final String STORED = "(history)AoCAgAUUAghzdGVwAgIUgICABQaAgMACAg";
 

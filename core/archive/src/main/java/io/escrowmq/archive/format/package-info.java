@@ -1,6 +1,6 @@
 /**
- * The names and bytes of archived objects, as docs/formats/archive.md describes them. Start with
- * {@link io.escrowmq.archive.format.ObjectBuilder}.
+ * The names and bytes of archived objects, as docs/internals/formats/archive.md describes them.
+ * Start with {@link io.escrowmq.archive.format.ObjectBuilder}.
  */
 @NullMarked
 package io.escrowmq.archive.format;

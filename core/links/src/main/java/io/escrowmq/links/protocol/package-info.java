@@ -1,7 +1,7 @@
 /**
- * The requests, rows and resume rules of links, as {@code docs/formats/links.md} specifies them; no
- * threads, no store. Start with {@link io.escrowmq.links.protocol.LinkEndpoint} and {@link
- * io.escrowmq.links.protocol.ResumeRules}.
+ * The requests, rows and resume rules of links, as {@code docs/internals/formats/links.md}
+ * specifies them; no threads, no store. Start with {@link io.escrowmq.links.protocol.LinkEndpoint}
+ * and {@link io.escrowmq.links.protocol.ResumeRules}.
  */
 @NullMarked
 package io.escrowmq.links.protocol;

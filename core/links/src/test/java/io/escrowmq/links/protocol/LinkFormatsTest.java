@@ -16,7 +16,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes that {@code docs/formats/links.md} specifies. Stores and other releases depend on them.
+ * The bytes that {@code docs/internals/formats/links.md} specifies. Stores and other releases
+ * depend on them.
  */
 final class LinkFormatsTest {
 

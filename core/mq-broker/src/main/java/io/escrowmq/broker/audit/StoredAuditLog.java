@@ -31,8 +31,8 @@ import java.util.stream.Stream;
  * Stores the changes made by operators as rows of the table {@code audit}. A key consists of an
  * int64 time, an int32 sequence number and the int32 id of this broker start. The time and the
  * sequence number count down from their maximum, so that the newest entry comes first. The value is
- * one JSON object ({@code docs/formats/audit-log.md}). Entries are rows rather than messages
- * because a full store still accepts rows, so a deletion that frees space can be audited.
+ * one JSON object ({@code docs/internals/formats/audit-log.md}). Entries are rows rather than
+ * messages because a full store still accepts rows, so a deletion that frees space can be audited.
  * Thread-safe.
  */
 public final class StoredAuditLog implements AuditLog {

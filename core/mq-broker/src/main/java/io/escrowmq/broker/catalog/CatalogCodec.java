@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Encodes the rows of the catalog; see {@code docs/formats/catalog.md}. */
+/** Encodes the rows of the catalog; see {@code docs/internals/formats/catalog.md}. */
 final class CatalogCodec {
   private static final int VERSION = 1;
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The stored state of one queue's compaction; see {@code docs/formats/blocks.md}.
+ * The stored state of one queue's compaction; see {@code docs/internals/formats/blocks.md}.
  *
  * @param cleanOffset below this offset, every key occurs at most once
  * @param tombstoneHorizon the tombstones below this offset have expired

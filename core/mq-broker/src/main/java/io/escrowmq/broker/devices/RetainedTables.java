@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 
 /**
- * The rows of retained messages ({@code docs/formats/devices.md}). The paths have a separate table,
- * so that a scan reads no message bodies. Thread-safe; reads block.
+ * The rows of retained messages ({@code docs/internals/formats/devices.md}). The paths have a
+ * separate table, so that a scan reads no message bodies. Thread-safe; reads block.
  */
 final class RetainedTables {
   private static final String PATHS = DeviceRows.PREFIX + "retained-paths";

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The content of a key file ({@code docs/formats/users.md}).
+ * The content of a key file ({@code docs/internals/formats/users.md}).
  *
  * @param entries the keys and the entry {@link #PLAINTEXT}, in the file's order; never empty
  * @param lost the ids of keys that the operator has declared lost

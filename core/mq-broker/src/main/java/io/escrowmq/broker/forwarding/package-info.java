@@ -1,7 +1,7 @@
 /**
  * Passes messages to other shards through the store, exactly once and in order. Start with {@link
  * io.escrowmq.broker.forwarding.ShardForwarder}; the rows are in {@code
- * docs/formats/forwarding.md}.
+ * docs/internals/formats/forwarding.md}.
  */
 @NullMarked
 package io.escrowmq.broker.forwarding;

@@ -10,7 +10,7 @@ import io.escrowmq.spi.storage.Bytes;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Encodes the rows of the table {@code jobs}; see {@code docs/formats/jobs.md}. */
+/** Encodes the rows of the table {@code jobs}; see {@code docs/internals/formats/jobs.md}. */
 final class JobCodec {
   static final String TABLE = "jobs";
   private static final int VERSION = 2;

@@ -4,7 +4,7 @@ import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
 
-/** Encodes a layout as a part of a row ({@code docs/formats/layouts.md}). Stateless. */
+/** Encodes a layout as a part of a row ({@code docs/internals/formats/layouts.md}). Stateless. */
 public final class LayoutCodec {
 
   private LayoutCodec() {}

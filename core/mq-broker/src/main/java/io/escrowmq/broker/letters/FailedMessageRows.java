@@ -22,8 +22,8 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
- * Encodes the rows of {@link FailedMessages}; see {@code docs/formats/broker-tables.md}. Names of
- * groups and topics cannot contain the separator {@code @}. Stateless; no I/O.
+ * Encodes the rows of {@link FailedMessages}; see {@code docs/internals/formats/broker-tables.md}.
+ * Names of groups and topics cannot contain the separator {@code @}. Stateless; no I/O.
  */
 final class FailedMessageRows {
 

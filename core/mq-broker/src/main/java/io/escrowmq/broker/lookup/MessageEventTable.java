@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Stores the events of messages that leave no other trace ({@code docs/formats/message-events.md}).
- * A key begins with the event's day, so that retention needs no second index. Thread-safe.
+ * Stores the events of messages that leave no other trace ({@code
+ * docs/internals/formats/message-events.md}). A key begins with the event's day, so that retention
+ * needs no second index. Thread-safe.
  */
 public final class MessageEventTable implements BrokerFeature {
   private static final String TABLE = "message-events";

@@ -81,7 +81,7 @@ public final class CheckRulesAdmin implements CheckRulesDesk {
 
   private static boolean checked(Supplier<Boolean> call) {
     return BrokerExceptions.translate(
-        call, "See docs/transactions.md for the rules and their ranges.");
+        call, "See docs/reference/transactions.md for the rules and their ranges.");
   }
 
   private static void checkName(Scope scope, String name) {

@@ -16,8 +16,8 @@ import java.util.Optional;
 
 /**
  * Encodes users as rows of version 2, in which the secret is encrypted ({@code
- * docs/formats/users.md}). Every release refuses a version above its own, so an older server never
- * takes the ciphertext for a password.
+ * docs/internals/formats/users.md}). Every release refuses a version above its own, so an older
+ * server never takes the ciphertext for a password.
  */
 final class EncryptedUserCodec {
 

@@ -12,8 +12,8 @@ import java.util.Set;
 
 /**
  * Encodes users as rows of version 1 of the table {@code users}, in which the secret is not
- * encrypted ({@code docs/formats/users.md}). Secrets are not hashed, because verifying a request's
- * signature needs the secret itself. Only an imported password is stored as a hash.
+ * encrypted ({@code docs/internals/formats/users.md}). Secrets are not hashed, because verifying a
+ * request's signature needs the secret itself. Only an imported password is stored as a hash.
  */
 final class UserCodec {
 

@@ -138,7 +138,7 @@ final class OutboxChecks {
 
   private static void require(boolean condition, String rule) {
     if (!condition) {
-      throw BrokerExceptions.invalidParameter(rule, "See docs/formats/outbox.md.");
+      throw BrokerExceptions.invalidParameter(rule, "See docs/internals/formats/outbox.md.");
     }
   }
 }

@@ -11,7 +11,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Encodes quotas as rows of the table {@code quotas}; see {@code docs/formats/quotas.md}. */
+/**
+ * Encodes quotas as rows of the table {@code quotas}; see {@code docs/internals/formats/quotas.md}.
+ */
 final class QuotaCodec {
 
   static final String TABLE = "quotas";

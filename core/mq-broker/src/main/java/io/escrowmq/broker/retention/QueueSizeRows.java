@@ -9,7 +9,10 @@ import io.escrowmq.spi.storage.TableRow;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes the table {@code queue-sizes}; see {@code docs/formats/queue-sizes.md}. Stateless. */
+/**
+ * Encodes the table {@code queue-sizes}; see {@code docs/internals/formats/queue-sizes.md}.
+ * Stateless.
+ */
 final class QueueSizeRows {
 
   static final String TABLE = "queue-sizes";

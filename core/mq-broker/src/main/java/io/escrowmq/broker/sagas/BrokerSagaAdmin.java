@@ -254,7 +254,7 @@ final class BrokerSagaAdmin implements SagaDesk {
   @Override
   public Cancellation cancel(String saga, String key, String reason) {
     return BrokerExceptions.translate(
-        () -> cancelByKey(saga, key, reason), "See docs/saga-results.md.");
+        () -> cancelByKey(saga, key, reason), "See docs/reference/saga-results.md.");
   }
 
   /** Implements {@link SagaDesk#cancel}. */

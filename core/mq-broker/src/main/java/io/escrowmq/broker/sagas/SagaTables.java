@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads and encodes the rows of sagas ({@code docs/formats/sagas.md}). Thread-safe; blocks. */
+/**
+ * Reads and encodes the rows of sagas ({@code docs/internals/formats/sagas.md}). Thread-safe;
+ * blocks.
+ */
 final class SagaTables implements PayloadStore {
   static final QueueId EVENTS = new QueueId(SagaDesk.TOPIC, 0);
   static final String SAGAS = "saga";

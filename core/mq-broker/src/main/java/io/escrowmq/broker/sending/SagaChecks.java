@@ -53,7 +53,7 @@ public final class SagaChecks {
       throw new BrokerException(
           ErrorCode.MESSAGE_ILLEGAL,
           SagaDesk.TOPIC + " accepts only saga starts and step replies: " + e.getMessage(),
-          "See docs/formats/sagas.md for an example of each.",
+          "See docs/internals/formats/sagas.md for an example of each.",
           e);
     }
   }

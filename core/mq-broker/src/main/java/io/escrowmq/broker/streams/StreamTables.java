@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads and writes the tables of stream applications ({@code docs/formats/streams.md}). Blocks. */
+/**
+ * Reads and writes the tables of stream applications ({@code docs/internals/formats/streams.md}).
+ * Blocks.
+ */
 public final class StreamTables {
   static final String APPLICATIONS = "stream-applications";
   static final String TASKS = "stream-tasks";

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Numbers delayed messages in the order in which they are sent or committed, and reports them once
  * they are stored. The store orders holds with the same time by id, which is a hash. The number is
- * appended to the hold's attributes; see {@code docs/formats/transaction-attributes.md}.
+ * appended to the hold's attributes; see {@code docs/internals/formats/transaction-attributes.md}.
  * Thread-safe and non-blocking.
  */
 public final class DelaySequencer {

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Parses start messages and replies ({@code docs/formats/sagas.md}). Stateless. */
+/** Parses start messages and replies ({@code docs/internals/formats/sagas.md}). Stateless. */
 public final class SagaMessageParser {
   /**
    * The maximum size of a whole message after decompression. Together with the limits on payloads

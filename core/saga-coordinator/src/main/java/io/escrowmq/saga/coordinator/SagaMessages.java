@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
-/** Builds the messages that sagas send ({@code docs/formats/sagas.md}). Stateless. */
+/** Builds the messages that sagas send ({@code docs/internals/formats/sagas.md}). Stateless. */
 public final class SagaMessages {
 
   private static final String END_SUFFIX = "-ended";

@@ -8,7 +8,10 @@ import io.escrowmq.spi.protocol.sagas.StepState;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes and decodes a saga as the value of a row ({@code docs/formats/sagas.md}). Stateless. */
+/**
+ * Encodes and decodes a saga as the value of a row ({@code docs/internals/formats/sagas.md}).
+ * Stateless.
+ */
 public final class SagaRowCodec {
   private static final int VERSION = 1;
 

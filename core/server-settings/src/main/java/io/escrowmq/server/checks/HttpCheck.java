@@ -32,7 +32,8 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Resolves a transaction by calling a service over HTTP. The request is signed, so that the service
  * can authenticate the server. The address comes only from the operator's file, and redirects are
- * not followed. {@code docs/transactions.md} describes the request and the responses. Thread-safe.
+ * not followed. {@code docs/reference/transactions.md} describes the request and the responses.
+ * Thread-safe.
  */
 final class HttpCheck implements ExternalCheck {
 

@@ -100,7 +100,7 @@ final class RawSettingValues {
         "A setting has an unusable value",
         where(setting, sources),
         why,
-        "Correct the value; docs/operating/settings.md lists types and ranges.",
+        "Correct the value; docs/reference/settings.md lists types and ranges.",
         cause);
   }
 

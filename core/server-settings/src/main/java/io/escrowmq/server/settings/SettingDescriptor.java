@@ -1,7 +1,7 @@
 package io.escrowmq.server.settings;
 
 /**
- * The description of one setting, from which a row of {@code docs/operating/settings.md} is
+ * The description of one setting, from which a row of {@code docs/reference/settings.md} is
  * generated.
  *
  * @param key the full key, in kebab-case

@@ -164,7 +164,7 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
                 .orElse(
                     name.equals(YAML_TEXT_KEY)
                         ? "In YAML, write each setting as 'key: value', not as 'key=value'."
-                        : "Correct or remove the key; docs/operating/settings.md lists every setting.");
+                        : "Correct or remove the key; docs/reference/settings.md lists every setting.");
     String why =
         "the key has no effect: it does not begin with 'escrowmq.' or a prefix of Spring Boot,"
             + " and no setting refers to it";
@@ -210,7 +210,7 @@ record UnknownKeyCheck(SettingsCatalog catalog) {
                 .nearest(key)
                 .map(known ->
                     "Did you mean '" + dashes + (variable ? asVariable(known) : known) + "'?"))
-        .orElse("Remove it; docs/operating/settings.md lists every setting.");
+        .orElse("Remove it; docs/reference/settings.md lists every setting.");
   }
 
   private static String asVariable(String key) {

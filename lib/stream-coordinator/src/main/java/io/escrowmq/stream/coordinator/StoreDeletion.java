@@ -17,7 +17,10 @@ public final class StoreDeletion {
   /** The {@link Plan.Step#meaning} of a state store that is marked for deletion. */
   private static final String MARK = "(being deleted)";
 
-  /** The characters that may follow a store's name in a key ({@code docs/formats/streams.md}). */
+  /**
+   * The characters that may follow a store's name in a key ({@code
+   * docs/internals/formats/streams.md}).
+   */
   private static final List<String> ROW_KINDS = List.of("=", ":", "@", "#");
 
   private StoreDeletion() {}

@@ -86,7 +86,7 @@ final class BodyLimitFilter extends OncePerRequestFilter {
         HttpStatus.CONTENT_TOO_LARGE,
         "TOO_LONG",
         "The request body exceeds the limit of " + maxBytes + " bytes for this route",
-        "Send less in one request; docs/operating/limits.md lists the limits.");
+        "Send less in one request; docs/reference/limits.md lists the limits.");
   }
 
   private static ApiException tooSlow() {

@@ -33,8 +33,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * The stored formats that docs/formats/devices.md describes. Existing stores contain these bytes,
- * so they must never change.
+ * The stored formats that docs/internals/formats/devices.md describes. Existing stores contain
+ * these bytes, so they must never change.
  */
 final class FormatTest {
 

@@ -22,7 +22,7 @@ public final class JsonRequests {
 
   /** The hint for a malformed request. */
   public static final String HINT =
-      "See docs/http.md and docs/operating/rest.md, or GET /api/v1/openapi.json.";
+      "See docs/reference/http.md and docs/reference/rest.md, or GET /api/v1/openapi.json.";
 
   /**
    * The maximum number of JSON tokens. Each token becomes an object, so many short tokens would

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 final class RightsTableTest {
 
-  private static final Path PAGE = Path.of("..", "..", "docs", "operating", "rights.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "reference", "rights.md");
   private static final String TOPIC = "t";
   private static final String GROUP = "g";
 

@@ -6,8 +6,8 @@ import io.escrowmq.protocol.http.HttpRoute.Kind;
 import java.util.List;
 
 /**
- * Defines the routes of this port, which {@code docs/http.md} and {@code openapi.json} describe.
- * Stateless.
+ * Defines the routes of this port, which {@code docs/reference/http.md} and {@code openapi.json}
+ * describe. Stateless.
  */
 final class HttpRoutes {
 

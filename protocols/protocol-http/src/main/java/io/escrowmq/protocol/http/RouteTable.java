@@ -97,7 +97,7 @@ final class RouteTable {
         404,
         "NO_SUCH_ROUTE",
         "No route matches the path " + path.substring(0, Math.min(path.length(), 200)),
-        "See docs/http.md for the routes of this port. The REST API for operators is on a"
+        "See docs/reference/http.md for the routes of this port. The REST API for operators is on a"
             + " different port.");
   }
 

@@ -377,7 +377,7 @@ final class FrameRulesTest {
       socket.send(setting(4, 100_000));
       Frame rest = socket.read(DATA);
       assertThat(rest.has(END_STREAM)).isTrue();
-      assertThat(rest.text()).contains("docs/http.md");
+      assertThat(rest.text()).contains("docs/reference/http.md");
     }
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Every request in the manual does what the manual says, one after the other. */
 final class ManualTest {
 
-  private static final Path PAGE = Path.of("..", "..", "docs", "http.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "reference", "http.md");
 
   /**
    * {@code post PATH 'BODY'}, {@code curl -d 'BODY' "$M/PATH"} or {@code curl "$M/PATH"}, perhaps

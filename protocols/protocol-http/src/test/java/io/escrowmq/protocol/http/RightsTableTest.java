@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  */
 final class RightsTableTest {
 
-  private static final Path PAGE = Path.of("..", "..", "docs", "operating", "rights.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "reference", "rights.md");
 
   /**
    * A query with an invalid filter. An authorized user gets an error for it instead of an endless

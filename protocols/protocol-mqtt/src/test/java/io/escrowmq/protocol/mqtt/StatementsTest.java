@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** The table of the standard's statements names tests that exist. */
 final class StatementsTest {
 
-  private static final Path PAGE = Path.of("..", "..", "docs", "mqtt-statements.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "reference", "mqtt-statements.md");
 
   @Test
   void everyStatementIsThereOnceAndItsTestExists() throws Exception {

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Handles the requests with which servers at other sites copy topics over a link ({@code
- * docs/formats/links.md}). Never blocks.
+ * docs/internals/formats/links.md}). Never blocks.
  */
 final class LinkRequestHandler {
 

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 
 /**
  * Handles the requests of multi-message transactions, which {@code
- * docs/formats/native-transactions.md} specifies for clients. Never blocks.
+ * docs/internals/formats/native-transactions.md} specifies for clients. Never blocks.
  */
 final class MultiMessageTxHandler {
 

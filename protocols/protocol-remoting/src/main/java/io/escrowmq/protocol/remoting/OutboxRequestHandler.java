@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Handles the requests of outbox relays ({@code docs/formats/outbox.md}). Never blocks. */
+/**
+ * Handles the requests of outbox relays ({@code docs/internals/formats/outbox.md}). Never blocks.
+ */
 final class OutboxRequestHandler {
 
   /** Keeps the refusals of a full batch within one frame, although a reason may quote a message. */

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Handles the requests with which applications query and cancel sagas ({@code
- * docs/formats/sagas.md}). Never blocks.
+ * docs/internals/formats/sagas.md}). Never blocks.
  */
 final class SagaRequestHandler {
   private SagaRequestHandler() {}

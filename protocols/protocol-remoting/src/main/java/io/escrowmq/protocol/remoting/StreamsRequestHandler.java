@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Handles the requests of stream applications, whose bodies {@code docs/formats/streams.md}
- * specifies. Never blocks.
+ * Handles the requests of stream applications, whose bodies {@code
+ * docs/internals/formats/streams.md} specifies. Never blocks.
  */
 final class StreamsRequestHandler {
   private StreamsRequestHandler() {}

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests 30001 to 30004 and 30050 as docs/formats/native-transactions.md describes them. */
+/**
+ * Requests 30001 to 30004 and 30050 as docs/internals/formats/native-transactions.md describes
+ * them.
+ */
 @ExtendWith(LeakWatch.class)
 final class MultiMessageTxHandlerTest {
   private final ServerFixture fixture = new ServerFixture();

@@ -34,7 +34,10 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of {@code docs/formats/outbox.md}. The light client's test has the same bytes. */
+/**
+ * The bytes of {@code docs/internals/formats/outbox.md}. The light client's test has the same
+ * bytes.
+ */
 final class OutboxWireTest {
   private static final String BATCH =
       "0000000169"

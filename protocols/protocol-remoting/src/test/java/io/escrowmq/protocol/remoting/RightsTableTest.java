@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  */
 final class RightsTableTest {
   private static final int NO_PERMISSION = 16;
-  private static final Path PAGE = Path.of("..", "..", "docs", "operating", "rights.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "reference", "rights.md");
   private static final String SUBSCRIBER = "sub";
   private static final String PUBLISHER = "pub";
   private static final String OWNER = "owner";

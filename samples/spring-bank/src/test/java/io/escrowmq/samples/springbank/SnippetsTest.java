@@ -46,8 +46,8 @@ class SnippetsTest {
         .extracting(Snippet::page)
         .contains(
             ROOT.resolve("README.md"),
-            ROOT.resolve("docs/spring.md"),
-            ROOT.resolve("docs/python-and-node.md"));
+            ROOT.resolve("docs/reference/spring.md"),
+            ROOT.resolve("docs/guide/python-and-node.md"));
     for (Snippet snippet : snippets) {
       assertThat(snippet.isInItsSource()).as(snippet.toString()).isTrue();
     }

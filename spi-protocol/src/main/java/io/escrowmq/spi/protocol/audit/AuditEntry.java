@@ -9,7 +9,7 @@ import io.escrowmq.spi.storage.Internal;
  * @param user the operator; empty if unauthenticated
  * @param action the action, for example {@code topic.delete}
  * @param subject the name of the affected resource
- * @param json the complete record, as described in {@code docs/formats/audit-log.md}
+ * @param json the complete record, as described in {@code docs/internals/formats/audit-log.md}
  */
 @Internal(stable = true)
 public record AuditEntry(long atMs, String user, String action, String subject, String json) {}

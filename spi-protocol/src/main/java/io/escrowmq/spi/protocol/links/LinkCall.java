@@ -2,7 +2,10 @@ package io.escrowmq.spi.protocol.links;
 
 import io.escrowmq.spi.storage.Internal;
 
-/** The requests that one site sends to another; {@code docs/formats/links.md} has their bodies. */
+/**
+ * The requests that one site sends to another; {@code docs/internals/formats/links.md} has their
+ * bodies.
+ */
 @Internal(stable = true)
 public enum LinkCall {
   DESCRIBE(30_010),

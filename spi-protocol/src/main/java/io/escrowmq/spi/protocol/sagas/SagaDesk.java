@@ -12,7 +12,9 @@ import java.util.Set;
  * block unless stated otherwise.
  */
 public interface SagaDesk {
-  /** The topic that receives saga starts and step replies ({@code docs/formats/sagas.md}). */
+  /**
+   * The topic that receives saga starts and step replies ({@code docs/internals/formats/sagas.md}).
+   */
   String TOPIC = "EMQ_SAGA";
 
   /** The maximum number of sagas per page. */
@@ -89,7 +91,7 @@ public interface SagaDesk {
   /**
    * The state of a saga.
    *
-   * @param json the state as applications receive it ({@code docs/formats/sagas.md})
+   * @param json the state as applications receive it ({@code docs/internals/formats/sagas.md})
    */
   record Report(SagaEntry entry, String json) {}
 

@@ -1,7 +1,8 @@
 package io.escrowmq.spi.storage.batch;
 
 /**
- * The layout of a record batch's payload; see {@code docs/formats/record-batches.md}. Big-endian.
+ * The layout of a record batch's payload; see {@code docs/internals/formats/record-batches.md}.
+ * Big-endian.
  *
  * <pre>
  * 0 int32 total length     6 uint16 entry count               16 first id (16 bytes)

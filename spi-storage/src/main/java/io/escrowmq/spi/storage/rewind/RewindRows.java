@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Encodes a {@link StoreRewind} as table rows; see {@code docs/formats/jdbc.md}. */
+/** Encodes a {@link StoreRewind} as table rows; see {@code docs/internals/formats/jdbc.md}. */
 public final class RewindRows {
 
   public static final String TABLE = "store-rewinds";

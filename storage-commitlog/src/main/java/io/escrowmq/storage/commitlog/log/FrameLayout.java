@@ -2,7 +2,7 @@ package io.escrowmq.storage.commitlog.log;
 
 /**
  * The offsets of the fields in a frame and in its records. Big-endian. The diagram is in {@code
- * docs/formats/commitlog.md}.
+ * docs/internals/formats/commitlog.md}.
  *
  * <pre>
  * frame   0 magic  4 header CRC32C (bytes 8 to the end of the decisions)  8 frame length

@@ -20,7 +20,7 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.statement.PreparedBatch;
 
 /**
- * Reads and writes one database's copy of the map; see {@code docs/formats/databases.md}.
+ * Reads and writes one database's copy of the map; see {@code docs/internals/formats/databases.md}.
  *
  * @param name the name under which the settings lead to the database
  * @param handle a connection to the URL's schema that is not in a transaction

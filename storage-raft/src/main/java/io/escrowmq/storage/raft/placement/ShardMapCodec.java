@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /**
  * The text form of a {@link ShardMap}, which files, log entries and heartbeats share. See {@code
- * docs/formats/raft.md}.
+ * docs/internals/formats/raft.md}.
  *
  * <pre>
  * map 1 2 5f0c9e21d7a3b648

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * The file {@code rescue} in a shard's directory, which exists from the start of a rescue until the
- * member list has adopted the rescue. See {@code docs/formats/raft.md}.
+ * member list has adopted the rescue. See {@code docs/internals/formats/raft.md}.
  *
  * @param wholeCluster whether this server continues as the only member
  * @param atMs the time of the rescue, which identifies its rewind
@@ -67,7 +67,7 @@ public record RescueMark(Stage stage, boolean wholeCluster, long atMs, List<Stri
     } catch (IOException e) {
       throw StorageException.fatal(
           file + " cannot be used: " + e,
-          "Check the file's permissions, and its content against docs/formats/raft.md.",
+          "Check the file's permissions, and its content against docs/internals/formats/raft.md.",
           e);
     }
   }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * Records that a data directory belongs to a standby or was promoted, so that a change of settings
- * alone cannot turn a standby into a voter. See {@code docs/formats/raft.md}.
+ * alone cannot turn a standby into a voter. See {@code docs/internals/formats/raft.md}.
  */
 public record StandbyFile(Path directory) {
   private static final Pattern CONTENT =
@@ -110,7 +110,7 @@ public record StandbyFile(Path directory) {
   private StorageException unusable(IOException e) {
     return StorageException.fatal(
         file() + " cannot be used: " + e,
-        "Check the file's permissions, and its content against docs/formats/raft.md.",
+        "Check the file's permissions, and its content against docs/internals/formats/raft.md.",
         e);
   }
 }

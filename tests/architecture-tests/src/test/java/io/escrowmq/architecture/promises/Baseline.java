@@ -35,7 +35,7 @@ final class Baseline {
     assertThat(promised).as("the list %s", file).isNotEmpty();
     assertThat(missing)
         .as(
-            "missing or changed, though %s promises it. %s See docs/compatibility.md.",
+            "missing or changed, though %s promises it. %s See docs/reference/compatibility.md.",
             file, remedy)
         .isEmpty();
   }

@@ -166,7 +166,7 @@ final class PromisesTest {
    */
   @Test
   void requestsOfTheWireProtocol() throws IOException {
-    Path page = Path.of("..", "..", "docs", "rocketmq-compatibility.md");
+    Path page = Path.of("..", "..", "docs", "reference", "rocketmq-compatibility.md");
     Baseline.check(
         "requests",
         REQUEST_ROW.matcher(Files.readString(page)).results().map(MatchResult::group).toList(),

@@ -14,6 +14,6 @@ final class DrillTest {
     assertThat(Path.of("../../tools/packaging/src/main/dist/lib/help.txt"))
         .content()
         .contains(names);
-    assertThat(Path.of("../../docs/testing.md")).content().contains(names);
+    assertThat(Path.of("../../docs/internals/testing.md")).content().contains(names);
   }
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of the contexts file ({@code docs/formats/contexts.md}).
+ * The contents of the contexts file ({@code docs/internals/formats/contexts.md}).
  *
  * @param current the name of the context for commands that name no server
  */

@@ -29,7 +29,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
     name = "sql",
     description =
-        "Tries SQL on recent messages, and runs SQL scripts as jobs in the server. See docs/sql.md.")
+        "Tries SQL on recent messages, and runs SQL scripts as jobs in the server. See docs/guide/sql.md.")
 public final class SqlCommand extends ParentCommand {
   private static final String JOBS = "/api/v1/jobs";
   private static final String FILE_DESCRIPTION = "The script; - for standard input";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Random topologies give the results of Kafka Streams, apart from the differences that {@code
- * docs/from-kafka-streams.md} lists.
+ * docs/guide/from-kafka-streams.md} lists.
  */
 @Tag("campaign")
 final class KafkaStreamsOracleTest {

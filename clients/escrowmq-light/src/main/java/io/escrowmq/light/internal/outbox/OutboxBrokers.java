@@ -208,7 +208,7 @@ public interface OutboxBrokers {
     }
   }
 
-  /** The end that has lost batches, as in {@code docs/formats/outbox.md}. */
+  /** The end that has lost batches, as in {@code docs/internals/formats/outbox.md}. */
   enum LossKind {
     BROKER_REPLAYED(0),
     BROKER_NOT_KEPT(1),

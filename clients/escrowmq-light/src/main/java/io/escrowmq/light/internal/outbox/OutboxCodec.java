@@ -12,7 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/** Encodes batches and decodes refusals, as {@code docs/formats/outbox.md} specifies. Stateless. */
+/**
+ * Encodes batches and decodes refusals, as {@code docs/internals/formats/outbox.md} specifies.
+ * Stateless.
+ */
 final class OutboxCodec {
 
   private static final int MESSAGE_HEADER_BYTES = 4 * Integer.BYTES + Long.BYTES;

@@ -60,7 +60,7 @@ public final class InboxTransactions {
               "The table "
                   + database.qualified("escrow_inbox")
                   + " is missing, and @EscrowListener methods fail until it"
-                  + " exists: './mq ddl --vendor VENDOR' prints its script (docs/spring-tables.md); or set"
+                  + " exists: './mq ddl --vendor VENDOR' prints its script (docs/reference/spring-tables.md); or set"
                   + " escrowmq.client.create-tables=always");
     } catch (SQLException | RuntimeException e) { // a DataSource may throw without a tenant
       return Optional.of("@EscrowListener methods are waiting for the database: " + e.getMessage());

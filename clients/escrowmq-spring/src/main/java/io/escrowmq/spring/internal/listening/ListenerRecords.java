@@ -17,7 +17,7 @@ import java.util.UUID;
 /**
  * Reads and writes the rows of {@code escrow_inbox} that record which listener has used a group
  * name on a topic. Every application with listeners has this table, and may insert rows. The layout
- * is in docs/formats/listener-records.md.
+ * is in docs/internals/formats/listener-records.md.
  */
 final class ListenerRecords {
 

@@ -43,7 +43,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
 
   static final String NO_JOURNAL =
       "messages cannot join transactions: the database has neither the function"
-          + " escrowmq_send nor the table escrow_tx. Create one of them (docs/spring-tables.md),"
+          + " escrowmq_send nor the table escrow_tx. Create one of them (docs/reference/spring-tables.md),"
           + " or set escrowmq.client.create-tables=always. The recommended mode,"
           + " escrowmq.client.transactions=outbox, needs its own tables instead";
 
@@ -139,7 +139,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
       if (keepsSent && !database.access().hasTable(ApplicationTable.OUTBOX_SENT.tableName())) {
         throw new SetupException(
             "escrowmq.client.recovery.keep-sent is set, but the table escrow_outbox_sent is missing",
-            "Create the table with the script of './mq ddl recovery' (docs/spring-tables.md), or set it to 0.");
+            "Create the table with the script of './mq ddl recovery' (docs/reference/spring-tables.md), or set it to 0.");
       }
     } catch (SQLException e) {
       log.debug("The table of sent batches cannot be checked; the relay reports the failure", e);

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inserts one row per message in the transaction itself; see {@code docs/enqueue.md}.
+ * Inserts one row per message in the transaction itself; see {@code docs/reference/enqueue.md}.
  *
  * @param table present if rows may be inserted directly, without calling {@code escrowmq_send}
  */

@@ -50,7 +50,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   static final String TABLE = "escrow_outbox";
   static final String NO_TABLE =
       "messages cannot join transactions: the table escrow_outbox is missing. Create it"
-          + " (docs/spring-tables.md), or set escrowmq.client.create-tables=always";
+          + " (docs/reference/spring-tables.md), or set escrowmq.client.create-tables=always";
 
   /**
    * Limits a send's wait for a new tenant, because senders may hold all connections of the pool.
@@ -159,7 +159,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
             new IllegalStateException(
                 message
                     + " was sent into a table escrow_outbox that no relay serves: list the"
-                    + " transaction's tenant in an EscrowTenants bean (docs/spring.md, Tenants)"))
+                    + " transaction's tenant in an EscrowTenants bean (docs/reference/spring.md, Tenants)"))
         .location();
   }
 

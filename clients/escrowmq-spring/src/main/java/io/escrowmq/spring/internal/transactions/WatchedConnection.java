@@ -22,8 +22,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * The connection of one transaction, with the {@link DeferredStatement}s that wait for its commit
- * (docs/adr/0042-inserts-travel-with-the-commit.md). {@link WatchingProxy} reports the calls of the
- * application and of the transaction manager. Confined to the transaction's thread.
+ * (docs/internals/adr/0042-inserts-travel-with-the-commit.md). {@link WatchingProxy} reports the
+ * calls of the application and of the transaction manager. Confined to the transaction's thread.
  */
 public final class WatchedConnection {
 
@@ -221,7 +221,7 @@ public final class WatchedConnection {
   private static SQLException refusal(SQLException cause) {
     return new SQLException(
         "the transaction cannot commit, because the deferred row of a message could not be written"
-            + " (docs/spring.md, Round trips): "
+            + " (docs/reference/spring.md, Round trips): "
             + cause.getMessage(),
         cause.getSQLState(),
         cause.getErrorCode(),

@@ -17,7 +17,7 @@ import org.jdbi.v3.core.statement.PreparedBatch;
 /**
  * Stores the version of the newest delivered message of each primary key, so that an older message
  * cannot overwrite the key's row. The versions are rows of {@code escrow_inbox}; see {@code
- * docs/formats/jobs.md}. Thread-safe.
+ * docs/internals/formats/jobs.md}. Thread-safe.
  *
  * <p>A job may lack the privilege to update or lock these rows. A transaction therefore deletes the
  * version that it has read and inserts the next one, which violates the primary key if another

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * One declaration that a delivered table has had, and how its columns relate to the current
- * declaration. Stored as JSON; see {@code docs/formats/jobs.md}.
+ * declaration. Stored as JSON; see {@code docs/internals/formats/jobs.md}.
  *
  * @param script the {@link BodyDeclaration#script}
  * @param written whether the job's queries wrote the table

@@ -27,11 +27,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/add-a-protocol.md} to the letter: its code must pass every suite. */
+/**
+ * Follows {@code docs/internals/add-a-protocol.md} to the letter: its code must pass every suite.
+ */
 @Tag("campaign")
 final class DocumentedProtocolIT {
 
-  private static final Path PAGE = Path.of("..", "..", "docs", "add-a-protocol.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "internals", "add-a-protocol.md");
   private static final Pattern CODE = Pattern.compile("```java (\\w+)\n(.*?)```", Pattern.DOTALL);
   private static final String PACKAGE = "com.example.paper";
   private static final int AWAIT_TIMEOUT_SECONDS = 900;

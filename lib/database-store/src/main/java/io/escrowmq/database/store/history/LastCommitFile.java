@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A file in the server's data directory with the counters of a recent commit and the end offsets of
- * all queues; see {@code docs/formats/jdbc.md}. At startup, the file reveals whether the database
- * has lost commits while the server was stopped. The store does not depend on the file, so failures
- * are only logged. Thread-safe.
+ * all queues; see {@code docs/internals/formats/jdbc.md}. At startup, the file reveals whether the
+ * database has lost commits while the server was stopped. The store does not depend on the file, so
+ * failures are only logged. Thread-safe.
  */
 public final class LastCommitFile {
 

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The name and the bytes of the file, as {@code docs/formats/jdbc.md} describes them. */
+/** The name and the bytes of the file, as {@code docs/internals/formats/jdbc.md} describes them. */
 final class LastCommitFileTest {
 
   private static final String STORE = "bank.mq";

@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes of a device message other than path and payload ({@code docs/formats/devices.md}).
+ * The attributes of a device message other than path and payload ({@code
+ * docs/internals/formats/devices.md}).
  *
  * @param publisher as in {@link PublishedMessage}
  */

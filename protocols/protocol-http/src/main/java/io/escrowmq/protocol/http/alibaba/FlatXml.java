@@ -131,7 +131,7 @@ final class FlatXml {
     return new BrokerException(
         ErrorCode.INVALID_PARAMETER,
         ForeignText.inOneLine(reason),
-        "See docs/http.md for the features of Alibaba's SDKs that are supported.");
+        "See docs/reference/http.md for the features of Alibaba's SDKs that are supported.");
   }
 
   /** Returns the text of every element with this name. */

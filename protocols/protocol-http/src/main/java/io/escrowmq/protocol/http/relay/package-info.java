@@ -1,6 +1,6 @@
 /**
  * Carries calls to the shards of other servers, over one multiplexed connection to each shard's
- * HTTP port ({@code docs/formats/http-relay.md}). Start at {@link
+ * HTTP port ({@code docs/internals/formats/http-relay.md}). Start at {@link
  * io.escrowmq.protocol.http.relay.RelayClient} and {@link
  * io.escrowmq.protocol.http.relay.RelayServer}.
  */

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * All calls to a shard. The codes and the records are a wire format: {@code
- * docs/formats/http-relay.md}.
+ * docs/internals/formats/http-relay.md}.
  */
 public final class ShardOperations {
 

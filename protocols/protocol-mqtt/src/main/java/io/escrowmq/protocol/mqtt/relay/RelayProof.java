@@ -13,9 +13,9 @@ import javax.crypto.Mac;
 
 /**
  * The challenge-response proof with which a server identifies the client whose connection it relays
- * ({@code docs/formats/devices.md}). The device broker sends a nonce, and receives the client's
- * address with an HMAC of nonce and address, under a key that only the servers of this cluster
- * have. Stateless.
+ * ({@code docs/internals/formats/devices.md}). The device broker sends a nonce, and receives the
+ * client's address with an HMAC of nonce and address, under a key that only the servers of this
+ * cluster have. Stateless.
  */
 public final class RelayProof {
 

@@ -19,7 +19,10 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Decodes the bodies of an outbox relay's requests ({@code docs/formats/outbox.md}). Stateless. */
+/**
+ * Decodes the bodies of an outbox relay's requests ({@code docs/internals/formats/outbox.md}).
+ * Stateless.
+ */
 public final class OutboxBatchDecoder {
 
   private static final String PRODUCER_GROUP = "escrowmq-outbox";
@@ -61,7 +64,7 @@ public final class OutboxBatchDecoder {
     } catch (IllegalArgumentException e) {
       throw new ProtocolException(
           ProtocolException.Fault.BAD_BODY,
-          "the batch of an outbox is " + e.getMessage() + "; see docs/formats/outbox.md",
+          "the batch of an outbox is " + e.getMessage() + "; see docs/internals/formats/outbox.md",
           e);
     }
   }
@@ -88,7 +91,9 @@ public final class OutboxBatchDecoder {
     } catch (IllegalArgumentException e) {
       throw new ProtocolException(
           ProtocolException.Fault.BAD_BODY,
-          "the reconciliation of an outbox is " + e.getMessage() + "; see docs/formats/outbox.md",
+          "the reconciliation of an outbox is "
+              + e.getMessage()
+              + "; see docs/internals/formats/outbox.md",
           e);
     }
   }
@@ -122,7 +127,7 @@ public final class OutboxBatchDecoder {
     } catch (IllegalArgumentException e) {
       throw new ProtocolException(
           ProtocolException.Fault.BAD_BODY,
-          "the report of an outbox is " + e.getMessage() + "; see docs/formats/outbox.md",
+          "the report of an outbox is " + e.getMessage() + "; see docs/internals/formats/outbox.md",
           e);
     }
   }

@@ -78,7 +78,7 @@ public final class RemotingListeners implements ListenerRules {
     return Optional.of(
         (hasVipPorts(plan) ? "Only the first two brokers have" : "The brokers have no")
             + " VIP ports, which rocketmq-dashboard and old Java clients use by default. Set"
-            + " escrowmq.remoting.vip-port=true with a fixed port (docs/rocketmq-compatibility.md"
+            + " escrowmq.remoting.vip-port=true with a fixed port (docs/reference/rocketmq-compatibility.md"
             + " lists the ports), or "
             + VIP_REMEDY);
   }

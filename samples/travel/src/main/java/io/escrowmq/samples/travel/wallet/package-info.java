@@ -1,7 +1,7 @@
 /**
- * A customer's wallet, with the examples of {@code docs/saga-examples.md}: a transfer with TCC, a
- * booking together with a provider's call, and an approval that is answered later. Start at {@link
- * io.escrowmq.samples.travel.wallet.Wallet}.
+ * A customer's wallet, with the examples of {@code docs/guide/saga-examples.md}: a transfer with
+ * TCC, a booking together with a provider's call, and an approval that is answered later. Start at
+ * {@link io.escrowmq.samples.travel.wallet.Wallet}.
  */
 @NullMarked
 package io.escrowmq.samples.travel.wallet;

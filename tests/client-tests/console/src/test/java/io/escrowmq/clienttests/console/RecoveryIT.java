@@ -21,7 +21,7 @@ import org.openqa.selenium.By;
 
 /**
  * An operator reconciles a sender's restore. The test is the relay; see {@code
- * docs/formats/outbox.md}.
+ * docs/internals/formats/outbox.md}.
  */
 @Tag("campaign")
 final class RecoveryIT {

@@ -18,11 +18,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/add-a-storage-engine.md} to the letter: its code must pass every suite. */
+/**
+ * Follows {@code docs/internals/add-a-storage-engine.md} to the letter: its code must pass every
+ * suite.
+ */
 @Tag("campaign")
 class DocumentedEngineIT {
 
-  private static final Path PAGE = Path.of("..", "..", "docs", "add-a-storage-engine.md");
+  private static final Path PAGE =
+      Path.of("..", "..", "docs", "internals", "add-a-storage-engine.md");
   private static final Pattern CODE = Pattern.compile("```java (\\w+)\n(.*?)```", Pattern.DOTALL);
   private static final String PACKAGE = "com.example.throwaway";
   private static final int AWAIT_TIMEOUT_SECONDS = 900;
