@@ -69,8 +69,11 @@ final class StoreWriter {
   static Stream<String> titles() {
     String wanted = System.getProperty("stores.engine", "");
     return wanted.isEmpty()
-        ? Stream.concat(
-            Stream.of(Engine.values()).map(Engine::title), Stream.of(InterruptedStore.TITLE))
+        ? Stream.of(
+                Stream.of(Engine.values()).map(Engine::title),
+                Stream.of(InterruptedStore.TITLE),
+                GrownCluster.TITLES.stream())
+            .flatMap(titles -> titles)
         : Stream.of(wanted.split(",", -1));
   }
 
@@ -82,6 +85,11 @@ final class StoreWriter {
       try (ReplicatedPostgres postgres = new ReplicatedPostgres(DatabaseDumps.postgresPrograms())) {
         new InterruptedStore(scratch, postgres.primaryUrl("mq")).write();
       }
+      PackedStore.pack(scratch, packed(title));
+      return;
+    }
+    if (GrownCluster.TITLES.contains(title)) {
+      GrownCluster.write(title, scratch);
       PackedStore.pack(scratch, packed(title));
       return;
     }

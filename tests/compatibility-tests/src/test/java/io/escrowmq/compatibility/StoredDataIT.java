@@ -61,7 +61,7 @@ final class StoredDataIT {
 
   /**
    * Stores that CI leaves out, because it opens those of the releases before and after them.
-   * 469a517 has the formats of 1.1.0.
+   * 469a517 has the formats of 1.1.0, and 695b766 those of 1.2.0.
    */
   private static final Pattern CAMPAIGN_ONLY =
       Pattern.compile(
@@ -69,10 +69,23 @@ final class StoredDataIT {
               + "|764c6ad/(h2|rocksdb|postgresql|raft|backup)\\.zip|b0e0422/(h2|rocksdb|postgresql-plain|backup)\\.zip|f31c938/h2\\.zip"
               + "|ab151b0/(commitlog|rocksdb|raft|postgresql|postgresql-shards|backup)\\.zip|1\\.0\\.0/(h2|postgresql-plain)\\.zip"
               + "|1\\.1\\.0/(commitlog|h2|rocksdb|raft|postgresql|postgresql-plain|interrupted|backup)\\.zip"
-              + "|(034cc09|469a517|c044363|4c2fdf7|e84a4cb)/.*");
+              + "|(1\\.2\\.0|034cc09|469a517|c044363|4c2fdf7|e84a4cb)/.*");
 
   static List<Path> stores() throws IOException {
-    return packed(file -> Stream.of(BACKUP, MARIADB, RAFT).noneMatch(file::endsWith));
+    return packed(
+        file -> Stream.of(BACKUP, MARIADB, RAFT).noneMatch(file::endsWith) && !hasGrown(file));
+  }
+
+  static List<Path> grownClusters() throws IOException {
+    return packed(StoredDataIT::hasGrown);
+  }
+
+  private static boolean hasGrown(Path store) {
+    return GrownCluster.TITLES.contains(titleOf(store));
+  }
+
+  private static String titleOf(Path store) {
+    return store.getFileName().toString().replace(".zip", "");
   }
 
   static List<Path> raftStores() throws IOException {
@@ -123,7 +136,7 @@ final class StoredDataIT {
   void opensWholeAndGoesOn(Path store, @TempDir Path folder) throws Exception {
     PackedStore.unpack(store, folder);
     Files.writeString(folder.resolve(KEY_FILE), KEY);
-    String name = store.getFileName().toString().replace(".zip", "");
+    String name = titleOf(store);
     if (name.equals(InterruptedStore.TITLE)) {
       try (DevPostgres postgres = DevPostgres.start()) {
         new IntakeRows(Engine.POSTGRESQL, postgres.url("public")).run(DatabaseDumps.read(folder));
@@ -199,6 +212,15 @@ final class StoredDataIT {
   @MethodSource("raftStores")
   void aRaftStoreOpensWholeAndGoesOn(Path store, @TempDir Path folder) throws Exception {
     opensWholeAndGoesOn(store, folder);
+  }
+
+  /** One at a time, because the stores on raft have the same member port. */
+  @Execution(ExecutionMode.SAME_THREAD)
+  @ParameterizedTest
+  @MethodSource("grownClusters")
+  void aClusterWithAShardMapOpensWholeAndGoesOn(Path store, @TempDir Path folder) throws Exception {
+    PackedStore.unpack(store, folder);
+    GrownCluster.verify(titleOf(store), folder, StoredDataIT::checkBroker);
   }
 
   @Tag("mariadb")
