@@ -14,11 +14,6 @@
   <name>EscrowMQ :: architecture-tests</name>
   <description>The rules of ARCHITECTURE.md and CONTRIBUTING.md, checked on the compiled server modules.</description>
 
-  <properties>
-    <!-- If true, PromisesTest adds new entries to its lists. -->
-    <escrowmq.promises.add>false</escrowmq.promises.add>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
@@ -176,44 +171,8 @@
             <!-- The server's jar, which replaces this folder after the phase package, omits the test hooks. -->
             <element>${maven.multiModuleProjectDirectory}/mq-server/target/classes</element>
           </additionalClasspathElements>
-          <systemPropertyVariables>
-            <escrowmq.promises.add>${escrowmq.promises.add}</escrowmq.promises.add>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- For ./mq release: records this module's baselines in a build that skips all other tests. -->
-      <id>baselines</id>
-      <properties>
-        <maven.test.skip>false</maven.test.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>baselines</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <test>PromisesTest</test>
-                  <excludedGroups>none</excludedGroups>
-                  <systemPropertyVariables>
-                    <escrowmq.promises.add>true</escrowmq.promises.add>
-                  </systemPropertyVariables>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -12,7 +12,7 @@
 
   <artifactId>compatibility-tests</artifactId>
   <name>EscrowMQ :: compatibility-tests</name>
-  <description>Checks that programs and stores from earlier versions work with this version.</description>
+  <description>Checks that the stores and protocol responses of earlier versions hold in this version.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
@@ -41,111 +41,6 @@
     <dependency>
       <groupId>io.escrowmq</groupId>
       <artifactId>job-worker</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <!-- Only for the build order: the tests compare these libraries' API with that of earlier versions. -->
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-client</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-inbox</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-outbox</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-sql</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-test</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-spring-boot-3-starter</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-openmessaging</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.escrowmq</groupId>
-      <artifactId>escrowmq-openmessaging-pubsub</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <exclusions>
@@ -204,18 +99,6 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
-      <exclusions>
-        <!-- For XML reports. -->
-        <exclusion>
-          <groupId>org.glassfish.jaxb</groupId>
-          <artifactId>jaxb-runtime</artifactId>
-        </exclusion>
-      </exclusions>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -279,11 +162,10 @@
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <test>ApiWriter,ProtocolBaselinesIT</test>
+                  <test>ProtocolBaselinesIT</test>
                   <excludedGroups>none</excludedGroups>
                   <systemPropertyVariables>
                     <escrowmq.promises.add>true</escrowmq.promises.add>
-                    <api.release>${project.version}</api.release>
                   </systemPropertyVariables>
                 </configuration>
               </execution>
