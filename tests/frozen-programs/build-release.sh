@@ -1,6 +1,6 @@
 #!/bin/sh
 # build-release.sh COMMIT: builds a release's server, SQL worker and starter from the Git history, in target/releases/COMMIT.
-# A complete build is reused. Nothing is installed, because a release can have the same version as this tree.
+# A complete build is reused. Nothing is installed.
 set -eu
 commit=${1:?name the commit of a release}
 cd "$(dirname "$0")/../.."
@@ -12,8 +12,5 @@ mkdir -p "$folder"
 git archive "$commit" | tar -x -C "$folder"
 cd "$folder"
 unset MAVEN_BASEDIR MAVEN_PROJECTBASEDIR
-# Of a release without SQL jobs, the tests use only the server.
-modules=:mq-server
-[ ! -d core/job-worker ] || modules=$modules,:job-worker,:escrowmq-spring-boot-starter
-mvn -B -Dquick -Dmaven.test.skip=true -Dcyclonedx.skip=true -pl "$modules" -am package
+mvn -B -Dquick -Dcyclonedx.skip=true -pl :mq-server,:job-worker,:escrowmq-spring-boot-starter -am package
 touch built

@@ -12,11 +12,11 @@
 
   <artifactId>frozen-programs</artifactId>
   <name>EscrowMQ :: frozen-programs</name>
-  <description>Runs the applications and scripts of earlier releases, and the README's example.</description>
+  <description>Runs an application and a script of the latest release, and the README's example.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
-    <!-- Applications keep their Spring Boot when they upgrade the starter, so this is the version of the release 1.1.0. -->
+    <!-- Applications keep their Spring Boot when they upgrade the starter, so this is the version of the latest release. -->
     <spring-boot.version>4.1.3</spring-boot.version>
   </properties>
 

@@ -18,7 +18,7 @@ record Build(Path tree) {
 
   static final Build CURRENT = new Build(Path.of("../..").toAbsolutePath().normalize());
 
-  /** The modules of the starter and its dependencies. An earlier release may lack some. */
+  /** The modules of the starter and its dependencies. */
   private static final List<String> LIBRARIES =
       List.of(
           "clients/escrowmq-spring-boot-starter",

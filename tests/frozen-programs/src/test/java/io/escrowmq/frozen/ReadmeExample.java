@@ -17,15 +17,13 @@ final class ReadmeExample {
   static Path write(String nameServer) throws IOException {
     String page = Files.readString(Build.CURRENT.tree().resolve("README.md"));
     String version = find(page, "`io.escrowmq:escrowmq-spring-boot-starter:(.*?)`");
-    assertThat(
-            Build.CURRENT
-                .tree()
-                .resolve("tests/compatibility-tests/src/test/resources/api", version))
-        .as("the README names a release, whose version ./mq install provides")
-        .isDirectory();
+    assertThat(Build.CURRENT.tree().resolve("pom.xml"))
+        .as("the README names the version that ./mq install provides")
+        .content()
+        .contains("\n  <version>" + version + "</version>");
     String settings = find(page, "```properties\n(.*?)```");
-    assertThat(settings).contains("escrowmq.client.defaults=", "127.0.0.1:9876");
-    assertThat(settings.lines().filter(it -> it.startsWith("escrowmq."))).hasSizeLessThan(4);
+    assertThat(settings).contains("127.0.0.1:9876");
+    assertThat(settings.lines().filter(it -> it.startsWith("escrowmq."))).hasSizeLessThan(3);
 
     Path folder = Build.newFolder("readme");
     Files.writeString(

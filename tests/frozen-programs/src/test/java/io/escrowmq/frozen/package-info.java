@@ -1,5 +1,5 @@
 /**
- * Runs programs as their users would: the application and the operator's script that were frozen
- * for each release, and the README's example. Start with {@code FrozenProgramsIT}.
+ * Runs programs as their users would: an application and an operator's script that follow the
+ * manual of the latest release, and the README's example. Start with {@code FrozenProgramsIT}.
  */
 package io.escrowmq.frozen;

@@ -1,1 +1,0 @@
-create table booking (payee varchar(40) not null, cents bigint not null);
