@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -97,9 +96,7 @@ public final class RehearsalCommand implements Callable<Integer> {
           Site.install(
               tree.toAbsolutePath(), installed, directory, product, substitutions, cleanup);
       Progress.heading("Starting the applications");
-      boolean repairs =
-          drills.getFirst().installedRelease().map(ReleaseBuild::hasRepairs).orElse(true);
-      new Rehearsal(site, new Load(site, repairs, cleanup)).run(drills);
+      new Rehearsal(site, new Load(site, cleanup)).run(drills);
     } catch (Exception e) {
       failed = true;
       throw e;
@@ -136,16 +133,16 @@ public final class RehearsalCommand implements Callable<Integer> {
   /** Returns the built tree with which the servers are installed. */
   private Path firstVersion(List<Drill> drills) throws IOException, InterruptedException {
     for (Drill drill : drills.subList(1, drills.size())) {
-      if (drill.installedRelease().isPresent()) {
+      if (drill.startsFromRelease()) {
         throw usageError(drill.name() + " can only be the first drill");
       }
     }
-    Optional<ReleaseBuild> installed = drills.getFirst().installedRelease();
+    boolean fromRelease = drills.getFirst().startsFromRelease();
     if (release == null) {
-      return installed.isPresent() ? installed.get().fromHistory(tree) : tree;
+      return fromRelease ? ReleaseBuild.fromHistory(tree) : tree;
     }
-    if (installed.isEmpty()) {
-      throw usageError("--release needs the drill rolling-update or update-ab151b06");
+    if (!fromRelease) {
+      throw usageError("--release needs the drill rolling-update");
     }
     if (!Files.exists(release.resolve(ReleaseBuild.SERVER_JAR))) {
       throw usageError("--release must name a built checkout, with " + ReleaseBuild.SERVER_JAR);
@@ -154,11 +151,11 @@ public final class RehearsalCommand implements Callable<Integer> {
   }
 
   private Drill drill(String name) {
-    return Drill.known(tree).stream()
+    return Drill.all(tree).stream()
         .filter(drill -> drill.name().equals(name))
         .findFirst()
         .orElseThrow(
-            () -> usageError("there is no drill '" + name + "', only " + names(Drill.known(tree))));
+            () -> usageError("there is no drill '" + name + "', only " + names(Drill.all(tree))));
   }
 
   private static String names(List<Drill> drills) {

@@ -1,12 +1,9 @@
 package io.escrowmq.rehearsal.drills;
 
 import io.escrowmq.rehearsal.load.Load;
-import io.escrowmq.rehearsal.site.ReleaseBuild;
 import io.escrowmq.rehearsal.site.Site;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A runbook of the manual, performed under load. The rehearsal checks health and progress after
@@ -35,19 +32,12 @@ public interface Drill {
         new MixedLanguagesDrill(tree.toAbsolutePath()));
   }
 
-  /** Returns the drills of a whole run, and those that run only if they are named. */
-  static List<Drill> known(Path tree) {
-    return Stream.concat(
-            all(tree).stream(), Stream.of(new CatalogUpdateDrill(tree.toAbsolutePath())))
-        .toList();
-  }
-
   /** Returns the name for {@code --drill}. */
   String name();
 
-  /** Returns the release with which the site must be installed, or empty for this tree. */
-  default Optional<ReleaseBuild> installedRelease() {
-    return Optional.empty();
+  /** Whether the site must be installed with the latest release instead of this tree. */
+  default boolean startsFromRelease() {
+    return false;
   }
 
   /**

@@ -4,14 +4,12 @@ import static io.escrowmq.rehearsal.site.Checks.require;
 
 import io.escrowmq.rehearsal.load.Load;
 import io.escrowmq.rehearsal.site.Machine;
-import io.escrowmq.rehearsal.site.ReleaseBuild;
 import io.escrowmq.rehearsal.site.ServerCluster;
 import io.escrowmq.rehearsal.site.Site;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 
-/** Drains and updates each server of the latest release, while the services use the repairs. */
+/** Drains and updates each server of the latest release. */
 final class RollingUpdateDrill implements Drill {
   private final Path tree;
 
@@ -25,8 +23,8 @@ final class RollingUpdateDrill implements Drill {
   }
 
   @Override
-  public Optional<ReleaseBuild> installedRelease() {
-    return Optional.of(ReleaseBuild.LATEST);
+  public boolean startsFromRelease() {
+    return true;
   }
 
   @Override
@@ -43,5 +41,6 @@ final class RollingUpdateDrill implements Drill {
     }
     List<String> failures = load.statements().takeFailedSends();
     require("no send of the light client has failed " + failures, failures.isEmpty());
+    servers.first().follow("list-differences");
   }
 }

@@ -7,7 +7,6 @@ import io.escrowmq.samples.demo.DemoProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -17,17 +16,11 @@ import java.util.stream.Collectors;
 public final class BankLauncher {
   private final Site site;
   private final Cleanup cleanup;
-  private boolean repairs;
   private int starts;
 
-  BankLauncher(Site site, boolean repairs, Cleanup cleanup) {
+  BankLauncher(Site site, Cleanup cleanup) {
     this.site = site;
     this.cleanup = cleanup;
-    this.repairs = repairs;
-  }
-
-  void enableRepairs() {
-    repairs = true;
   }
 
   public BankDatabase connect(String database) {
@@ -50,13 +43,10 @@ public final class BankLauncher {
   /** Starts a service without waiting. The machine determines the brokers' addresses. */
   public BankApplication start(BankService service, Machine machine, String url, String... options)
       throws IOException {
-    Map<String, String> settings = new HashMap<>(machine.properties("spring-settings"));
-    if (!repairs) {
-      settings.put("escrowmq.client.recovery.checkpoints", "false");
-      settings.put("escrowmq.client.recovery.keep-sent", "0");
-    }
     List<String> arguments = new ArrayList<>(List.of(options));
-    settings.forEach((key, value) -> arguments.add("--" + key + "=" + value));
+    machine
+        .properties("spring-settings")
+        .forEach((key, value) -> arguments.add("--" + key + "=" + value));
     // The logback.xml of dev-postgres would hide the line that reports the start.
     arguments.add("--logging.level.root=info");
     arguments.add(

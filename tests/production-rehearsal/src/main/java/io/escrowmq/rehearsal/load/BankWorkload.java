@@ -19,9 +19,9 @@ public final class BankWorkload implements Workload {
   private final long initialCents;
   private List<BankApplication> applications;
 
-  BankWorkload(Site site, boolean repairs, Cleanup cleanup) throws Exception {
+  BankWorkload(Site site, Cleanup cleanup) throws Exception {
     this.site = site;
-    launcher = new BankLauncher(site, repairs, cleanup);
+    launcher = new BankLauncher(site, cleanup);
     for (BankService service : BankService.values()) {
       site.applicationDatabases().create(service.database(), service.tables());
     }
@@ -35,13 +35,6 @@ public final class BankWorkload implements Workload {
   private List<BankApplication> startApplications() throws Exception {
     return launcher.startAll(
         site.applications(), service -> site.applicationDatabases().url(service.database()));
-  }
-
-  /** Restarts the services with the settings that the servers of ab151b06 do not support. */
-  public void enableRepairs() throws Exception {
-    applications.forEach(application -> application.process().close());
-    launcher.enableRepairs();
-    applications = startApplications();
   }
 
   public void stop(BankService service) {

@@ -29,11 +29,11 @@ public final class Load {
   private final OfficialWorkload charges;
   private final List<Workload> workloads;
 
-  /** Starts the applications, with or without the guide's repairs of a restore. */
-  public Load(Site site, boolean repairs, Cleanup cleanup) throws Exception {
+  /** Starts the applications. */
+  public Load(Site site, Cleanup cleanup) throws Exception {
     this.site = site;
     this.cleanup = cleanup;
-    banks = new BankWorkload(site, repairs, cleanup);
+    banks = new BankWorkload(site, cleanup);
     OfficialClients clients = new OfficialClients(site, cleanup);
     statements = cleanup.add(new LightWorkload(site));
     charges =

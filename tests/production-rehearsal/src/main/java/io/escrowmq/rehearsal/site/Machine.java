@@ -38,7 +38,7 @@ public final class Machine implements AutoCloseable {
   private final SecretStore secrets;
   private final Map<String, String> variables = new HashMap<>();
   private final Set<Process> shells = ConcurrentHashMap.newKeySet();
-  private Manual manual;
+  private final Manual manual;
   private @Nullable Path pidFile;
   private boolean closed;
 
@@ -89,11 +89,6 @@ public final class Machine implements AutoCloseable {
       }
     }
     return output.toString();
-  }
-
-  /** Takes later steps from another manual. */
-  void useManual(Manual other) {
-    manual = other;
   }
 
   /** Returns the application settings in a step of the manual. */

@@ -1,7 +1,5 @@
 package io.escrowmq.rehearsal.site;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +8,6 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.springframework.core.io.ClassPathResource;
 
 /**
  * The code blocks of the production guide, the runbooks and the recovery page, for one database.
@@ -18,10 +15,11 @@ import org.springframework.core.io.ClassPathResource;
  * rehearsal: STEP on VENDOR -->}. A step can have several blocks.
  */
 public record Manual(List<Block> blocks) {
-  private static final String GUIDE = "docs/operating/production.md";
   private static final List<String> PAGES =
-      List.of(GUIDE, "docs/operating/runbooks.md", "docs/operating/recovery.md");
-  private static final String EARLIER_STEPS = "before-1.2.md";
+      List.of(
+          "docs/operating/production.md",
+          "docs/operating/runbooks.md",
+          "docs/operating/recovery.md");
   private static final Pattern BLOCK =
       Pattern.compile(
           "(?ms)(?:^<!-- rehearsal: ([a-z-]+)(?: on (postgresql|mysql))? -->\n)?^```(\\w*)\n(.*?)^```$");
@@ -70,25 +68,6 @@ public record Manual(List<Block> blocks) {
       }
     }
     return blocks;
-  }
-
-  /** Returns the manual that installs the servers of a source tree, which may be a release's. */
-  Manual forServersOf(Path tree, Vendor vendor) throws IOException {
-    boolean hasPreset = Files.readString(tree.resolve(GUIDE)).contains("escrowmq.preset");
-    return hasPreset ? this : beforePreset(vendor);
-  }
-
-  /** Returns this manual with the steps that install a release before 1.2. */
-  Manual beforePreset(Vendor vendor) throws IOException {
-    List<Block> earlier =
-        parse(
-            EARLIER_STEPS,
-            new ClassPathResource(EARLIER_STEPS, Manual.class).getContentAsString(UTF_8),
-            vendor);
-    List<Block> all = new ArrayList<>(blocks);
-    all.removeIf(block -> earlier.stream().anyMatch(it -> it.step().equals(block.step())));
-    all.addAll(earlier);
-    return new Manual(List.copyOf(all));
   }
 
   /** Returns the blocks with changed texts, for machines that stand in for the manual's. */

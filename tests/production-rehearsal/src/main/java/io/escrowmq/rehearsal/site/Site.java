@@ -74,10 +74,8 @@ public record Site(
             List.of(
                 machines.create("staging-db", product.account()),
                 secondMachines.create("staging-second-db", product.account())));
-    Manual installation = manual.forServersOf(serverTree, product.vendor());
     for (Machine server : servers.machines()) {
       servers.installPrograms(server, serverTree);
-      server.useManual(installation);
     }
     servers.installPrograms(applications, tree);
     servers.installPrograms(staging.server(), tree);
@@ -86,8 +84,6 @@ public record Site(
     servers.start(authority);
     servers.first().follow("save-context");
     servers.first().follow("topology");
-    // The first drill updates the servers of an earlier release.
-    servers.machines().forEach(server -> server.useManual(manual));
     authority.trustOn(applications, "/etc/bank");
     return new Site(
         servers,

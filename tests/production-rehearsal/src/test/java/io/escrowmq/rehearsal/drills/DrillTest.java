@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class DrillTest {
   @Test
   void theHelpAndTheManualListEveryDrill() {
-    List<String> names = Drill.known(Path.of("../..")).stream().map(Drill::name).toList();
+    List<String> names = Drill.all(Path.of("../..")).stream().map(Drill::name).toList();
     assertThat(names).doesNotHaveDuplicates();
     assertThat(Path.of("../../tools/packaging/src/main/dist/lib/help.txt"))
         .content()

@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.yaml.snakeyaml.Yaml;
@@ -54,10 +53,7 @@ final class ManualTest {
   @ParameterizedTest
   @EnumSource
   void noBlockReachesBeyondItsMachine(Vendor vendor) throws IOException {
-    Manual manual = Manual.read(TREE, vendor);
-    List<Manual.Block> blocks = new ArrayList<>(manual.blocks());
-    blocks.addAll(manual.beforePreset(vendor).blocks());
-    for (Manual.Block block : blocks) {
+    for (Manual.Block block : Manual.read(TREE, vendor).blocks()) {
       assertThat(adapt(block.text()))
           .as(block.source())
           .doesNotContain(".example", "0.0.0.0", "'*'", "localhost:")
@@ -75,31 +71,6 @@ final class ManualTest {
           assertThat(block.file()).endsWith(".yaml");
           assertThat(new Yaml().<Map<String, Object>>load(adapt(block.text()))).isNotEmpty();
         });
-  }
-
-  @ParameterizedTest
-  @EnumSource
-  void anEarlierReleaseTakesTheSameStepsWithoutThePreset(Vendor vendor) throws IOException {
-    Manual manual = Manual.read(TREE, vendor);
-
-    assertThat(manual.beforePreset(vendor).blocks())
-        .noneMatch(block -> block.text().contains("escrowmq.preset"))
-        .extracting(Manual.Block::step)
-        .hasSameElementsAs(manual.blocks().stream().map(Manual.Block::step).toList());
-  }
-
-  @Test
-  void onlyAReleaseWhoseGuideHasThePresetIsInstalledWithIt(@TempDir Path release)
-      throws IOException {
-    Vendor vendor = Vendor.POSTGRESQL;
-    Manual manual = Manual.read(TREE, vendor);
-    Path guide =
-        Files.createDirectories(release.resolve("docs/operating")).resolve("production.md");
-
-    Files.writeString(guide, "escrowmq.storage.type: jdbc");
-    assertThat(manual.forServersOf(release, vendor)).isEqualTo(manual.beforePreset(vendor));
-    Files.writeString(guide, "escrowmq.preset: production");
-    assertThat(manual.forServersOf(release, vendor)).isEqualTo(manual);
   }
 
   @Test
