@@ -1,4 +1,4 @@
-# ./mq test --parts and --gate: runs the parts of parts.txt, and records their results. Sourced by mq, whose functions and variables it uses.
+# ./mq test --parts and --gate: runs the parts of parts.txt, and records their results. Sourced by tiers.sh, and uses its functions and those of mq.
 
 RESULTS=tests/parts/results.tsv
 WORK=$ROOT/target/parts
@@ -90,16 +90,13 @@ link_entries() {
 # Installs all modules once for each source tree. The repository shares only downloads, so that no other clone replaces a module.
 build_parts() {
   # After an edit that was built and then undone, the sources are the same, but the jars are not.
-  [ "$(cat "$WORK/built" 2>/dev/null)" != "$sources" ] || [ -n "$(newer_than mq-server)" ] || return 0
+  [ "$(cat "$WORK/built" 2>/dev/null)" != "$sources" ] || ! is_built mq-server || return 0
   link_entries "$HOME/.m2/repository" "$WORK/repository" io
   link_entries "$HOME/.m2/repository/io" "$WORK/repository/io" escrowmq
   rm -rf "$WORK/built" "$IGNITE_PLUGIN"
-  touch target/building
-  maven mq-build.log show_build "-Dmaven.repo.local=$WORK/repository" -T 1C '-Pcampaign,applications,!checks,!format' -DskipTests install ||
-    { show_errors >&2; die "the build failed; the whole log is $log"; }
-  [ ! -t 2 ] || printf '\r%s' "$EOL" >&2
-  # shellcheck disable=SC2086
-  stamp $PROGRAMS storage-ignite
+  run_build "-Dmaven.repo.local=$WORK/repository" '-Pcampaign,applications,!checks,!format' -DskipTests install
+  # shellcheck disable=SC2046
+  stamp $(list_modules)
   echo "$sources" >"$WORK/built"
 }
 
@@ -125,7 +122,6 @@ selected_tests() {
   # shellcheck disable=SC2086
   run_tests "-Dmaven.repo.local=$WORK/repository" -Dcyclonedx.skip=true '-Dtest.time-limit=4 h' -Dtest.module-seconds=14400 \
     ${modules:+-pl "$modules"} "$@" $options || return
-  grep -q '^[1-9][0-9]* passed, ' "$WORK/$part.log" || die "no test has passed; correct the row in parts.txt, or MQ_MAVEN_ARGS"
   # Maven succeeds if any one of the selected classes has run.
   for class in $classes; do
     grep -qw "Running .*\.$class" "$log" || die "$class has not run; correct its tags, or the row in parts.txt"
@@ -158,25 +154,18 @@ run_tier() {
     sh tests/frozen-programs/build-release.sh "${earlier##*/}" || return
   done
   case $tier in
-    ci) sh .ci/check-samples && run_tests $VERIFY ;;
-    checks) run_tests -T 1C -Pcampaign,applications,javadoc -DskipTests -DskipITs verify && sh .ci/check-samples ;;
+    ci) sh .ci/check-samples && test_tree verify ;;
+    checks) run_build -Pcampaign,applications,javadoc -DskipTests -DskipITs verify && sh .ci/check-samples ;;
     unit) selected_tests surefire test -T 1C -Pcampaign -Dtest.excluded-groups=none test ;;
     integration) integration_tests -Pcampaign,applications ;;
     mariadb) database_tests ;;
     mysql) find_mysql; database_tests ;;
-    mysql-*)
-      export MQ_MYSQLD="/opt/escrowmq-$tier/bin/mysqld"
-      "$MQ_MYSQLD" --version || die "$MQ_MYSQLD is missing; sudo .ci/install-campaigns installs it"
-      integration_tests -Pmysql,applications -Dtest.excluded-groups=power-cuts ;;
     ignite) fetch_ignite; database_tests ;;
     postgres-*)
       export MQ_POSTGRES_HOME="/opt/escrowmq-$tier"
       "$MQ_POSTGRES_HOME/bin/postgres" --version || die "$MQ_POSTGRES_HOME is missing; sudo .ci/install-campaigns installs it"
       integration_tests -Pcampaign ;;
-    ext4 | xfs) check_power_cuts; integration_tests -Ppower-cuts,applications "-Descrowmq.power.file-system=$tier" ;;
-    demo)
-      [ "$selection" != mysql ] || find_mysql
-      if [ "$selection" = ignite ]; then run_demo --storage ignite; else demo_on "$selection" --storage jdbc; fi ;;
+    power-cuts) integration_tests -Ppower-cuts,applications ;;
     simulation) simulate $options ;;
     drills) test_production --production --drill "$selection" $options ;;
     *) die "parts.txt has the unknown tier $tier" ;;
@@ -199,7 +188,7 @@ run_part() {
   trap - INT TERM HUP
   seconds=$(($(date +%s) - begun))
   on_sources diff --quiet "$commit" || die "test --parts: files changed during $part, so it gets no record; run it again"
-  totals=$(grep -E '^left out: |^[0-9]+ passed, ' "$WORK/$part.log" | grep -vx '0 passed, 0 failed')
+  totals=$(grep -E '^left out: |^[0-9]+ passed, ' "$WORK/$part.log")
   [ ! -f target/mq-test.log ] || cat target/mq-test.log >>"$WORK/$part.log"
   record "$part" $outcome $seconds "$totals${MQ_MAVEN_ARGS:+ with $MQ_MAVEN_ARGS}"
   tail -n 1 "$RESULTS" | cut -f 2-
@@ -216,7 +205,6 @@ find_parts() {
 run_parts() {
   if [ $# -eq 0 ]; then chosen=$(list_parts | awk '$2 == "not-run" { print $1 }')
   else chosen=$(for name; do find_parts "$name"; done) || exit; fi
-  find_java javac
   failures=0
   for next in $chosen; do
     # shellcheck disable=SC2046
@@ -274,7 +262,6 @@ run_gate() {
   find_commit
   gate=$sources
   open=$(open_gate_parts) || exit
-  find_java javac
   for next in $(echo "$open" | cut -d ' ' -f 1); do
     # shellcheck disable=SC2046
     run_part $(all_parts | grep "^$next ") ||

@@ -1,4 +1,4 @@
-# ./mq release. Sourced by the source tree's command, whose functions and variables it uses, as it does those of parts.sh.
+# ./mq release. Sourced by the source tree's command, whose functions and variables it uses, as it does those of tests/tiers.sh.
 # The release is built in a clone, so that it contains nothing of earlier builds, and a failure leaves the source tree unchanged.
 
 COMPATIBILITY=tests/compatibility-tests
@@ -37,7 +37,7 @@ $failed"
 
 check_recording() {
   git -C "$ROOT" var GIT_COMMITTER_IDENT >/dev/null || die "release: Git cannot commit; set user.name and user.email"
-  { command -v faketime && command -v gcc && command -v mariadb-dump && has_mariadb && ls /usr/lib/postgresql/*/bin/pg_ctl; } >/dev/null 2>&1 ||
+  { command -v faketime && command -v gcc && command -v mariadb-dump && has mariadbd && ls /usr/lib/postgresql/*/bin/pg_ctl; } >/dev/null 2>&1 ||
     die "release: recording the stores needs Debian or Ubuntu with these packages: apt-get install faketime gcc postgresql mariadb-server"
 }
 
@@ -49,35 +49,27 @@ replace_version() {
     -e "s/(escrowmq[-_:]|escrowmq-[a-z0-9-]+:|escrowmq\\.version>|version=|\"version\":\")$old/\\1$new/g"
 }
 
-# Between releases, the poms have a snapshot version, and the manual names the latest release.
-set_version() {
-  replace_version "$VERSION" "$release" '*pom.xml' &&
-    replace_version "$(released_versions | tail -1)" "$release" README.md 'docs/*.md' ':!docs/operating/upgrading.md'
-}
+# set_version OLD NEW: the manual's examples name the version of the poms, which is the one that ./mq install provides.
+set_version() { replace_version "$1" "$2" '*pom.xml' README.md 'docs/*.md' ':!docs/operating/upgrading.md'; }
 
 # Commits and tags the release. The next commit has another version, and no records.
 commit_release() {
   next=${release%.*}.$((${release##*.} + 1))-SNAPSHOT
   git commit -q -m "release: $release" -m "Sets the version, and records the baselines." &&
     git tag -a -m "EscrowMQ $release" "v$release" &&
-    replace_version "$release" "$next" '*pom.xml' && : >"$RESULTS" &&
+    set_version "$release" "$next" && : >"$RESULTS" &&
     git commit -q -a -m "release: continue as $next" -m "Only the commit with the tag v$release has that version."
 }
 
-# Builds everything, deploys the libraries into a folder, and records missing baselines except the stores.
+# Builds everything, deploys the libraries into a folder, and records the protocols' baselines unless they are recorded.
 build_release() {
-  others=migration,storage-check,job-worker,storage-ignite,packaging profiles=applications,javadoc
+  others=$PACKAGED profiles=applications,javadoc
   rm -rf target/libraries
-  if ! $recorded; then
-    others=$others,architecture-tests,compatibility-tests profiles=$profiles,baselines
-    rm -rf "$api"
-  fi
-  maven mq-release.log show_build -T 1C -Dquick "-P$profiles" -Dmaven.install.skip=true \
-    "-DaltDeploymentRepository=release::file:target/libraries" \
-    -pl "$(projects "$LIBRARIES,$PLUGIN_LIBRARIES,$others")" -am deploy || { show_errors >&2; echo "the whole log is $log" >&2; return 1; }
-  [ ! -t 2 ] || printf '\r%s' "$EOL" >&2
+  $recorded || others=$others,:compatibility-tests profiles=$profiles,baselines
+  maven building mq-release.log -T 1C -Dquick "-P$profiles" -Dmaven.install.skip=true \
+    "-DaltDeploymentRepository=release::file:target/libraries" -pl "$LIBRARIES,$others" -am deploy || { show_errors >&2; return 1; }
   # shellcheck disable=SC2046
-  (cd target/libraries/io/escrowmq && rm -rf dev-* $(echo "$others" | tr , ' '))
+  (cd target/libraries/io/escrowmq && rm -rf dev-* $(echo "$others" | tr ,: '  '))
 }
 
 write_packages() {
@@ -118,8 +110,8 @@ release() {
     *) die "release: the arguments are VERSION [--base TAR]; try $MQ_COMMAND release --help" ;;
   esac
   release=$1; shift
-  api=$COMPATIBILITY/src/test/resources/api/$release
-  if [ -e "$ROOT/$api" ]; then recorded=true; else recorded=false; fi
+  stores=$COMPATIBILITY/src/test/resources/stores/$release
+  if [ -e "$ROOT/$stores" ]; then recorded=true; else recorded=false; fi
   check_release "$release"
   ! $recorded || echo "the baselines of $release are already recorded; only its files are built" >&2
   find_java javac
@@ -128,7 +120,7 @@ release() {
   [ -d "$ROOT/target" ] || { rm -rf "$tree/target/release" && git -c advice.detachedHead=false clone -q "$tree" "$ROOT"; } ||
     die "release: cannot clone the tree into $ROOT"
   mkdir -p "$ROOT/target" && cd "$ROOT" || exit 1
-  $recorded || step "setting the version" set_version
+  $recorded || step "setting the version" set_version "$VERSION" "$release"
   step "building" build_release
   step "writing the packages" write_packages "$@"
   $recorded || step "recording the stores" write_stores

@@ -68,15 +68,8 @@ is_java25() {
   else "$1/bin/java" -version 2>&1 | grep -q 'version "25[."]'; fi
 }
 
-# Prints the home directory of the java on the PATH.
-java_on_path() {
-  found=$(command -v java) || return 0
-  while [ -L "$found" ]; do
-    target=$(readlink "$found")
-    case "$target" in /*) found=$target ;; *) found=$(dirname "$found")/$target ;; esac
-  done
-  dirname "$(dirname "$found")"
-}
+# Prints the home directory of the java on the PATH, which may be a link or a version manager's script.
+java_on_path() { java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p'; }
 
 # find_java [javac]: sets JAVA_HOME, or exits with instructions for installing Java 25.
 find_java() {
@@ -85,25 +78,11 @@ find_java() {
     export JAVA_HOME="$MQ_JAVA_HOME"
     return
   fi
-  for home in "$ROOT/runtime" "${JAVA_HOME:-/none}" "$(java_on_path)" /usr/lib/jvm/* /usr/java/* /usr/local/java/* /opt/java/* \
-      /opt/jdk* /opt/*jdk* "${HOME:-/none}"/.sdkman/candidates/java/* "${HOME:-/none}"/.asdf/installs/java/* \
-      "${HOME:-/none}"/.local/share/mise/installs/java/* "${HOME:-/none}"/.jdks/* \
-      /Library/Java/JavaVirtualMachines/*/Contents/Home "${HOME:-/none}"/Library/Java/JavaVirtualMachines/*/Contents/Home \
-      /opt/homebrew/opt/openjdk@25 /usr/local/opt/openjdk@25 /home/linuxbrew/.linuxbrew/opt/openjdk@25; do
-    if is_java25 "$home" "${1:-}"; then export JAVA_HOME="$home"; return; fi
+  for home in "$ROOT/runtime" "${JAVA_HOME:-/none}" PATH /usr/lib/jvm/*; do
+    [ "$home" != PATH ] || home=$(java_on_path)
+    if is_java25 "${home:-/none}" "${1:-}"; then export JAVA_HOME="$home"; return; fi
   done
-  die "no JDK 25 found. Any of these helps:
-  - install one: $(install_java)
-  - unpack one anywhere and name its folder: MQ_JAVA_HOME=/opt/jdk-25
-  - without the internet: put an unpacked one at $ROOT/runtime"
-}
-
-# Prints how to install Java 25 on this system.
-install_java() {
-  if command -v brew >/dev/null; then echo "brew install openjdk@25"
-  elif command -v apt-get >/dev/null; then echo "apt-get install temurin-25-jdk, from the packages of https://adoptium.net/installation/linux"
-  elif command -v dnf >/dev/null; then echo "dnf install temurin-25-jdk, from the packages of https://adoptium.net/installation/linux"
-  else echo "https://adoptium.net has them for every system"; fi
+  die "no JDK 25 found. Install one, for example from https://adoptium.net, and put its java on the PATH or set JAVA_HOME"
 }
 
 # ---- running -------------------------------------------------------------------------------------

@@ -70,7 +70,7 @@ final class TestPartsTest {
         .filteredOn(part -> part.selection().contains("rest"))
         .extracting(Part::tier)
         .containsExactlyInAnyOrder(
-            "unit", "integration", "mariadb", "mysql", "ignite", "ext4", "xfs");
+            "unit", "integration", "mariadb", "mysql", "ignite", "power-cuts");
     assertThat(parts).extracting(Part::name).doesNotHaveDuplicates();
   }
 
@@ -99,8 +99,7 @@ final class TestPartsTest {
 
   @Test
   void aModuleThatIsDividedByExecutionsRunsEachOnce() throws IOException {
-    // The parts on clusters repeat executions.
-    String table = read("tests/parts/parts.txt").replaceAll(".*escrowmq.test.cluster.*", "");
+    String table = read("tests/parts/parts.txt");
     assertThat(find("(?m)^[^#\n]* :(\\S+)@", table)).containsOnly("client-tests-5x");
     String pom =
         read("tests/client-tests/client-5x/pom.xml")

@@ -6,15 +6,13 @@ import io.escrowmq.packaging.Commands.Run;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how {@code ./mq release} and {@code ./mq install} handle versions, in a small tree. */
+/** Tests how {@code ./mq release} handles versions, in a small tree. */
 final class ReleaseCommandIT {
 
   private static final String POM =
@@ -40,6 +38,7 @@ final class ReleaseCommandIT {
         List.of(
             "mq",
             ".gitignore",
+            "tests/tiers.sh",
             "tests/parts/parts.sh",
             "tools/packaging/release.sh",
             "tools/packaging/src/main/dist/lib/mq.sh")) {
@@ -48,9 +47,10 @@ final class ReleaseCommandIT {
     write("pom.xml", POM.formatted("1.9.0"));
     write("docs/installing.md", "escrowmq-1.9.0.tar.gz, since 1.9.0\n");
     write("CHANGELOG.md", "## 2.0.1 (soon)\n## 2.0.0 (soon)\n## 1.9.0 (2027-01-01)\n");
-    write("tests/compatibility-tests/src/test/resources/api/1.9.0/spi-storage.zip", "");
-    write("tests/compatibility-tests/src/test/resources/api/1.0.0/spi-storage.zip", "");
-    write("tests/parts/parts.txt", "kills 5 integration rest\ncuts 5 xfs rest\nold 5 ext4 rest\n");
+    write("tests/compatibility-tests/src/test/resources/stores/1.9.0/raft.zip", "");
+    write(
+        "tests/parts/parts.txt",
+        "kills 5 integration rest\ncuts 5 power-cuts rest\nold 5 mysql rest\n");
     write("tests/parts/gate.txt", "kills\n");
     write("tests/parts/results.tsv", "");
     shell(
@@ -112,61 +112,33 @@ final class ReleaseCommandIT {
   @Test
   void onlyTheTaggedCommitHasTheVersion() throws Exception {
     record("kills", "passed");
-    shell("echo >>CHANGELOG.md && sh mq test --parts skip cuts 'no XFS' && git commit -qam notes");
-    assertThat(release("2.0.0")).contains("no XFS");
+    shell("echo >>CHANGELOG.md && sh mq test --parts skip cuts 'no root' && git commit -qam notes");
+    assertThat(release("2.0.0")).contains("no root");
 
     assertThat(shell("git show v2.0.0:pom.xml")).isEqualTo(POM.formatted("2.0.0"));
     assertThat(shell("sh mq version")).isEqualTo("EscrowMQ 2.0.1-SNAPSHOT\n");
-    assertThat(tree.resolve("docs/installing.md")).hasContent("escrowmq-2.0.0.tar.gz, since 1.9.0");
+    assertThat(shell("git show v2.0.0:docs/installing.md"))
+        .isEqualTo("escrowmq-2.0.0.tar.gz, since 1.9.0\n");
+    assertThat(tree.resolve("docs/installing.md"))
+        .hasContent("escrowmq-2.0.1-SNAPSHOT.tar.gz, since 1.9.0");
     assertThat(refusal("2.0.1")).contains("not-run");
 
     record("kills", "passed");
     release("2.0.1");
     assertThat(shell("git show v2.0.1:pom.xml")).isEqualTo(POM.formatted("2.0.1"));
-    assertThat(tree.resolve("docs/installing.md")).hasContent("escrowmq-2.0.1.tar.gz, since 1.9.0");
-  }
-
-  @Test
-  void installAlsoProvidesTheVersionOfEarlierReleases() throws Exception {
-    String installed = "my repository/spi-storage/1.9.0/spi-storage-1.9.0";
-    String legacy = installed.replace("1.9.0", "0.1.0-SNAPSHOT");
-    write(legacy + ".jar", "old code");
-    Path maven =
-        write(
-            "bin/mvn",
-            "#!/bin/sh\necho Apache Maven 3.10.0\nprintf '[INFO] Installing a file to %%s\\n' '%s' '%s'\n"
-                .formatted(
-                    write(installed + ".pom", POM.formatted("1.9.0")),
-                    write(installed + ".jar", "new code")));
-    Files.setPosixFilePermissions(maven, PosixFilePermissions.fromString("rwx------"));
-    Map<String, String> environment = new HashMap<>(Commands.java());
-    environment.put("PATH", maven.getParent() + ":" + System.getenv("PATH"));
-
-    Run run = Commands.run(environment, "sh", tree.resolve("mq").toString(), "install");
-
-    assertThat(run.code()).as(run.printed()).isZero();
-    assertThat(tree.resolve(legacy + ".jar")).hasContent("new code");
-    assertThat(tree.resolve(installed.replace("1.9.0", "1.0.0") + ".pom"))
-        .hasContent(POM.formatted("1.0.0"));
-    assertThat(tree.resolve(installed.replace("1.9.0", "1.1.1-SNAPSHOT") + ".jar"))
-        .hasContent("new code");
-    assertThat(tree.resolve(legacy + ".pom")).hasContent(POM.formatted("0.1.0-SNAPSHOT"));
-
-    Files.writeString(maven, "#!/bin/sh\necho Apache Maven 3.10.0\n");
-    Run quiet = Commands.run(environment, "sh", tree.resolve("mq").toString(), "install");
-    assertThat(quiet.code()).isOne();
-    assertThat(quiet.printed()).contains("0.1.0-SNAPSHOT is not", "without Maven's -q");
+    assertThat(shell("git show v2.0.1:docs/installing.md"))
+        .isEqualTo("escrowmq-2.0.1.tar.gz, since 1.9.0\n");
   }
 
   /** Runs the command with stand-ins for the steps that build. */
   private String release(String version) throws Exception {
     return shell(
         """
-        sh -c '. ./mq; . tests/parts/parts.sh; . tools/packaging/release.sh
+        sh -c '. ./mq; . tests/tiers.sh; . tools/packaging/release.sh
         find_java() { :; }; check_recording() { :; }
         maven() { mkdir -p target/libraries/io/escrowmq; echo "$*" >target/arguments; }
         write_packages() { mkdir target/dist; cp target/arguments target/dist; }
-        write_stores() { mkdir "$api"; touch "$api/spi-storage.zip"; }
+        write_stores() { mkdir "$stores"; touch "$stores/raft.zip"; }
         release "$1"' ./mq version %s && git diff --exit-code HEAD
         """
             .formatted(version));
@@ -175,7 +147,7 @@ final class ReleaseCommandIT {
   private void record(String part, String result) throws Exception {
     shell(
         """
-        sh -c '. ./mq; . tests/parts/parts.sh; find_commit; record %s %s 300 ""' ./mq version &&
+        sh -c '. ./mq; . tests/tiers.sh; find_commit; record %s %s 300 ""' ./mq version &&
         git commit -q -a -m records
         """
             .formatted(part, result));
@@ -192,9 +164,9 @@ final class ReleaseCommandIT {
     return Commands.succeed("sh", "-c", "cd \"$0\" || exit; " + script, tree.toString());
   }
 
-  private Path write(String name, String text) throws IOException {
+  private void write(String name, String text) throws IOException {
     Path file = tree.resolve(name);
     Files.createDirectories(file.getParent());
-    return Files.writeString(file, text);
+    Files.writeString(file, text);
   }
 }

@@ -21,11 +21,12 @@ final class TestPartsCommandIT {
     shell(
         0,
         """
-        (cd "$SOURCES" && cp --parents mq .gitignore tests/parts/parts.sh \\
+        (cd "$SOURCES" && cp --parents mq .gitignore tests/tiers.sh tests/parts/parts.sh \\
           tools/packaging/src/main/dist/lib/mq.sh "$HOME")
         mkdir -p bin target/kept-checks/io/escrowmq/kept kits/kept-checks/src/main/java/io/escrowmq/kept m/src/test
         touch -t 202001010000 kits/kept-checks/src/main/java/io/escrowmq/kept/KeptChecks.java
-        touch pom.xml tests/parts/results.tsv m/src/test/SlowIT.java target/kept-checks/io/escrowmq/kept/KeptChecks.class
+        echo '    <module>mq-server</module>' >pom.xml
+        touch tests/parts/results.tsv m/src/test/SlowIT.java target/kept-checks/io/escrowmq/kept/KeptChecks.class
         cat >bin/mvn <<'END'
         #!/bin/sh
         [ "$2" != -v ] || exec echo 'Apache Maven 3.10.0'
@@ -34,6 +35,7 @@ final class TestPartsCommandIT {
         echo "[INFO] Tests run: ${TESTS:-3}, Failures: ${FAILURES:-0}, Errors: 0, Skipped: ${SKIPPED:-0}"
         echo changed >>"${CHANGED:-/dev/null}"
         echo "${OUTPUT:-}"
+        case "$*" in *install) ;; *) exit "${EXIT:-${FAILURES:-0}}" ;; esac
         END
         echo '#!/bin/sh' >bin/sleep
         chmod +x bin/*
@@ -164,8 +166,8 @@ final class TestPartsCommandIT {
   }
 
   @Test
-  void aTimeoutThatMavenOnlyLogsFailsThePart() throws Exception {
-    shell(1, "OUTPUT='[ERROR] There was a timeout in the fork' sh mq test --parts run class");
+  void aFailureOfMavenFailsThePartWhateverItsLogSays() throws Exception {
+    assertThat(shell(1, "EXIT=1 sh mq test --parts run class")).contains("3 passed, 0 failed");
   }
 
   @Test

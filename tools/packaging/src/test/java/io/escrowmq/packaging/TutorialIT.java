@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
  * commands against archives of this build. Only the ports and Maven's local repository differ.
  */
 final class TutorialIT {
-  private static final Pattern VERSION = Pattern.compile("escrowmq-([\\d.]+)\\.tar\\.gz");
+  private static final Pattern VERSION =
+      Pattern.compile("escrowmq-([\\d.]+(?:-SNAPSHOT)?)\\.tar\\.gz");
   private static final Pattern FILE = Pattern.compile("(?s)Create `(\\S+)`:\n\n```\\w+\n(.*?)```");
   private static final Pattern COMMANDS = Pattern.compile("(?s)```sh\n(.*?)```");
 
