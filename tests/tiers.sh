@@ -43,7 +43,8 @@ test_tree() {
   if [ $code -ne 0 ] && grep -q ' SKIPPED$' "$log" && grep -q '^\[ERROR\] Tests run: ' "$log"; then
     echo "a test has failed; running the tests of the modules that Maven has skipped" >&2
     sed -n 's/^\[INFO\] Running \([^$ ]*\).*/\1/p' "$log" | tr . / | sed 's/$/.java/' >"$ROOT/target/finished-tests"
-    [ "$phase" = test ] || phase=integration-test
+    # Integration tests start the jars of other modules, which another failed test would leave unpackaged.
+    [ "$phase" = test ] || { phase=integration-test; maven building mq-build.log --fail-at-end -T 1C -DskipTests "$@" package; }
     maven testing mq-test-rest.log --fail-never -T 2C "-Dsurefire.excludesFile=$ROOT/target/finished-tests" \
       "-Dfailsafe.excludesFile=$ROOT/target/finished-tests" "$@" "$phase"
     cat "$log" >>"$ROOT/target/mq-test.log" && log=$ROOT/target/mq-test.log
