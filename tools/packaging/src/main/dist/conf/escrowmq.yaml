@@ -461,21 +461,6 @@
 # Maximum body size of a retained message. Default: as large as any message.
 #escrowmq.retained.max-size:
 
-# ---- intake, here one called bank ----
-
-# Database of the applications, for example jdbc:postgresql://db:5432/bank. Committed rows of its table escrow_intake become messages. Default: the store's own database: storage.type is jdbc on PostgreSQL.
-#escrowmq.intake.bank.url:
-# Database user, with url only. Default: as in the URL.
-#escrowmq.intake.bank.username:
-# Password of the database user, with url only. Default: as in the URL.
-#escrowmq.intake.bank.password:
-# File whose first line is the value of password; only the server should be able to read it. Default: none.
-#escrowmq.intake.bank.password-file:
-# Schema of the table, as it was given to ./mq ddl intake. Default: as in the URL.
-#escrowmq.intake.bank.schema:
-# Topics to which its messages may go, separated by commas; orders-* means all names that begin so. Rows for other topics are rejected.
-#escrowmq.intake.bank.topics: '*'
-
 # ---- outbox, here one called bank ----
 
 # Database of an application on PostgreSQL, MySQL or MariaDB, for example jdbc:mysql://db:3306/bank. The server [relays](outboxes.md#run-the-relay-in-the-server) its table escrow_outbox. Default: required.

@@ -1,7 +1,5 @@
 package io.escrowmq.server;
 
-import io.escrowmq.broker.MessageBroker;
-import io.escrowmq.broker.intake.IntakeStatus;
 import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.EscrowNode;
 import io.escrowmq.node.NodeReloader;
@@ -69,14 +67,6 @@ public final class NodeLifecycle implements SmartLifecycle {
     return server instanceof ClusterServer cluster
         ? cluster.brokers().stream().flatMap(it -> cluster.localBroker(it).stream()).toList()
         : List.of(server.services());
-  }
-
-  /** Returns the intakes of a broker; none if the broker does not run on the server. */
-  public static List<IntakeStatus> intakes(RunningServer server, String brokerName) {
-    return brokers(server).stream()
-        .filter(it -> it.identity().name().equals(brokerName))
-        .flatMap(it -> ((MessageBroker) it).intakeStatuses().stream())
-        .toList();
   }
 
   /** Returns the reason why no node is running. */

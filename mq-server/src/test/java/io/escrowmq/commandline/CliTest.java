@@ -69,10 +69,6 @@ final class CliTest {
     assertThat(CliRun.of("ddl", "inbox", "--vendor=h2").out())
         .contains("escrow_inbox")
         .doesNotContain("escrow_outbox");
-    assertThat(CliRun.of("ddl", "intake", "--vendor=postgresql", "--schema=s").out())
-        .contains("escrow_intake")
-        .isEqualTo(CliRun.of("intake", "ddl", "--vendor=postgresql", "--schema=s").out());
-    assertThat(CliRun.of("ddl", "intake", "--vendor=postgresql").err()).contains("--schema");
   }
 
   @Test

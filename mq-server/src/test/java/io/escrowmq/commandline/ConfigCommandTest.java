@@ -104,7 +104,7 @@ final class ConfigCommandTest {
   @Test
   void hidesTheValueOfAMisspeltSetting() throws IOException {
     String settings =
-        "escrowmq.storage.jdbc.pasword: hunter2\nescrowmq.intake.shop.pasword: hunter2\n";
+        "escrowmq.storage.jdbc.pasword: hunter2\nescrowmq.outbox.shop.pasword: hunter2\n";
     assertThat(check(settings.getBytes(StandardCharsets.UTF_8)).out())
         .contains("pasword")
         .doesNotContain("hunter2");

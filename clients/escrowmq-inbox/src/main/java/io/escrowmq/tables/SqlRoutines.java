@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SqlRoutines {
   /** Increases in each release that changes a script. The routines of 1.1.0 have version 1. */
-  private static final int VERSION = 2;
+  private static final int VERSION = 3;
 
   private static final String VERSION_PREFIX = "EscrowMQ routines, version ";
   private static final Pattern VERSION_MARK = Pattern.compile(VERSION_PREFIX + "(\\d{1,9})");
@@ -36,6 +36,10 @@ public final class SqlRoutines {
           + " and routine_schema = coalesce(?, database())";
 
   private static final List<String> SCRIPTS = List.of("outbox", "inbox", "saga");
+
+  /** The procedures of earlier versions that the script drops. They missed a misread result. */
+  private static final List<String> REMOVED =
+      List.of("escrow_inbox_end", "escrow_step_end", "escrow_step_end_reserved");
 
   /**
    * The names that the light client's {@code Outgoing.property} refuses, as a regular expression.
@@ -68,7 +72,7 @@ public final class SqlRoutines {
   private static final int MYSQL_LOCK_TIMEOUT_S = 5;
 
   private static final Pattern POSTGRESQL_PUBLIC_NAME =
-      Pattern.compile("(?m)^create or replace \\w+ (?:\\w+\\.)?(escrow_(?!internal_)\\w+)");
+      Pattern.compile("(?m)^create or replace \\w+ (?:\\w+\\.)?(escrow(?!_internal_)\\w+)");
   private static final Pattern MYSQL_ROUTINE =
       Pattern.compile("(?ms)^create procedure ([\\w.]+).*?^end");
 
@@ -166,6 +170,8 @@ public final class SqlRoutines {
             .collect(Collectors.joining(", "));
     return resource("postgresql", "install", schema)
         .replace("${publicNames}", publicNames)
+        .replace(
+            "${removed}", REMOVED.stream().map(schema::qualify).collect(Collectors.joining(", ")))
         .replace("${routines}", routines)
         .strip();
   }
@@ -176,9 +182,11 @@ public final class SqlRoutines {
     String mark =
         "alter procedure %s comment '%s'"
             .formatted(schema.qualify("escrow_send"), VERSION_PREFIX + VERSION);
-    return Stream.concat(
+    return Stream.of(
             MYSQL_ROUTINE.matcher(source("mysql", schema)).results().flatMap(replacement),
+            REMOVED.stream().map(it -> "drop procedure if exists " + schema.qualify(it)),
             Stream.of(mark))
+        .flatMap(Function.identity())
         .toList();
   }
 

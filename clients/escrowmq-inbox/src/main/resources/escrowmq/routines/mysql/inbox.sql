@@ -77,13 +77,16 @@ begin
   call escrow_inbox_begin_key(group_name, unique_id, if(packed is null, content, null));
 end$$
 
--- Detects an application that has caught a deadlock, and has continued in a new transaction.
-create procedure ${schema}escrow_inbox_end()
+-- Refuses a caller that has misread is_new, or has caught a deadlock and continued in a new transaction.
+create procedure ${schema}escrow_inbox_finish(applied boolean)
 sql security invoker
 begin
   declare group_name varbinary(1020) default @escrow_inbox_group;
   declare inbox_key varbinary(1020) default @escrow_inbox_key;
   declare now_ms bigint;
+  call escrow_internal_require(@escrow_inbox_group is null or (applied <> 0) = (@escrow_inbox_key is not null),
+    concat('is_new was ', @escrow_inbox_key is not null, ', but applied is ', coalesce(applied, 'null'),
+      '; roll back, and check how your driver returns the result of a procedure'));
   begin
     declare exit handler for 1305
       call escrow_internal_require(false,
@@ -96,16 +99,6 @@ begin
     call escrow_internal_now_ms(now_ms);
     update escrow_inbox set processed_at_ms = now_ms where consumer_group = group_name and message_key = inbox_key;
   end if;
-end$$
-
--- Ends like escrow_inbox_end, and refuses a caller that has misread is_new.
-create procedure ${schema}escrow_inbox_finish(applied boolean)
-sql security invoker
-begin
-  call escrow_internal_require(@escrow_inbox_group is null or (applied <> 0) = (@escrow_inbox_key is not null),
-    concat('is_new was ', @escrow_inbox_key is not null, ', but applied is ', coalesce(applied, 'null'),
-      '; roll back, and check how your driver returns the result of a procedure'));
-  call escrow_inbox_end();
 end$$
 
 -- Rows stay for one more day, which covers wrong clocks and the messages that consumers still hold.

@@ -175,7 +175,7 @@ begin
     lower(hex(reverse(unhex(concat(lpad(hex((sum_d << 32) | sum_c), 16, '0'), lpad(hex((sum_b << 32) | sum_a), 16, '0')))))));
 end$$
 
--- Returns the next derived id (docs/formats/checkpoints.md), or null without an incoming message.
+-- Returns the next derived id (docs/internals/formats/checkpoints.md), or null without an incoming message.
 -- Variables survive a rollback, so they count only while the inbox or step row is marked as running in this session.
 -- The reads lock, because a plain read would start the caller's snapshot. They skip the row of another transaction.
 create procedure ${schema}escrow_internal_derived_id(topic ${text}, out message_id ${text})

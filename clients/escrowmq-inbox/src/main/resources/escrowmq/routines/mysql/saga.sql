@@ -62,7 +62,7 @@ end$$
 
 -- Locks the row of a step. A missing row is inserted first, because locks on nonexistent rows cause deadlocks.
 -- The result "due" is the action that the application has to carry out. While the action runs, the row has a time
--- far in the future, so that an effect that was committed without escrow_step_end is not repeated.
+-- far in the future, so that an effect that was committed without escrow_step_finish is not repeated.
 create procedure ${schema}escrow_internal_lock_step(command ${text}, id varchar(32) character set ascii, action ${text}, ending boolean, out step_state ${text}, out saved ${text}, out due ${text})
 sql security invoker
 begin
@@ -91,7 +91,7 @@ begin
   call escrow_internal_require(due = 'none' or not (outcome <=> 'UNKNOWN'),
     'the server has deleted this saga, so the outcome of the step is unknown; reconcile the step, and skip the message');
   call escrow_internal_require(running = (ending and due <> 'none'),
-    concat('escrow_step_begin and escrow_step_end were not paired for step ', id, '; see docs/sql-routines.md'));
+    concat('escrow_step_begin and escrow_step_finish were not paired for step ', id, '; see docs/reference/sql-routines.md'));
 end$$
 
 -- Sends a reply, with the id by which the server detects two databases that serve one step.
@@ -179,18 +179,6 @@ begin
   call escrow_internal_finish_step(message, 'DONE', concat(prefix, answer));
 end$$
 
-create procedure ${schema}escrow_step_end(message ${text}, answer ${text})
-sql security invoker
-begin
-  call escrow_internal_end_step(message, answer, ' ');
-end$$
-
-create procedure ${schema}escrow_step_end_reserved(message ${text}, answer ${text})
-sql security invoker
-begin
-  call escrow_internal_end_step(message, answer, char(9 using utf8mb4));
-end$$
-
 -- Refuses a caller that has misread the result of escrow_step_begin.
 create procedure ${schema}escrow_internal_require_action(action ${text})
 sql security invoker
@@ -205,14 +193,14 @@ create procedure ${schema}escrow_step_finish(message ${text}, action ${text}, an
 sql security invoker
 begin
   call escrow_internal_require_action(action);
-  call escrow_step_end(message, answer);
+  call escrow_internal_end_step(message, answer, ' ');
 end$$
 
 create procedure ${schema}escrow_step_finish_reserved(message ${text}, action ${text}, answer ${text})
 sql security invoker
 begin
   call escrow_internal_require_action(action);
-  call escrow_step_end_reserved(message, answer);
+  call escrow_internal_end_step(message, answer, char(9 using utf8mb4));
 end$$
 
 -- Only a "do" up to the pivot can be refused; any other command fails, and the server retries it.

@@ -4,7 +4,7 @@ create or replace function ${schema}escrow_internal_begin(kind text, subject tex
 language plpgsql as $$
 begin
   execute format('declare %I cursor with hold for select ${schema}escrow_internal_require(false, %L)',
-    kind || subject, format('call %1$s_begin and %1$s_end in one transaction, with auto-commit off', kind));
+    kind || subject, format('call %1$s_begin and %1$s_finish in one transaction, with auto-commit off', kind));
 end
 $$;
 
@@ -79,14 +79,7 @@ begin
 end
 $$;
 
-create or replace procedure ${schema}escrow_inbox_end()
-language plpgsql as $$
-begin
-  perform ${schema}escrow_internal_end('escrow_inbox', '');
-end
-$$;
-
--- Ends like escrow_inbox_end, and refuses a caller that has misread is_new.
+-- Refuses a caller that has misread is_new.
 create or replace procedure ${schema}escrow_inbox_finish(applied boolean)
 language plpgsql as $$
 declare

@@ -9,8 +9,14 @@ declare
   bound_path   text;
   public_entry regprocedure;
 begin
+if exists (select from pg_class where relname = 'escrow_intake' and relnamespace = coalesce(to_regnamespace(nullif(rtrim('${schema}', '.'), '')), home)) then
+  raise 'the schema has an intake, whose waiting rows new messages would overtake'
+    using hint = 'Run "mq table convert-intake", which also installs the routines.';
+end if;
 
 ${routines}
+drop procedure if exists ${removed};
+
 -- Without a schema in their text, the routines are bound to the tables that this session sees.
 -- If it sees none, each caller's search_path chooses the tables.
 select array_agg(relnamespace) filter (where pg_table_is_visible(oid)),

@@ -121,7 +121,7 @@ language sql as $$
     from unnest(string_to_array(part, null)) symbol where octet_length(convert_to(symbol, 'UTF8')) = 4
 $$;
 
--- Returns the next derived id (docs/formats/checkpoints.md), or null without an incoming message.
+-- Returns the next derived id (docs/internals/formats/checkpoints.md), or null without an incoming message.
 create or replace function ${schema}escrow_internal_derived_id(topic text) returns text
 language plpgsql as $$
 declare
@@ -147,7 +147,7 @@ $$;
 create sequence if not exists ${schema}escrow_internal_lastval minvalue -9223372036854775808 cycle;
 grant usage, update on sequence ${schema}escrow_internal_lastval to public;
 
--- Inserts a valid message, and returns its id. The key hash is the low half of a version 3 UUID, as in Java.
+-- Inserts a message with valid properties, and returns its id. The key hash is the low half of a version 3 UUID, as in Java.
 create or replace function ${schema}escrow_internal_insert(topic text, body bytea, properties text, ordering_key text) returns text
 language plpgsql as $$
 declare
@@ -157,6 +157,10 @@ declare
   key_bits   bit(64) := ('x' || right(md5(convert_to(topic || ' ' || ordering_key, 'UTF8')), 16))::bit(64);
   callers_id bigint;
 begin
+  perform ${schema}escrow_internal_require(topic !~ '[^A-Za-z0-9_|%-]|^%' and length(topic) between 1 and 127,
+    'the name of a topic has 1 to 127 letters, digits, - and _, and no dots');
+  perform ${schema}escrow_internal_require(octet_length(body) <= 4194304,
+    'the body is null or exceeds 4194304 bytes; store large data elsewhere and send a reference');
   begin
     callers_id := lastval();
   exception when object_not_in_prerequisite_state or insufficient_privilege then
@@ -180,10 +184,6 @@ language plpgsql as $$
 declare
   properties text := '';
 begin
-  perform ${schema}escrow_internal_require(topic !~ '[^A-Za-z0-9_|%-]|^%' and length(topic) between 1 and 127,
-    'the name of a topic has 1 to 127 letters, digits, - and _, and no dots');
-  perform ${schema}escrow_internal_require(octet_length(body) <= 4194304,
-    'the body is null or exceeds 4194304 bytes; store large data elsewhere and send a reference');
   if options <> 'null' then
     perform ${schema}escrow_internal_require(jsonb_typeof(options) = 'object', 'the options must be a JSON object or null');
     select coalesce(string_agg(${schema}escrow_internal_option(key, value), ''), '') into properties from jsonb_each(options);
@@ -225,4 +225,58 @@ language plpgsql as $$
 begin
   message_id := ${schema}escrow_outbox_add(topic, convert_to(body::text, 'UTF8'), options::jsonb);
 end
+$$;
+
+-- The form with named parameters. A null or empty parameter is absent, and so is a property whose value is null.
+create or replace function ${schema}escrowmq_send(
+  topic text, body bytea, message_keys text default null, tags text default null, properties jsonb default null,
+  ordering_key text default null, deliver_at timestamptz default null) returns text
+language plpgsql as $$
+declare
+  merged   jsonb := '{}';
+  property record;
+  encoded  text := '';
+begin
+  if num_nonnulls(message_keys, tags, properties, ordering_key, deliver_at) > 0 then
+    perform ${schema}escrow_internal_require(properties is null or jsonb_typeof(properties) = 'object', 'properties must be a JSON object');
+    merged := jsonb_strip_nulls(coalesce(properties, '{}') - 'UNIQ_KEY') || jsonb_strip_nulls(jsonb_build_object(
+      'KEYS', nullif(message_keys, ''), 'TAGS', nullif(tags, ''), '__SHARDINGKEY', nullif(ordering_key, ''),
+      'TIMER_DELIVER_MS', (extract(epoch from deliver_at) * 1000)::bigint));
+    for property in select key, jsonb_typeof(value) as type, value #>> '{}' as content from jsonb_each(merged) loop
+      perform ${schema}escrow_internal_require(
+        property.key <> '' and property.type not in ('object', 'array') and property.key || property.content !~ E'[\\x01\\x02]',
+        format('the property %L must have a name, and be a number, a boolean or a text without U+0001 and U+0002', property.key));
+      perform ${schema}escrow_internal_require(property.key <> 'TRAN_MSG' or lower(property.content) <> 'true',
+        'a message of an outbox cannot be a half message; remove the property TRAN_MSG');
+      if property.key = 'TIMER_DELIVER_MS' then
+        perform ${schema}escrow_internal_delivery_ms('deliverAt', property.content);
+      end if;
+      encoded := encoded || property.key || chr(1) || property.content || chr(2);
+    end loop;
+    perform ${schema}escrow_internal_require(octet_length(convert_to(encoded, 'UTF8')) <= 32660,
+      'the keys, tags and properties exceed 32660 bytes; move data into the body');
+  end if;
+  return ${schema}escrow_internal_insert(topic, body, encoded, nullif(merged ->> '__SHARDINGKEY', ''));
+end
+$$;
+
+create or replace function ${schema}escrowmq_send(
+  topic text, body text, message_keys text default null, tags text default null, properties jsonb default null,
+  ordering_key text default null, deliver_at timestamptz default null) returns text
+language sql as $$
+  select ${schema}escrowmq_send(topic, convert_to(body, 'UTF8'), message_keys, tags, properties, ordering_key, deliver_at)
+$$;
+
+create or replace function ${schema}escrowmq_send(
+  topic text, body json, message_keys text default null, tags text default null, properties jsonb default null,
+  ordering_key text default null, deliver_at timestamptz default null) returns text
+language sql as $$
+  select ${schema}escrowmq_send(topic, convert_to(body::text, 'UTF8'), message_keys, tags, properties, ordering_key, deliver_at)
+$$;
+
+create or replace function ${schema}escrowmq_send(
+  topic text, body jsonb, message_keys text default null, tags text default null, properties jsonb default null,
+  ordering_key text default null, deliver_at timestamptz default null) returns text
+language sql as $$
+  select ${schema}escrowmq_send(topic, convert_to(body::text, 'UTF8'), message_keys, tags, properties, ordering_key, deliver_at)
 $$;

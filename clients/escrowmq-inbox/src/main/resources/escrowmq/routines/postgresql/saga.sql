@@ -157,20 +157,6 @@ begin
 end
 $$;
 
-create or replace procedure ${schema}escrow_step_end(message text, answer text default null)
-language plpgsql as $$
-begin
-  perform ${schema}escrow_internal_end_step(message, answer, ' ');
-end
-$$;
-
-create or replace procedure ${schema}escrow_step_end_reserved(message text, answer text default null)
-language plpgsql as $$
-begin
-  perform ${schema}escrow_internal_end_step(message, answer, chr(9));
-end
-$$;
-
 -- Refuses a caller that has misread the result of escrow_step_begin.
 create or replace function ${schema}escrow_internal_require_action(message text, action text) returns void
 language plpgsql as $$
@@ -187,7 +173,7 @@ create or replace procedure ${schema}escrow_step_finish(message text, action tex
 language plpgsql as $$
 begin
   perform ${schema}escrow_internal_require_action(message, action);
-  call ${schema}escrow_step_end(message, answer);
+  perform ${schema}escrow_internal_end_step(message, answer, ' ');
 end
 $$;
 
@@ -195,7 +181,7 @@ create or replace procedure ${schema}escrow_step_finish_reserved(message text, a
 language plpgsql as $$
 begin
   perform ${schema}escrow_internal_require_action(message, action);
-  call ${schema}escrow_step_end_reserved(message, answer);
+  perform ${schema}escrow_internal_end_step(message, answer, chr(9));
 end
 $$;
 

@@ -12,7 +12,6 @@ import io.escrowmq.broker.forwarding.ForwardLossReporter;
 import io.escrowmq.broker.forwarding.ForwardReceiver;
 import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.history.AuditedAcknowledgements;
-import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
 import io.escrowmq.broker.letters.DeadLetterCopier;
@@ -27,6 +26,7 @@ import io.escrowmq.broker.operating.CheckRulesAdmin;
 import io.escrowmq.broker.operating.CheckRulesCatalogTable;
 import io.escrowmq.broker.operating.StoredValues;
 import io.escrowmq.broker.operating.UserCatalogTable;
+import io.escrowmq.broker.outbox.IntakeProgressTable;
 import io.escrowmq.broker.quotas.QuotaCatalogTable;
 import io.escrowmq.broker.retention.TopicCleaner;
 import io.escrowmq.broker.retention.UnreadDeletionRows;
@@ -35,7 +35,6 @@ import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerFeatures;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.CounterRates;
-import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.PeriodicTaskRunner;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sagas.SagaMessageEncoder;
@@ -81,7 +80,6 @@ final class BrokerComponents {
   final LinkFeature links;
   final OutboxComponents outboxes;
   final ShardForwarder forwarder;
-  final IntakeManager intakes;
   final DeviceSupport deviceSupport;
   private final PeriodicTaskRunner periodicTaskRunner;
   private final CounterRates rates;
@@ -126,7 +124,6 @@ final class BrokerComponents {
     streams = streams();
     cleaner = core.newTopicCleaner(links.withUncopiedMessages(core.unread()));
 
-    intakes = sending.newIntakes(new IdGenerator(random), forwarder);
     DeadLetterAdmin deadLetters = deadLetterAdmin();
 
     var users = new UserCatalogTable(core.authority(), core.catalog());
@@ -251,7 +248,6 @@ final class BrokerComponents {
         core.topicManager(),
         core.coordinator(),
         outboxes.service.admin(),
-        intakes,
         forwarder,
         popFailures);
   }
@@ -337,6 +333,7 @@ final class BrokerComponents {
             core.recovery().events(),
             TransactionConflicts.in(core.storage()),
             sending.newImporter(),
+            new IntakeProgressTable(core.storage()),
             new ClusterConfiguration(
                 core.catalog(),
                 core.runtime().peers(),

@@ -2,10 +2,6 @@ package io.escrowmq.broker;
 
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.catalog.ClusterCatalog;
-import io.escrowmq.broker.intake.IntakeManager;
-import io.escrowmq.broker.intake.IntakeStatus;
-import io.escrowmq.broker.intake.IntakeTopicAllowlist;
-import io.escrowmq.broker.intake.RelayedIntake;
 import io.escrowmq.broker.quotas.QuotaManager;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.runtime.BrokerRuntime;
@@ -28,14 +24,11 @@ import io.escrowmq.spi.protocol.TopicServices;
 import io.escrowmq.spi.protocol.access.CheckedBroker;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
-import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.RandomBytesSource;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -44,7 +37,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,7 +56,6 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   private final BrokerComponents components;
   private final AutoCloseable threads;
-  private final IntakeManager intakeManager;
   private final SendServices sending;
   private final ConsumeServices consuming;
   private final StreamServices streams;
@@ -72,7 +63,6 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
 
   private MessageBroker(BrokerComponents components, AutoCloseable threads) {
     this.components = components;
-    this.intakeManager = components.intakes;
     this.threads = threads;
     QuotaManager quotas = components.core.quotas().manager();
     this.sending = quotas.throttled(components.sending.service);
@@ -171,11 +161,6 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
     return components.core.coordinator().runDue(components.core.runtime().time().nowMs());
   }
 
-  /** Polls each intake table of a broker from {@link #startStepped} once. */
-  public void runIntakes() {
-    intakeManager.runOnce();
-  }
-
   private static MessageBroker assemble(
       BrokerSettings settings,
       Storage storage,
@@ -227,48 +212,6 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    */
   public void serveWhile(BooleanSupplier condition) {
     components.core.admissionControl().serveWhile(condition);
-  }
-
-  /**
-   * Registers an intake table in the store's own database, into which applications insert messages.
-   * {@link #startIntakes} starts moving those messages into queues. The broker closes the table.
-   *
-   * @param name the intake's display name
-   * @param topics the allowed destination topics; rows for other topics are set aside
-   * @throws io.escrowmq.spi.storage.StorageException.Unavailable if an administrator must act
-   *     before the table can be used; the exception's remedy describes the action
-   */
-  public void addIntake(String name, StoreIntake table, IntakeTopicAllowlist topics) {
-    intakeManager.add(name, table, topics);
-  }
-
-  /** Returns the state of each intake table. Never blocks. */
-  public List<IntakeStatus> intakeStatuses() {
-    return intakeManager.statuses();
-  }
-
-  /** Registers an intake table in an external database. */
-  public void addIntake(String name, ForeignIntake table, IntakeTopicAllowlist topics) {
-    intakeManager.addExternal(
-        name, table, topics, components.core.storage(), components.core.recovery());
-  }
-
-  /**
-   * Returns the name that identifies this broker's store in external databases. The first call
-   * derives it from the cluster id.
-   */
-  public String storeName(UnaryOperator<String> ofClusterId) {
-    return RelayedIntake.nameOf(
-        components.core.storage(),
-        () -> ofClusterId.apply(components.core.shardHistory().clusterId()));
-  }
-
-  /**
-   * Starts moving rows from the intake tables into queues. Call once, when clients can reach the
-   * broker.
-   */
-  public void startIntakes() {
-    intakeManager.start();
   }
 
   /** Starts exchanging messages with the other shards. Call once, after {@link #advertise}. */
@@ -375,9 +318,7 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    * omits the values that the store fails to provide.
    */
   public Map<String, Long> statistics() {
-    Map<String, Long> statistics = components.statistics();
-    intakeManager.addTo(statistics);
-    return statistics;
+    return components.statistics();
   }
 
   /**
@@ -387,7 +328,6 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    * @return true if all accepted writes were stored in time
    */
   public boolean drain(Duration timeout) {
-    intakeManager.close();
     return components.drain(timeout);
   }
 
@@ -396,7 +336,6 @@ public final class MessageBroker implements BrokerServices, AutoCloseable {
    */
   @Override
   public void close() {
-    intakeManager.close();
     if (components.close()) {
       try {
         threads.close();

@@ -1,11 +1,7 @@
 package io.escrowmq.broker;
 
 import io.escrowmq.broker.catalog.PlacedTopic;
-import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.imports.MessageImporter;
-import io.escrowmq.broker.intake.IntakeManager;
-import io.escrowmq.broker.intake.IntakeRouter;
-import io.escrowmq.broker.intake.IntakeRowConverter;
 import io.escrowmq.broker.lookup.CancellationLog;
 import io.escrowmq.broker.messages.DeliveryTimes;
 import io.escrowmq.broker.messages.SendRequestEncoder;
@@ -154,22 +150,5 @@ public final class SendComponents {
         core.admissionControl(),
         core.counters(),
         routedKeys);
-  }
-
-  /** Creates the component that moves rows from intake tables into queues. */
-  IntakeManager newIntakes(IdGenerator idGenerator, ShardForwarder forwarder) {
-    MessageAdmission rowAdmission = newAdmission(idGenerator);
-    IntakeRouter router =
-        new IntakeRouter(
-            core.runtime().peers(), core.catalog(), core.topicManager(), rowAdmission, forwarder);
-    IntakeRowConverter messages =
-        new IntakeRowConverter(core.settings(), core.topicManager(), encoder, rowAdmission);
-    return new IntakeManager(
-        core.runtime().time(),
-        core.admissionControl(),
-        messages,
-        router,
-        core.writes(),
-        core.counters());
   }
 }

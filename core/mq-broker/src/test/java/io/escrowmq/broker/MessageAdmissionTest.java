@@ -15,13 +15,14 @@ import static io.escrowmq.spi.protocol.messages.PropertyNames.ORDERING_KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.sending.SendOrigin;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.BatchSendRequest;
 import io.escrowmq.spi.protocol.DeviceSend;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.JointServices;
+import io.escrowmq.spi.protocol.OutboxBatch;
+import io.escrowmq.spi.protocol.OutboxServices;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.SendRequest;
 import io.escrowmq.spi.protocol.SendServices;
@@ -29,18 +30,16 @@ import io.escrowmq.spi.protocol.SendServices.SendKey;
 import io.escrowmq.spi.protocol.StreamServices;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
+import io.escrowmq.spi.protocol.outbox.OutboxAppendResult;
+import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.security.Caller;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
-import io.escrowmq.spi.storage.IntakeFigures;
-import io.escrowmq.spi.storage.IntakeRow;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageProperties;
-import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.spi.storage.Mutation;
-import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.WriteBatch;
-import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.batch.RecordBatch;
 import io.escrowmq.spi.storage.batch.RecordBatchBuilder;
 import io.escrowmq.stream.coordinator.Commit;
@@ -49,7 +48,6 @@ import io.escrowmq.stream.coordinator.Open;
 import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.Take;
 import io.escrowmq.stream.coordinator.TaskRow;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -58,13 +56,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -128,7 +124,7 @@ final class MessageAdmissionTest {
             "transaction topic",
             it -> toTopic(it, READ_WRITE, "TRANSACTION"),
             illegal,
-            allBut(TRANSACTION, SendOrigin.INTAKE)),
+            allBut(TRANSACTION, SendOrigin.OUTBOX)),
         new Rule(
             "compaction key",
             it ->
@@ -258,7 +254,8 @@ final class MessageAdmissionTest {
             assertThat(it.propertiesText().replace('\u0001', '=').replace('\u0002', ';'))
                 .matches(
                     ".*UNIQ_KEY=[0-9A-F]{32};"
-                        + "CLUSTER=DefaultCluster;MSG_REGION=DefaultRegion;TRACE_ON=true;"));
+                        + "CLUSTER=DefaultCluster;MSG_REGION=DefaultRegion;TRACE_ON=true;"
+                        + (origin == SendOrigin.OUTBOX ? "DUP_INFO=\\w+;" : "")));
     assertThat(fixture.broker.statistics())
         .containsEntry("sent-messages-total", origin == SendOrigin.SAGA ? 2L : 1L);
   }
@@ -276,7 +273,7 @@ final class MessageAdmissionTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"CLIENT", "KEYED", "TRANSACTION", "DEVICE", "INTAKE"})
+  @EnumSource(names = {"CLIENT", "KEYED", "TRANSACTION", "DEVICE", "OUTBOX"})
   void aDelayedMessageBecomesVisibleAtItsTime(SendOrigin origin) {
     SendRequest request = order().property(MessageProperties.DELAY_MS, "60000").build();
     send(origin, request);
@@ -312,9 +309,9 @@ final class MessageAdmissionTest {
   }
 
   private void assertRefused(SendOrigin origin, SendRequest request, ErrorCode code) {
-    if (origin == SendOrigin.INTAKE) {
-      // An intake table records the text of a refusal, but not its code.
-      assertThat(enqueue(request)).isNotEmpty();
+    if (origin == SendOrigin.OUTBOX) {
+      // An outbox records the text of a refusal, but not its code.
+      assertThat(relay(request)).isNotEmpty();
     } else {
       assertThat(BrokerFixture.codeOf(() -> send(origin, request))).isEqualTo(code);
     }
@@ -333,7 +330,7 @@ final class MessageAdmissionTest {
                   broker
                       .devices()
                       .publish(Caller.NOBODY, new DeviceSend(request, false, List.of())));
-          case INTAKE -> enqueue(request);
+          case OUTBOX -> relay(request);
           case STREAM -> commitAsStreamOutputs(List.of(request));
           case SAGA -> startSagaWithStep(request);
           case LINK -> throw new IllegalArgumentException("a link needs two brokers");
@@ -429,72 +426,14 @@ final class MessageAdmissionTest {
     return UTF_8.decode(request.body().duplicate()).toString();
   }
 
-  @Test
-  void anEnqueuedDeliveryTimeInSecondsIsRejected() {
-    SingleRowIntake intake =
-        new SingleRowIntake(
-            new IntakeRow(
-                1, "orders", "", 1_798_000_000L, 0, Map.of(), ByteBuffer.allocate(1), ""));
-    fixture.broker.addIntake("table", intake, IntakeTopicAllowlist.ALL);
-    fixture.broker.startIntakes();
-
-    assertThat(get(intake.done)).contains("deliver_at_ms", "looks like seconds");
-  }
-
-  /** Returns the reason for which the row was rejected, or an empty string if the row was moved. */
-  private String enqueue(SendRequest request) {
-    Map<String, String> properties = MessageProperties.parse(request.propertiesText());
-    SingleRowIntake intake =
-        new SingleRowIntake(
-            new IntakeRow(1, request.topic(), "", 0, 0, properties, request.body(), ""));
-    fixture.broker.addIntake("table", intake, IntakeTopicAllowlist.ALL);
-    fixture.broker.startIntakes();
-    return get(intake.done);
-  }
-
-  /** An intake table with one row. */
-  private final class SingleRowIntake implements StoreIntake {
-    private final CompletableFuture<String> done = new CompletableFuture<>();
-    private final IntakeRow row;
-    private String rejection = "";
-
-    SingleRowIntake(IntakeRow row) {
-      this.row = row;
-    }
-
-    @Override
-    public long check() {
-      return 1;
-    }
-
-    @Override
-    public List<IntakeRow> read(int maxRows, long maxBytes) {
-      return done.isDone() ? List.of() : List.of(row);
-    }
-
-    @Override
-    public CompletionStage<WriteReceipt> move(WriteBatch batch, MovedRows rows) {
-      return fixture.storage.write(batch);
-    }
-
-    @Override
-    public void reject(IntakeRow rejected, String reason) {
-      rejection = reason;
-    }
-
-    /** The mover calls this method after each round. */
-    @Override
-    public void await(Duration atMost, boolean idle) {
-      done.complete(rejection);
-      testEnded.join();
-    }
-
-    @Override
-    public IntakeFigures figures() {
-      return IntakeFigures.NONE;
-    }
-
-    @Override
-    public void close() {}
+  /** Returns the refusals of an outbox batch with one message. */
+  private List<OutboxAppendResult.Refusal> relay(SendRequest request) {
+    OutboxServices outboxes = fixture.broker.outboxes();
+    OutboxLease lease = new OutboxLease("bank", 1, "relay");
+    long sequence = get(outboxes.claim(lease)).sequence();
+    OutboxBatch batch = new OutboxBatch(lease, sequence, Bytes.EMPTY, List.of(request));
+    return get(outboxes.append(batch)) instanceof OutboxAppendResult.Refused refused
+        ? refused.refusals()
+        : List.of();
   }
 }

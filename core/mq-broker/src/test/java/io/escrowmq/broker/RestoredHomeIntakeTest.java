@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.catalog.CatalogKind;
-import io.escrowmq.broker.intake.IntakeTopicAllowlist;
-import io.escrowmq.broker.messages.DerivedMessageIds;
+import io.escrowmq.broker.forwarding.ForwardWriter;
+import io.escrowmq.broker.forwarding.ForwardedMessage;
 import io.escrowmq.broker.recovery.HeldDelivery;
 import io.escrowmq.broker.recovery.HoldDecision;
 import io.escrowmq.broker.recovery.RecoveryEvent;
@@ -19,17 +19,9 @@ import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.checkpoints.CheckpointRequest;
 import io.escrowmq.spi.protocol.checkpoints.InboxCheckpoint;
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.IntakeFigures;
-import io.escrowmq.spi.storage.IntakeRow;
-import io.escrowmq.spi.storage.MessageProperties;
-import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.StoreIntake;
-import io.escrowmq.spi.storage.WriteBatch;
-import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,26 +29,25 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Transactions in the home database enqueue messages for shard 1, which is in a second database,
- * and home is restored. A message's key and body are its name.
+ * Version 1 has moved the rows of an intake in the home database to messages for shard 1, which is
+ * in a second database, and home is restored. A message's key and body are its name.
  */
 final class RestoredHomeIntakeTest {
   private static final String GROUP = "credits";
   private static final QueueId QUEUE = new QueueId("transfers", 0);
 
   @AutoClose private final CatalogCluster cluster = new CatalogCluster(3);
-  private final List<IntakeRow> table = new ArrayList<>();
+  private final List<ForwardedMessage> table = new ArrayList<>();
   private long lastId;
   private InboxCheckpoint checkpoint = new InboxCheckpoint(0, 0, 0, "");
 
-  private record Backup(Storage store, List<IntakeRow> rows) {}
+  private record Backup(Storage store, List<ForwardedMessage> rows) {}
 
   @BeforeEach
   void start() {
@@ -120,6 +111,7 @@ final class RestoredHomeIntakeTest {
 
     // A row without an ordering key goes to any served shard of its topic.
     place(0, 1);
+    table.replaceAll(it -> new ForwardedMessage(0, it.message(), 0));
     cluster.stop(1);
     move();
     cluster.start(1);
@@ -350,37 +342,25 @@ final class RestoredHomeIntakeTest {
 
   private void connect(int shard) {
     cluster.broker(shard).startForwarding();
-    if (shard == 0) {
-      cluster.broker(0).addIntake("bank", new HomeIntake(), IntakeTopicAllowlist.ALL);
-    }
   }
 
   private void enqueue(String name, long deliverAtMs) {
-    enqueue(name, deliverAtMs, Map.of(MessageProperties.KEYS, name));
+    enqueue(name, deliverAtMs, name, "%032X".formatted(++lastId));
   }
 
   /** A listener derives the same id whenever it processes its message. */
   private void enqueueDerived(String name) {
-    enqueue(name, 0, Map.of(DerivedMessageIds.INTAKE_PROPERTY, "F0DE21ED" + "0".repeat(24)));
+    enqueue(name, 0, "", "F0DE21ED" + "0".repeat(24));
   }
 
-  private void enqueue(String name, long deliverAtMs, Map<String, String> properties) {
-    table.add(
-        new IntakeRow(
-            ++lastId,
-            QUEUE.topic(),
-            "",
-            deliverAtMs,
-            0,
-            properties,
-            StandardCharsets.UTF_8.encode(name),
-            ""));
+  private void enqueue(String name, long deliverAtMs, String keys, String id) {
+    table.add(new ForwardedMessage(1, SampleMessages.indexed(QUEUE, name, keys, id), deliverAtMs));
   }
 
   private void move() {
-    cluster.broker(0).runIntakes();
+    new ForwardWriter(cluster.storage(0), cluster.time().nowMs()).moveFromHome(table);
+    table.clear();
     cluster.pass(Duration.ofSeconds(3));
-    assertThat(table).isEmpty();
   }
 
   private Backup backUp() {
@@ -429,39 +409,5 @@ final class RestoredHomeIntakeTest {
           ? consume()
           : answer.messages().stream().map(SampleMessages::textOf).toList();
     }
-  }
-
-  private final class HomeIntake implements StoreIntake {
-    @Override
-    public long check() {
-      return 1;
-    }
-
-    @Override
-    public List<IntakeRow> read(int maxRows, long maxBytes) {
-      return List.copyOf(table);
-    }
-
-    @Override
-    public CompletionStage<WriteReceipt> move(WriteBatch batch, MovedRows rows) {
-      table.removeIf(it -> rows.ids().contains(it.id()));
-      return cluster.storage(0).write(batch);
-    }
-
-    @Override
-    public void reject(IntakeRow row, String reason) {
-      throw new AssertionError(reason);
-    }
-
-    @Override
-    public void await(Duration timeout, boolean idle) {}
-
-    @Override
-    public IntakeFigures figures() {
-      return IntakeFigures.NONE;
-    }
-
-    @Override
-    public void close() {}
   }
 }

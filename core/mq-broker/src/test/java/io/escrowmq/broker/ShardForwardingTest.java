@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogReader;
+import io.escrowmq.broker.forwarding.ForwardWriter;
+import io.escrowmq.broker.forwarding.ForwardedMessage;
 import io.escrowmq.broker.incarnations.ShardHistory;
-import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.lookup.LookupQuery;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.broker.settings.BrokerSettings;
@@ -17,18 +18,13 @@ import io.escrowmq.spi.protocol.cluster.TopicLayout;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.ForeignIntake;
-import io.escrowmq.spi.storage.IntakeFigures;
-import io.escrowmq.spi.storage.IntakeRow;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
-import io.escrowmq.spi.storage.MovedRows;
+import io.escrowmq.spi.storage.MessageProperties;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ReadLimits;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -51,7 +48,6 @@ final class ShardForwardingTest {
           new BrokerSettings.Topics(
               false, 1, USUAL.maxReconsumeTimes(), USUAL.delayLevels(), false));
 
-  private final ListIntake intake = new ListIntake();
   @AutoClose private CatalogCluster cluster;
 
   @Test
@@ -64,7 +60,7 @@ final class ShardForwardingTest {
     settle();
     assertThat(everywhere("room")).hasSize(KEYS.size());
 
-    everywhere("room").forEach(it -> intake.add(SagaDesk.TOPIC, "", replyTo(it)));
+    everywhere("room").forEach(it -> send(0, replyTo(it)));
     settle();
     assertThat(everywhere("trip-ended")).hasSize(KEYS.size());
     assertThat(total("sagas-events-set-aside-total")).isZero();
@@ -138,9 +134,9 @@ final class ShardForwardingTest {
   void rowsWaitVisiblyForAStoppedShardAndArriveOnceInOrder() {
     open(NO_AUTO_CREATION, true);
     place("orders", 2, 1, 2);
-    enqueue("1");
+    forward("1");
     cluster.stop(2);
-    enqueue("2");
+    forward("2");
     cluster.stop(0);
     restart(0);
     cluster.pass(Duration.ofSeconds(20));
@@ -152,15 +148,14 @@ final class ShardForwardingTest {
         .asString()
         .contains("to be forwarded");
 
-    place("other", 1, 0);
-    enqueue("3");
+    forward("3");
+    cluster.pass(Duration.ofSeconds(6));
     assertThat(cluster.broker(0).statistics()).containsEntry("forward-waiting-messages", 12L);
     restart(2);
     cluster.addShard().startForwarding();
-    enqueue("4");
+    forward("4");
     settle();
     assertInQueuesOf(layout(), "1", "2", "3", "4");
-    assertThat(intake.rejected).isEmpty();
     assertThat(total("forward-waiting-messages")).isZero();
     cluster.pass(Duration.ofSeconds(70));
     assertThat(TableScan.all(cluster.storage(0).tables(), "forward"))
@@ -169,121 +164,15 @@ final class ShardForwardingTest {
   }
 
   @Test
-  void aPageOfWaitingRowsDelaysNoOtherTopic() {
-    open(NO_AUTO_CREATION, true);
-    place("waiting", 1, 2);
-    cluster.stop(2);
-    place("orders", 2, 0, 1);
-    IntStream.range(0, 1_001).forEach(_ -> intake.add("waiting", "a", "x"));
-
-    enqueue("1");
-    settle();
-
-    assertInQueuesOf(layout(), "1");
-    assertThat(intake.rows).hasSize(1_001);
-  }
-
-  @Test
   void aShardStoresItsForwardsBeforeItResizes() {
     // Only shard 0 polls, so nothing but the resize makes the others store their messages.
     cluster = new CatalogCluster(3);
     connect(0);
-    place("orders", 2, 0, 1, 2);
+    place("orders", 2, 1, 2);
     TopicLayout before = layout();
-    enqueue("1");
-    place("orders", 5, 0, 1, 2);
+    forward("1");
+    place("orders", 5, 1, 2);
     assertInQueuesOf(before, "1");
-  }
-
-  @Test
-  void rowsThatRaceWithAResizeAreRoutedAgain() {
-    open(BrokerSettings.DEFAULT, true);
-    place("orders", 2, 0, 1, 2);
-    KEYS.forEach(key -> intake.add("orders", key, "1"));
-    intake.add("%DLQ%group", "", "rejected after the others are routed");
-    intake.onReject = () -> place("orders", 5, 0, 1, 2);
-    settle();
-    assertThat(layout().queueCount()).isEqualTo(15);
-    assertInQueuesOf(layout(), "1");
-  }
-
-  @Test
-  void rowsOfANewTopicWaitForItsPlacement() {
-    open(BrokerSettings.DEFAULT, true);
-    enqueue("1");
-    settle();
-    assertThat(layout().shards()).hasSize(3);
-    assertInQueuesOf(layout(), "1");
-  }
-
-  @Test
-  void onlyARowThatNoShardCanTakeIsRejected() {
-    open(NO_AUTO_CREATION, false);
-    List.of(1, 2)
-        .forEach(it -> cluster.broker(it).topics().createOrUpdate(TopicConfig.of("orders", 2)));
-    intake.add("missing", "", "x");
-    enqueue("1");
-    cluster.upgraded = true;
-    settle();
-    assertThat(intake.rejected).containsExactly("missing");
-    assertInQueuesOf(layout(), "1");
-    assertThat(layout().version())
-        .as("ordered groups finish the older messages first")
-        .isEqualTo(2);
-  }
-
-  @Test
-  void anEditedTopicStillGetsANewLayoutBeforeItsFirstKeyedRow() {
-    open(NO_AUTO_CREATION, false);
-    shards().forEach(it -> cluster.broker(it).topics().createOrUpdate(TopicConfig.of("orders", 2)));
-    cluster.upgraded = true;
-    place("orders", 2, 0, 1, 2);
-
-    enqueue("1");
-    settle();
-
-    assertInQueuesOf(layout(), "1");
-    assertThat(layout().version()).isEqualTo(2);
-  }
-
-  @Test
-  void theFirstKeyedRowStopsNoOtherSenderWhileAShardIsStopped() {
-    open(NO_AUTO_CREATION, false);
-    shards().forEach(it -> cluster.broker(it).topics().createOrUpdate(TopicConfig.of("orders", 2)));
-    cluster.upgraded = true;
-    settle();
-    cluster.stop(2);
-    enqueue("1");
-    settle();
-
-    Requests keyed = Requests.to("orders").queue(-1).property(PropertyNames.ORDERING_KEY, "a");
-    BrokerFixture.get(cluster.broker(0).sending().send(keyed.build()));
-    assertThat(total("forward-waiting-messages")).isEqualTo(KEYS.size());
-
-    restart(2);
-    settle();
-    assertThat(everywhere("orders")).hasSize(KEYS.size() + 1);
-  }
-
-  @Test
-  void aLargeDelayedRowGoesToTheShardOfItsIdempotencyKey() {
-    open(BrokerSettings.DEFAULT, true);
-    place("orders", 1, 0, 1, 2);
-    long nowMs = cluster.time().nowMs();
-    intake.rows.add(
-        new IntakeRow(
-            1,
-            "orders",
-            "",
-            nowMs + 60_000,
-            nowMs,
-            Map.of(PropertyNames.IDEMPOTENCY_KEY, "b"),
-            ByteBuffer.allocate(3 << 20),
-            ""));
-    settle();
-    assertThat(everywhere("orders")).isEmpty();
-    cluster.pass(Duration.ofMinutes(1));
-    assertThat(messages(2, "orders", 0)).extracting(Message::bodyLength).containsExactly(3 << 20);
   }
 
   @Test
@@ -293,11 +182,11 @@ final class ShardForwardingTest {
     Storage source = cluster.backUp(0);
     Storage target = cluster.backUp(1);
     Storage oldTarget = cluster.backUp(1);
-    enqueue("1");
+    forward("1");
     settle();
     cluster.restore(0, source);
     connect(0);
-    enqueue("2");
+    forward("2");
     settle();
     assertInQueuesOf(layout(), "1", "2");
 
@@ -312,7 +201,7 @@ final class ShardForwardingTest {
     settle();
     assertThat(TableScan.all(cluster.storage(1).tables(), "audit"))
         .anyMatch(it -> it.value().asUtf8().contains("forward.lost"));
-    enqueue("3");
+    forward("3");
     settle();
     assertInQueuesOf(layout(), "3");
   }
@@ -323,11 +212,11 @@ final class ShardForwardingTest {
     cluster.databases.put(1, "second");
     place("orders", 1, 1);
     Storage source = cluster.backUp(0);
-    enqueue("1");
+    forward("1");
     settle();
     cluster.restore(0, source);
     connect(0);
-    enqueue("2");
+    forward("2");
     cluster.pass(Duration.ofSeconds(25));
 
     assertThat(BrokerAdmin.of(cluster.broker(1)).recovery().list())
@@ -351,14 +240,10 @@ final class ShardForwardingTest {
 
   private void connect(int shard) {
     cluster.broker(shard).startForwarding();
-    if (shard == 0) {
-      cluster.broker(0).addIntake("bank", intake, IntakeTopicAllowlist.ALL);
-    }
   }
 
   private void settle() {
     for (int i = 0; i < 6; i++) {
-      cluster.broker(0).runIntakes();
       cluster.settle();
     }
   }
@@ -374,9 +259,21 @@ final class ShardForwardingTest {
     return cluster.catalog().image().topic("orders").orElseThrow().layout();
   }
 
-  private void enqueue(String body) {
-    KEYS.forEach(key -> intake.add("orders", key, body));
-    cluster.broker(0).runIntakes();
+  private void forward(String body) {
+    KEYS.stream()
+        .map(key -> forwarded(key, body))
+        .collect(Collectors.groupingBy(ForwardedMessage::shard))
+        .values()
+        .forEach(new ForwardWriter(cluster.storage(0), cluster.time().nowMs())::forward);
+  }
+
+  private ForwardedMessage forwarded(String key, String body) {
+    TopicLayout.Target target = layout().queueOf(key);
+    Message message =
+        SampleMessages.builder(new QueueId("orders", target.queue()), body)
+            .propertiesText(MessageProperties.format(Map.of(PropertyNames.ORDERING_KEY, key)))
+            .build();
+    return new ForwardedMessage(target.shard(), message, 0);
   }
 
   private void assertInQueuesOf(TopicLayout layout, String... bodies) {
@@ -433,56 +330,5 @@ final class ShardForwardingTest {
             .read(new QueueId(topic, queue), 0, new ReadLimits(1_000, 1 << 24))) {
       return batch.messages().stream().map(Message::copy).toList();
     }
-  }
-
-  private static final class ListIntake implements ForeignIntake {
-    final List<IntakeRow> rows = new ArrayList<>();
-    final List<String> rejected = new ArrayList<>();
-    Runnable onReject = () -> {};
-    private long lastId;
-
-    void add(String topic, String key, String body) {
-      rows.add(
-          new IntakeRow(
-              ++lastId, topic, key, 0, 0, Map.of(), StandardCharsets.UTF_8.encode(body), ""));
-    }
-
-    @Override
-    public long check() {
-      return 1;
-    }
-
-    @Override
-    public List<IntakeRow> read(int maxRows, long maxBytes) {
-      return readExcept(Set.of(), maxRows, maxBytes);
-    }
-
-    @Override
-    public List<IntakeRow> readExcept(Set<String> topics, int maxRows, long maxBytes) {
-      return rows.stream().filter(it -> !topics.contains(it.topic())).limit(maxRows).toList();
-    }
-
-    @Override
-    public void remove(MovedRows moved) {
-      rows.removeIf(it -> moved.ids().contains(it.id()));
-    }
-
-    @Override
-    public void reject(IntakeRow row, String reason) {
-      rows.remove(row);
-      rejected.add(row.topic());
-      onReject.run();
-    }
-
-    @Override
-    public void await(Duration timeout, boolean idle) {}
-
-    @Override
-    public IntakeFigures figures() {
-      return IntakeFigures.NONE;
-    }
-
-    @Override
-    public void close() {}
   }
 }

@@ -108,7 +108,6 @@ final class NodeBootstrap {
       MessageBroker broker = startBroker(storage);
       broker.serveWhile(() -> mayServe.test(broker));
       configureLinks(broker);
-      new IntakeOpener(settings, context.time()).open(broker, storage);
       List<RunningProtocol> running =
           settings.moreBrokerNames().isEmpty()
               ? startProtocols(
@@ -120,7 +119,6 @@ final class NodeBootstrap {
         StoredAddresses.write(storage, broker.identity());
         broker.startForwarding();
       }
-      broker.startIntakes();
       background.startLinks(settings.site(), broker, context.time());
       new ArchiveOpener(settings, context.time(), background).start(storage, broker);
       complete = true;

@@ -25,7 +25,6 @@ import java.util.Optional;
  * @param protocols the options by protocol id, in kebab-case and without prefix. An unlisted
  *     protocol runs with its defaults; a protocol with {@code enabled=false} does not run
  * @param shutdownGrace how long a shutdown may take to complete the accepted requests
- * @param intakes the intake tables by name
  * @param site the name of this site, and its links
  * @param archive empty if old messages are not kept in object storage
  */
@@ -38,7 +37,6 @@ public record NodeSettings(
     List<String> moreBrokerNames,
     Map<String, Map<String, String>> protocols,
     Duration shutdownGrace,
-    Map<String, IntakeSettings> intakes,
     SiteSettings site,
     Optional<ArchiveOptions> archive) {
 
@@ -70,7 +68,6 @@ public record NodeSettings(
     Map<String, Map<String, String>> copy = new HashMap<>();
     protocols.forEach((id, options) -> copy.put(id, Map.copyOf(options)));
     protocols = Map.copyOf(copy);
-    intakes = Map.copyOf(intakes);
   }
 
   /** Returns the default settings, with the default engine's files in the given directory. */
@@ -84,7 +81,6 @@ public record NodeSettings(
         List.of(),
         Map.of(),
         DEFAULT_SHUTDOWN_GRACE,
-        Map.of(),
         SiteSettings.DEFAULT,
         Optional.empty());
   }
@@ -94,8 +90,7 @@ public record NodeSettings(
       BrokerSettings changed,
       SiteSettings links,
       Map<String, Map<String, String>> options,
-      Duration grace,
-      Map<String, IntakeSettings> tables) {
+      Duration grace) {
     return new NodeSettings(
         bindAddress,
         advertisedAddress,
@@ -105,13 +100,12 @@ public record NodeSettings(
         moreBrokerNames,
         options,
         grace,
-        tables,
         links,
         archive);
   }
 
   public NodeSettings withStorageType(String id) {
-    return with(id, broker, site, protocols, shutdownGrace, intakes);
+    return with(id, broker, site, protocols, shutdownGrace);
   }
 
   /** Returns a copy in which these options replace the protocol's previous options. */
@@ -122,23 +116,19 @@ public record NodeSettings(
   public NodeSettings withProtocols(Map<String, Map<String, String>> changed) {
     Map<String, Map<String, String>> all = new HashMap<>(protocols);
     all.putAll(changed);
-    return with(storageType, broker, site, all, shutdownGrace, intakes);
+    return with(storageType, broker, site, all, shutdownGrace);
   }
 
   public NodeSettings withBroker(BrokerSettings changed) {
-    return with(storageType, changed, site, protocols, shutdownGrace, intakes);
+    return with(storageType, changed, site, protocols, shutdownGrace);
   }
 
   public NodeSettings withShutdownGrace(Duration grace) {
-    return with(storageType, broker, site, protocols, grace, intakes);
-  }
-
-  public NodeSettings withIntakes(Map<String, IntakeSettings> changed) {
-    return with(storageType, broker, site, protocols, shutdownGrace, changed);
+    return with(storageType, broker, site, protocols, grace);
   }
 
   public NodeSettings withSite(SiteSettings changed) {
-    return with(storageType, broker, changed, protocols, shutdownGrace, intakes);
+    return with(storageType, broker, changed, protocols, shutdownGrace);
   }
 
   boolean enabled(String protocol) {

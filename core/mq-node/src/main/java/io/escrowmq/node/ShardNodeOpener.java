@@ -70,7 +70,7 @@ final class ShardNodeOpener {
   private EscrowNode open(OwnedShard shard, NodeSettings node) {
     NodeBootstrap bootstrap =
         new NodeBootstrap(
-            isAtHome(shard) ? node : node.withIntakes(Map.of()),
+            node,
             environment.withPeers(new SharedStorePeers(shard.shard(), store, routes, catalog)),
             background);
     bootstrap.configureAsShard(shard.shard(), new DeviceShard(routes, store, cluster));
@@ -108,11 +108,6 @@ final class ShardNodeOpener {
               + ".");
     }
     return true;
-  }
-
-  /** Only the home database can have an intake table beside the shards. */
-  private boolean isAtHome(OwnedShard shard) {
-    return store.databaseOf(shard.shard()).equals(store.databaseOf(0));
   }
 
   private Storage checkSharedSettings(int shard, Storage storage, NodeSettings node) {

@@ -263,7 +263,6 @@ final class BackupsTest {
         List.of(),
         Map.of("remoting", Map.of("enabled", "false")),
         defaults.shutdownGrace(),
-        Map.of(),
         SiteSettings.DEFAULT,
         Optional.empty());
   }

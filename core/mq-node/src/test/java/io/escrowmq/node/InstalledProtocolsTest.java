@@ -159,7 +159,6 @@ final class InstalledProtocolsTest {
             List.of(),
             protocols.optionsAt(ListenerPlace.FIRST, plan(Map.of(), false)),
             NodeSettings.DEFAULT_SHUTDOWN_GRACE,
-            Map.of(),
             SiteSettings.DEFAULT,
             Optional.empty());
     assertThat(open.address("paper")).isEqualTo("127.0.0.1");

@@ -64,7 +64,6 @@ final class NodeReloaderTest {
         defaults.moreBrokerNames(),
         Map.of("remoting", Map.of("name-server-port", "0", "port", "0", "vip-port", "false")),
         defaults.shutdownGrace(),
-        defaults.intakes(),
         SiteSettings.DEFAULT,
         Optional.empty());
   }

@@ -119,7 +119,6 @@ final class ProtocolAddressTest {
         List.of("second"),
         Map.of("classic@second", Map.of()),
         defaults.shutdownGrace(),
-        defaults.intakes(),
         defaults.site(),
         defaults.archive());
   }

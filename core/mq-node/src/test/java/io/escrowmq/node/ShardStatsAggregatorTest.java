@@ -43,7 +43,7 @@ final class ShardStatsAggregatorTest {
         Map.of(
             "broker-transactions-oldest-open-ms",
             20_000L,
-            "broker-intake-oldest-row-ms",
+            "broker-forward-oldest-ms",
             7L,
             "storage-free-bytes",
             500L,
@@ -61,7 +61,7 @@ final class ShardStatsAggregatorTest {
 
     assertThat(figures.of(List.of(new Shard(each), other, new Shard(each))))
         .containsEntry("broker-transactions-oldest-open-ms", 21_000L)
-        .containsEntry("broker-intake-oldest-row-ms", 7L)
+        .containsEntry("broker-forward-oldest-ms", 7L)
         .containsEntry("storage-free-bytes", 499L)
         .containsEntry("storage-disk-used-percent", 40L)
         .containsEntry("broker-topics", 12L)

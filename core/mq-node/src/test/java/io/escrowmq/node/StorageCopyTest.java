@@ -388,7 +388,6 @@ final class StorageCopyTest {
         List.of(),
         Map.of("remoting", Map.of("enabled", "false")),
         defaults.shutdownGrace(),
-        Map.of(),
         SiteSettings.DEFAULT,
         Optional.empty());
   }

@@ -150,8 +150,6 @@ final class NodeMetrics implements MultiCollector {
     JobMetrics.add(broker, jobs, gauges);
     QuotaMetrics.add(broker, gauges);
     OutboxMetrics.add(broker, gauges);
-    NodeLifecycle.intakes(node, broker.identity().name())
-        .forEach(intake -> OutboxMetrics.addIntake(intake, gauges));
     RecoveryMetrics.add(broker, nowMs, gauges);
   }
 

@@ -1,7 +1,6 @@
 package io.escrowmq.server.metrics;
 
-import io.escrowmq.broker.intake.IntakeStatus;
-import io.escrowmq.broker.intake.TableStall;
+import io.escrowmq.server.outbox.TableStall;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
@@ -14,15 +13,6 @@ import java.util.Optional;
  */
 final class OutboxMetrics {
   private OutboxMetrics() {}
-
-  /** Uses the gauges of outboxes, so that the same alerts apply. */
-  static void addIntake(IntakeStatus intake, GaugeCollector gauges) {
-    Labels labels = Labels.of("source", intake.label(), "name", intake.label());
-    gauges.max("escrowmq_relay_waiting_rows", labels, intake.figures().waitingRows());
-    gauges.max("escrowmq_relay_oldest_row_ms", labels, intake.figures().oldestMs());
-    gauges.max("escrowmq_relay_rejected_rows", labels, intake.figures().rejectedRows());
-    addStall(intake.label(), intake.stall(), gauges);
-  }
 
   static void addStall(String name, Optional<TableStall> stall, GaugeCollector gauges) {
     gauges.max("escrowmq_relay_stalled", Labels.of("name", name), stall.isPresent() ? 1 : 0);

@@ -2,7 +2,6 @@ package io.escrowmq.server.outbox;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.escrowmq.broker.intake.TableStall;
 import io.escrowmq.certificates.BrokerTrustManager;
 import io.escrowmq.job.protocol.WorkerAssignment.BrokerAccess;
 import io.escrowmq.light.ClientLogin;
@@ -10,6 +9,7 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.internal.outbox.RemoteOutboxBrokers;
 import io.escrowmq.node.RunningServer;
 import io.escrowmq.outbox.OutboxRelay;
+import io.escrowmq.outbox.OutboxStatus;
 import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.server.LocalBrokerAccess;
 import io.escrowmq.server.NodeLifecycle;
@@ -17,6 +17,7 @@ import io.escrowmq.server.settings.OutboxOptions;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.ConnectionPool;
+import io.escrowmq.storage.jdbc.intake.IntakeConverter;
 import io.escrowmq.storage.jdbc.owners.OutdatedRoutines;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,6 +62,7 @@ final class RelayRunner implements AutoCloseable {
   private volatile @Nullable Session session;
   private volatile long appendedAtMs;
   private long nextStatusMs = Long.MIN_VALUE;
+  private boolean mayHaveIntake = true;
 
   private record Session(BrokerAccess access, EscrowClient client, OutboxRelay relay) {}
 
@@ -150,9 +152,20 @@ final class RelayRunner implements AutoCloseable {
   private void readStatusIfDue(OutboxRelay relay) {
     if (stall().isPresent() || time.steadyMs() >= nextStatusMs) {
       nextStatusMs = time.steadyMs() + STATUS_INTERVAL_MS;
-      stalls.onStatus(relay.status());
+      OutboxStatus status = relay.status();
+      if (status.problem() == null && hasIntake()) {
+        onFailure(
+            "the schema also has an intake, whose rows are not sent. Run './mq table convert-intake'");
+      } else {
+        stalls.onStatus(status);
+      }
       routines.refreshIfDue();
     }
+  }
+
+  private boolean hasIntake() {
+    mayHaveIntake = mayHaveIntake && IntakeConverter.isNeeded(pool.dataSource(), options.schema());
+    return mayHaveIntake;
   }
 
   private void onFailure(String cause) {

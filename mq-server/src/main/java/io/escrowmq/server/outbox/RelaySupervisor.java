@@ -1,6 +1,5 @@
 package io.escrowmq.server.outbox;
 
-import io.escrowmq.broker.intake.TableStall;
 import io.escrowmq.server.LocalBrokerAccess;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.settings.EscrowSettings;

@@ -1,10 +1,10 @@
 package io.escrowmq.server.outbox;
 
-import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.sending.SagaChecks;
 import io.escrowmq.light.ClientLogin;
 import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.light.internal.outbox.OutboxBrokers;
+import io.escrowmq.server.settings.TopicAllowlist;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
  * @param onAppend runs for each batch
  */
 record ServerOutboxBrokers(
-    OutboxBrokers remote, ClientLogin login, IntakeTopicAllowlist topics, Runnable onAppend)
+    OutboxBrokers remote, ClientLogin login, TopicAllowlist topics, Runnable onAppend)
     implements OutboxBrokers {
 
   @Override

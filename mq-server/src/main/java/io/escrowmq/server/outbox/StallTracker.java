@@ -1,6 +1,5 @@
 package io.escrowmq.server.outbox;
 
-import io.escrowmq.broker.intake.TableStall;
 import io.escrowmq.outbox.OutboxStatus;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.Optional;

@@ -181,10 +181,7 @@ public record Finding(
     SAGA_STEP_SHARED(Severity.ACT, Scope.SHARED),
     /** Saga starts and step replies have waited for more than 10 s. Urgent after two minutes. */
     SAGAS_STALLED(Severity.ACT, Scope.SUMMED, MergedKind.BROKER_STALLED),
-    /**
-     * Enqueued messages, saga starts or step replies wait for another shard. Urgent after two
-     * minutes.
-     */
+    /** Saga starts or step replies wait for another shard. Urgent after two minutes. */
     FORWARDS_STALLED(Severity.ACT, Scope.SUMMED, MergedKind.BROKER_STALLED),
     /**
      * Tasks of a stream application have stopped at an event that fails, and wait for an operator.
@@ -263,11 +260,11 @@ public record Finding(
      * waited at its last report.
      */
     OUTBOX_SILENT(Severity.ACT, Scope.SHARED, MergedKind.OUTBOX_NOT_SENDING),
-    /** A server has failed for 10 s to send the rows of a configured outbox or intake table. */
+    /** A server has failed for 10 s to send the rows of a configured outbox table. */
     OUTBOX_STALLED(Severity.ACT, Scope.SHARED, MergedKind.OUTBOX_NOT_SENDING),
-    /** A committed row of an outbox or intake table has waited for more than a minute. */
+    /** A committed row of an outbox table has waited for more than a minute. */
     OUTBOX_BEHIND(Severity.ACT, Scope.SHARED, MergedKind.OUTBOX_NOT_SENDING),
-    /** An outbox or intake table has rows that cannot be sent. */
+    /** An outbox table has rows that cannot be sent. */
     OUTBOX_REJECTED(Severity.ACT, Scope.SHARED),
     /** An outbox has kept its sent messages, but its current relay keeps none. */
     OUTBOX_NOT_KEEPING(Severity.LOOK, Scope.SHARED),

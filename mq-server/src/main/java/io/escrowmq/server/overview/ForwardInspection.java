@@ -21,7 +21,7 @@ final class ForwardInspection {
               .since(nowMs - waitedMs)
               .urgentOnlyIf(waitedMs > BrokerInspection.URGENT_STALL.toMillis())
               .text(
-                  "Enqueued messages, saga starts or step replies are waiting for another shard; check"
+                  "Saga starts or step replies are waiting for another shard; check"
                       + " that every shard is served and accepts messages, and that no resize waits for a transaction"));
     }
   }

@@ -1,17 +1,15 @@
 package io.escrowmq.server.overview;
 
-import io.escrowmq.broker.intake.IntakeStatus;
-import io.escrowmq.broker.intake.TableStall;
 import io.escrowmq.server.outbox.RoutineUpgrade;
+import io.escrowmq.server.outbox.TableStall;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reports the problems of applications' outbox and intake tables. */
+/** Reports the problems of applications' outbox tables. */
 public final class OutboxInspection {
 
   private static final long MAX_ROW_AGE_MS = 60_000;
@@ -42,19 +40,14 @@ public final class OutboxInspection {
     }
   }
 
-  /** Adds the tables that this server reads itself. */
-  static void runForServer(
-      Map<String, Optional<TableStall>> relays,
-      List<IntakeStatus> intakes,
-      BrokerInspection inspection) {
+  /** Adds the outboxes that this server relays. */
+  static void runForServer(Map<String, Optional<TableStall>> relays, BrokerInspection inspection) {
     relays.forEach((name, stall) ->
-        describe("outbox " + name, stall)
+        stall
+            .filter(TableStall::isLasting)
+            .map(it -> "The server cannot send the rows of outbox " + name + ": " + it.cause())
             .ifPresent(text ->
                 inspection.add(Finding.Code.OUTBOX_STALLED, null, name, null, text, STATUS)));
-    for (IntakeStatus intake : intakes) {
-      problemsOfIntake(intake)
-          .forEach((code, text) -> inspection.add(code, null, intake.label(), null, text, STATUS));
-    }
   }
 
   static void reportRoutines(Map<String, RoutineUpgrade> outdated, BrokerInspection inspection) {
@@ -69,31 +62,6 @@ public final class OutboxInspection {
                         + " Run the script of './mq "
                         + routines.command()
                         + "' in that database")));
-  }
-
-  private static Optional<String> describe(String table, Optional<TableStall> stall) {
-    return stall
-        .filter(TableStall::isLasting)
-        .map(it -> "The server cannot send the rows of " + table + ": " + it.cause());
-  }
-
-  static Map<Finding.Code, String> problemsOfIntake(IntakeStatus intake) {
-    Map<Finding.Code, String> problems = new EnumMap<>(Finding.Code.class);
-    describe("intake " + intake.name(), intake.stall())
-        .ifPresent(text -> problems.put(Finding.Code.OUTBOX_STALLED, text));
-    if (problems.isEmpty() && intake.figures().oldestMs() > MAX_ROW_AGE_MS) {
-      problems.put(
-          Finding.Code.OUTBOX_BEHIND,
-          "The oldest row of intake %s has waited for more than a minute; see the server's log"
-              .formatted(intake.name()));
-    }
-    if (intake.figures().rejectedRows() > 0) {
-      problems.put(
-          Finding.Code.OUTBOX_REJECTED,
-          "Intake %s has rejected rows (%s). The table escrow_intake_rejected has the reasons; remove the cause, and call escrowmq_send_again(id)"
-              .formatted(intake.name(), intake.figures().rejectedRows()));
-    }
-    return problems;
   }
 
   /** Returns the description of each problem of an outbox. */

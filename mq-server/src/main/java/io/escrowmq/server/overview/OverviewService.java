@@ -81,8 +81,7 @@ public final class OverviewService {
   private void inspectServer(
       RunningServer server, BrokerServices broker, BrokerInspection inspection) {
     new JobInspection(inspection, time.nowMs()).inspect(broker, jobs);
-    OutboxInspection.runForServer(
-        relays.stalls(), NodeLifecycle.intakes(server, broker.identity().name()), inspection);
+    OutboxInspection.runForServer(relays.stalls(), inspection);
     OutboxInspection.reportRoutines(relays.outdatedRoutines(), inspection);
     logins.outages().forEach(new AccessInspection(inspection)::outage);
     server

@@ -2,7 +2,6 @@ package io.escrowmq.server.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.intake.TableStall;
 import io.escrowmq.outbox.OutboxStatus;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.time.Duration;

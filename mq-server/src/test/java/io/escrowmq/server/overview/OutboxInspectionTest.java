@@ -2,27 +2,13 @@ package io.escrowmq.server.overview;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.broker.intake.IntakeStatus;
-import io.escrowmq.broker.intake.TableStall;
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
-import io.escrowmq.spi.storage.IntakeFigures;
-import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class OutboxInspectionTest {
-  @Test
-  void anIntakeHasTheFindingsOfAnOutbox() {
-    assertThat(problems(60_000, 0, 9_999)).isEmpty();
-    assertThat(problems(0, 1, 0)).containsOnlyKeys(Code.OUTBOX_REJECTED);
-    assertThat(problems(60_001, 0, 0)).containsOnlyKeys(Code.OUTBOX_BEHIND);
-    assertThat(problems(60_001, 1, 10_000))
-        .containsOnlyKeys(Code.OUTBOX_STALLED, Code.OUTBOX_REJECTED)
-        .containsValue("The server cannot send the rows of intake bank: locked out");
-  }
 
   @Test
   void aRunningRelayThatHasStoppedKeepingIsReported() {
@@ -36,15 +22,5 @@ final class OutboxInspectionTest {
             OutboxInspection.problemsOf(
                 new OutboxStatus(lease, OutboxReport.NONE, 0, true, stopped)))
         .containsOnlyKeys(Code.OUTBOX_SILENT);
-  }
-
-  private static Map<Code, String> problems(long oldestMs, long rejectedRows, long stalledMs) {
-    return OutboxInspection.problemsOfIntake(
-        new IntakeStatus(
-            "bank",
-            new IntakeFigures(1, oldestMs, rejectedRows),
-            stalledMs == 0
-                ? Optional.empty()
-                : Optional.of(new TableStall("locked out", stalledMs))));
   }
 }

@@ -83,16 +83,14 @@ final class EngineOptionsCheckTest {
             "escrowmq.storage.type", "jdbc",
             "escrowmq.storage.jdbc.url", "jdbc:h2:mem:a",
             "escrowmq.storage.jdbc.password-file", file.toString(),
-            "escrowmq.intake.bank.url", "jdbc:h2:mem:b",
-            "escrowmq.intake.bank.password-file", file.toString());
+            "escrowmq.outbox.bank.url", "jdbc:h2:mem:b",
+            "escrowmq.outbox.bank.password-file", file.toString());
     EscrowSettings settings = SettingsBinder.bind(environment(written));
 
     assertThat(NodeSettingsFactory.storage(settings).options())
         .containsEntry("password", "s3cret$")
         .containsEntry("password-file", file.toString());
-    assertThat(IntakeSettingsFactory.from(settings.intake()).get("bank").options())
-        .containsEntry("password", "s3cret$")
-        .containsEntry("password-file", file.toString());
+    assertThat(settings.outbox().get("bank").database("bank").password().current()).isEqualTo("s3cret$");
     assertThat(problems(written, "escrowmq.storage.jdbc.password", "other"))
         .singleElement(as(STRING))
         .contains("jdbc.password-file=", "jdbc.password is set too");

@@ -71,9 +71,9 @@ final class InstalledSettingsTest {
     String all =
         text()
             .lines()
-            // An intake, outbox or link exists by being named, and a port for gRPC that is set
+            // An outbox or link exists by being named, and a port for gRPC that is set
             // has to be free.
-            .filter(line -> !line.matches("#escrowmq.(intake.*|outbox.*|link.*|grpc.port: .*)"))
+            .filter(line -> !line.matches("#escrowmq.(outbox.*|link.*|grpc.port: .*)"))
             .map(line -> line.matches("#[a-z.-]+: .+") ? line.substring(1) : line)
             .collect(Collectors.joining("\n"));
     assertThat(all).contains("\nescrowmq.storage.type: commitlog\n");
@@ -151,7 +151,7 @@ final class InstalledSettingsTest {
       case 2 -> "server";
       case 3 -> words[1];
       default ->
-          words[1].matches("intake|outbox")
+          words[1].equals("outbox")
               ? words[1] + ", here one called bank"
               : words[1] + " " + words[2];
     };

@@ -22,9 +22,9 @@ final class SettingsCatalogTest {
         "escrowmq.remoting.name-server-port",
         "escrowmq.allow-insecure-bind",
         "escrowmq.grpc.port",
-        "escrowmq.intake.bank.url",
-        "escrowmq.intake.other-bank.schema",
-        "escrowmq.intake.bank.topics"
+        "escrowmq.outbox.bank.url",
+        "escrowmq.outbox.other-bank.schema",
+        "escrowmq.outbox.bank.topics"
       })
   void knowsKeys(String key) {
     assertThat(catalog.knows(key)).isTrue();
@@ -38,9 +38,9 @@ final class SettingsCatalogTest {
         "escrowmq.storage",
         "escrowmq.remoting.port.x",
         "escrowmq.campaign",
-        "escrowmq.intake.bank",
-        "escrowmq.intake.bank.urls",
-        "escrowmq.intake.bank.own.url"
+        "escrowmq.outbox.bank",
+        "escrowmq.outbox.bank.urls",
+        "escrowmq.outbox.bank.own.url"
       })
   void refusesOthers(String key) {
     assertThat(catalog.knows(key)).isFalse();
@@ -53,7 +53,7 @@ final class SettingsCatalogTest {
         "ESCROWMQ_DATADIR",
         "ESCROWMQ_STORAGE_TYPE",
         "ESCROWMQ_STORAGE_COMMITLOG_SEGMENTBYTES",
-        "ESCROWMQ_INTAKE_BANK_URL"
+        "ESCROWMQ_OUTBOX_BANK_URL"
       })
   void knowsVariables(String name) {
     assertThat(catalog.knowsVariable(name)).isTrue();

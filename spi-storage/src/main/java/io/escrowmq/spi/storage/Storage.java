@@ -70,16 +70,6 @@ public interface Storage extends StoreReads, AutoCloseable {
   Ownership ownership();
 
   /**
-   * Returns an intake table in this store's own database, into which applications insert messages
-   * within their own transactions. Does not access the database yet; see {@link IntakeTable#check}.
-   *
-   * @return empty if the engine does not run on a database that applications use
-   */
-  default Optional<StoreIntake> intake(IntakeScope scope) {
-    return Optional.empty();
-  }
-
-  /**
    * Returns the means to back up this store while it is open.
    *
    * @return empty if the engine does not support that; the files of the closed store are then

@@ -13,12 +13,10 @@ import io.escrowmq.database.store.writing.StoredDecisions;
 import io.escrowmq.database.store.writing.TailCache;
 import io.escrowmq.database.store.writing.WriteDeadlineWatchdog;
 import io.escrowmq.spi.storage.Durability;
-import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.RetentionClock;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
-import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
@@ -34,10 +32,6 @@ import io.escrowmq.storage.jdbc.database.ReaderPool;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
 import io.escrowmq.storage.jdbc.database.StoreTakenOverException;
-import io.escrowmq.storage.jdbc.intake.EmptyStoreIntake;
-import io.escrowmq.storage.jdbc.intake.IntakeNotifier;
-import io.escrowmq.storage.jdbc.intake.IntakeRows;
-import io.escrowmq.storage.jdbc.intake.JdbcStoreIntake;
 import io.escrowmq.storage.jdbc.placement.ShardLayoutCheck;
 import io.escrowmq.storage.jdbc.writing.DeletedRowVersions;
 import io.escrowmq.storage.jdbc.writing.ExpiredRowCleaner;
@@ -51,7 +45,6 @@ import io.escrowmq.storage.jdbc.writing.StoreOwnershipGuard;
 import io.escrowmq.storage.jdbc.writing.WriterSession;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -207,24 +200,6 @@ final class JdbcEngine implements AutoCloseable {
             cache.bucketRegistry(),
             cache.decisions(),
             receiptDispatcher));
-  }
-
-  /** Returns the intake (outbox) table in the store's own database, if the dialect supports one. */
-  Optional<StoreIntake> intake(IntakeScope scope) {
-    ConnectionFactory connectionFactory = ownership.connectionFactory();
-    if (!connectionFactory.dialect().intake().inStore()) {
-      return Optional.empty();
-    }
-    if (!connectionFactory.options().isHome()) {
-      return Optional.of(new EmptyStoreIntake(time));
-    }
-    // All shards of a cluster relay from the same intake table, each a disjoint subset of the rows.
-    // The shards therefore claim the table under the cluster's name.
-    String owner =
-        connectionFactory.shard().map(shard -> IntakeRows.ownerIn(shard.cluster())).orElse("");
-    IntakeRows rows = new IntakeRows(readerPool, scope, owner, time);
-    return Optional.of(
-        new JdbcStoreIntake(watchdog::submit, rows, new IntakeNotifier(rows, connectionFactory)));
   }
 
   /** See {@link io.escrowmq.spi.storage.Storage#write}. */

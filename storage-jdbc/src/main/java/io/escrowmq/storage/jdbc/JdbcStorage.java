@@ -4,17 +4,14 @@ import io.escrowmq.database.store.history.CommitMark;
 import io.escrowmq.database.store.rows.PreparedBatch;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
-import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.Mishap;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
-import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.engine.AssembledStorage;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -72,11 +69,6 @@ public final class JdbcStorage extends AssembledStorage {
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
     return engine.write(batch, durability);
-  }
-
-  @Override
-  public Optional<StoreIntake> intake(IntakeScope scope) {
-    return engine.intake(scope);
   }
 
   @Override

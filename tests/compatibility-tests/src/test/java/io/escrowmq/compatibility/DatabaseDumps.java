@@ -7,6 +7,10 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -58,5 +62,12 @@ final class DatabaseDumps {
             .redirectOutput(file.toFile())
             .start();
     assertThat(process.waitFor()).as("exit status of %s", command[0]).isZero();
+  }
+
+  static void run(String url, String script) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        Statement statement = connection.createStatement()) {
+      statement.execute(script);
+    }
   }
 }

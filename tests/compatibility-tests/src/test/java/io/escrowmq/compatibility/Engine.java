@@ -20,9 +20,6 @@ enum Engine {
   static final String USER = "admin";
   static final String SECRET = "admin-secret";
 
-  /** Schema of the intake: where applications leave messages. */
-  static final String INTAKE_SCHEMA = "apps";
-
   /** The store knows its member by it. */
   private static final String MEMBER = "127.0.0.1:29870";
 
@@ -42,8 +39,7 @@ enum Engine {
           "--escrowmq.jobs.java-options=-XX:TieredStopAtLevel=1",
           "--escrowmq.security.enabled=true",
           "--escrowmq.security.admin-user=" + USER,
-          "--escrowmq.security.admin-secret=" + SECRET,
-          "--escrowmq.intake.bank.schema=" + INTAKE_SCHEMA);
+          "--escrowmq.security.admin-secret=" + SECRET);
 
   private final String type;
 
@@ -104,19 +100,6 @@ enum Engine {
         settings.add("--escrowmq.cluster.lease=30s");
       }
     }
-    if (this != POSTGRESQL) {
-      settings.add("--escrowmq.intake.bank.url=" + intakeUrl(data, database));
-    }
     return settings;
-  }
-
-  /** The database of the applications: the store's own, or an H2 file beside the store. */
-  String intakeUrl(Path data, String database) {
-    return switch (this) {
-      case POSTGRESQL, POSTGRESQL_SHARDS -> database;
-      // On PostgreSQL itself only the tables of a shard say that the dialect is the plain one.
-      case POSTGRESQL_PLAIN -> database.replace("currentSchema=mq", "currentSchema=mq_0");
-      case COMMITLOG, ROCKSDB, H2, MARIADB, RAFT -> "jdbc:h2:file:" + data.resolve("applications");
-    };
   }
 }

@@ -9,10 +9,7 @@ import io.escrowmq.server.process.ServerCommand;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -81,11 +78,12 @@ final class GrownCluster {
 
   private void writeDatabases() throws Exception {
     for (String database : DATABASES) {
-      run(postgres, "create database " + database);
-      run(url(database), "create schema mq");
+      DatabaseDumps.run(postgres, "create database " + database);
+      DatabaseDumps.run(url(database), "create schema mq");
     }
-    run(url(SHOP), ServerCommand.run(ServerProcess.jar(), "ddl", "--vendor", "postgresql"));
-    run(
+    DatabaseDumps.run(
+        url(SHOP), ServerCommand.run(ServerProcess.jar(), "ddl", "--vendor", "postgresql"));
+    DatabaseDumps.run(
         url(SHOP),
         ServerCommand.run(ServerProcess.jar(), "ddl", "routines", "--vendor", "postgresql"));
     grow();
@@ -98,8 +96,8 @@ final class GrownCluster {
 
   private void loadDatabases() throws Exception {
     for (String database : DATABASES) {
-      run(postgres, "create database " + database);
-      run(url(database), DatabaseDumps.read(folder.resolve(database)));
+      DatabaseDumps.run(postgres, "create database " + database);
+      DatabaseDumps.run(url(database), DatabaseDumps.read(folder.resolve(database)));
     }
   }
 
@@ -172,7 +170,7 @@ final class GrownCluster {
   }
 
   private void addOutboxRow(String body) throws SQLException {
-    run(
+    DatabaseDumps.run(
         url(SHOP),
         "call escrow_send('%s', '%s', '{\"orderingKey\":\"x\"}')".formatted(RELAYED, body));
   }
@@ -217,12 +215,5 @@ final class GrownCluster {
     return postgres
         .replace("/postgres?", "/" + database + "?")
         .replace("currentSchema=public", "currentSchema=mq");
-  }
-
-  private static void run(String url, String script) throws SQLException {
-    try (Connection connection = DriverManager.getConnection(url);
-        Statement statement = connection.createStatement()) {
-      statement.execute(script);
-    }
   }
 }

@@ -45,7 +45,6 @@ record InterruptedStore(Path folder, String database) {
 
   void write() throws Exception {
     Files.createDirectories(folder.resolve(StoredArchive.BUCKET));
-    new IntakeRows(Engine.POSTGRESQL, database).create(ServerProcess.jar());
     migrateFromRocketMq();
     try (ServerProcess source = startSource();
         ServerClients old = new ServerClients(source)) {
@@ -135,9 +134,7 @@ record InterruptedStore(Path folder, String database) {
       clients.send(REWOUND, "lost", "lost");
       server.stop();
     }
-    run(
-        "drop schema store, mq, %s, %s cascade; drop function public.refuse"
-            .formatted(UNFINISHED, Engine.INTAKE_SCHEMA));
+    run("drop schema store, mq, %s cascade; drop function public.refuse".formatted(UNFINISHED));
     run(DatabaseDumps.read(folder));
   }
 
@@ -242,6 +239,6 @@ record InterruptedStore(Path folder, String database) {
   }
 
   private void run(String script) throws SQLException {
-    new IntakeRows(Engine.POSTGRESQL, database).run(script);
+    DatabaseDumps.run(database, script);
   }
 }

@@ -110,8 +110,7 @@ final class ServerClients implements AutoCloseable {
     return cluster;
   }
 
-  /** Whether the broker moves the rows of the intake, which only the first shard does. */
-  boolean hasIntake() {
+  boolean isFirstShard() {
     return shard == 0;
   }
 

@@ -34,10 +34,7 @@ final class StoreContent {
   /** Has messages that become due after the store is opened. */
   static final String DELAYED = "delayed";
 
-  /**
-   * Gets its messages after the store is opened. The first message from the intake creates the
-   * topic.
-   */
+  /** Has one message, and gets another from the {@link StoredIntake}. */
   static final String ENQUEUED = "enqueued";
 
   static final List<String> TOPICS = List.of(ORDERS, ARCHIVE, PAYMENTS, POPPED, DELAYED);

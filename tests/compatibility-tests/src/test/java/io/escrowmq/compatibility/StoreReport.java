@@ -65,7 +65,7 @@ final class StoreReport {
         messages(clients.queue(topic, queue.path("queue").asInt()));
       }
     }
-    if (clients.hasIntake()) {
+    if (clients.isFirstShard()) {
       facts("topic enqueued", clients.get("/api/v1/topics/enqueued").path("topic"));
     }
     facts("topic limited", clients.get("/api/v1/topics/limited").path("topic"));

@@ -114,10 +114,6 @@ final class StoreWriter {
     Path jar = Path.of(System.getProperty("escrowmq.server.jar"));
     Path folder = Files.createDirectories(scratch.resolve("packed"));
     Path data = Files.createDirectories(folder.resolve("data"));
-    IntakeRows intake = new IntakeRows(engine, engine.intakeUrl(data, database));
-    intake.create(jar);
-    intake.leave("moved");
-    intake.leaveWrong();
     prepare(engine, folder, engine.settings(data, database));
     Files.createDirectories(folder.resolve(StoredArchive.BUCKET));
     List<ServerClients> brokers = new ArrayList<>();
@@ -144,7 +140,6 @@ final class StoreWriter {
     } finally {
       brokers.forEach(ServerClients::close);
     }
-    intake.leave("left");
     if (engine.isOnPostgres()) {
       DatabaseDumps.dumpPostgres(database, folder.resolve("dump.sql"));
     } else if (engine == Engine.MARIADB) {
@@ -199,10 +194,9 @@ final class StoreWriter {
     StoredFeature.writeAll(features, remembered);
     remembered.putAll(new StoreContent(clients).write());
     PackedStore.remember(notes, remembered);
-    if (clients.hasIntake()) {
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> clients.get("/api/v1/topics/enqueued").path("messages").asInt() == 1);
+    if (clients.isFirstShard()) {
+      clients.createTopic(StoreContent.ENQUEUED);
+      clients.send(StoreContent.ENQUEUED, "moved", "moved");
     }
     // A check-back to the producer would change the open transactions after the report.
     clients.producer().shutdown();

@@ -139,7 +139,7 @@ final class StoredDataIT {
     String name = titleOf(store);
     if (name.equals(InterruptedStore.TITLE)) {
       try (DevPostgres postgres = DevPostgres.start()) {
-        new IntakeRows(Engine.POSTGRESQL, postgres.url("public")).run(DatabaseDumps.read(folder));
+        DatabaseDumps.run(postgres.url("public"), DatabaseDumps.read(folder));
         new InterruptedStore(folder, postgres.url("mq")).verify();
       }
       return;
@@ -150,7 +150,7 @@ final class StoredDataIT {
       return;
     }
     try (DevPostgres postgres = DevPostgres.start()) {
-      new IntakeRows(engine, postgres.url("public")).run(DatabaseDumps.read(folder));
+      DatabaseDumps.run(postgres.url("public"), DatabaseDumps.read(folder));
       check(engine, folder, postgres.url("mq"));
     }
   }
@@ -166,7 +166,7 @@ final class StoredDataIT {
     Files.writeString(folder.resolve(KEY_FILE), KEY);
     Path data = folder.resolve("data");
     try (DevPostgres postgres = DevPostgres.start()) {
-      new IntakeRows(engine, postgres.url("public")).run(DatabaseDumps.read(folder));
+      DatabaseDumps.run(postgres.url("public"), DatabaseDumps.read(folder));
       List<String> settings = engine.settings(data, postgres.url("mq"));
       settings.add("--escrowmq.security.encryption-key-file=" + folder.resolve(KEY_FILE));
       settings.add("--escrowmq.storage.jdbc.databases.second.url=" + postgres.url("second"));
@@ -246,22 +246,27 @@ final class StoredDataIT {
     if (Files.exists(keys)) {
       settings.add("--escrowmq.security.encryption-key-file=" + keys);
     }
+    StoredIntake intake = StoredIntake.of(engine, data, database);
+    boolean hasIntake = intake.exists();
     try (ServerProcess server = ServerProcess.startQuickly(jar, data, settings)) {
       for (int shard = 0; shard < engine.brokers(); shard++) {
         checkBroker(engine, server, folder, shard);
       }
+      if (hasIntake) {
+        intake.convert(server);
+      }
       server.stop();
     }
-    if (engine == Engine.COMMITLOG && Files.exists(keys)) {
-      // Only a second start reads the secrets from the encrypted rows.
+    // Only a second start reads the secrets from the encrypted rows.
+    if ((engine == Engine.COMMITLOG || engine == Engine.POSTGRESQL) && Files.exists(keys)) {
+      settings.addAll(hasIntake ? intake.relaySettings() : List.of());
       try (ServerProcess server = ServerProcess.startQuickly(jar, data, settings);
           ServerClients clients = new ServerClients(server)) {
         assertThat(sendAsApp(server, clients)).isEqualTo(StoreContent.ORDER_COUNT / 2 + 1);
+        awaitMessages(clients, StoreContent.ENQUEUED, hasIntake ? 2 : 1);
         server.stop();
       }
     }
-    IntakeRows intake = new IntakeRows(engine, engine.intakeUrl(data, database));
-    assertThat(intake.rejected()).as("rejected rows of the intake").isOne();
   }
 
   private static void checkBroker(Engine engine, ServerProcess server, Path folder, int shard)
@@ -331,9 +336,6 @@ final class StoredDataIT {
   private static void whatWasDueIsDelivered(ServerClients clients) throws Exception {
     awaitMessages(clients, StoreContent.DELAYED, 1);
     awaitMessages(clients, "%25RETRY%25" + ServerClients.GROUP, 1);
-    if (clients.hasIntake()) {
-      awaitMessages(clients, StoreContent.ENQUEUED, 2);
-    }
     assertThat(clients.bodies(StoreContent.DELAYED)).containsExactly("delayed");
     assertThat(new PopClient(clients, StoreContent.POPPERS, StoreContent.POPPED).pop(2))
         .as("what was handed out and not acknowledged comes again")

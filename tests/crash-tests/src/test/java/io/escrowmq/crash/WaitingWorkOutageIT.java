@@ -22,7 +22,6 @@ import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaEnd;
 import io.escrowmq.saga.Step;
-import io.escrowmq.server.process.ServerCommand;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.server.process.ShardedCluster;
 import io.escrowmq.server.process.SimulatedLine;
@@ -68,15 +67,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Devices, enqueued rows, an outbox, sagas and REST transactions run while each of two databases is
- * down in turn. Each continues or reports that it waits, and is recounted afterwards. Each sender
- * repeats a number until it is acknowledged, so every number must be stored exactly once.
+ * Devices, an outbox, sagas and REST transactions run while each of two databases is down in turn.
+ * Each continues or reports that it waits, and is recounted afterwards. Each sender repeats a
+ * number until it is acknowledged, so every number must be stored exactly once.
  */
 @Tag("campaign")
 final class WaitingWorkOutageIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final List<String> TOPICS = List.of("coap", "enqueued", "relayed", "rest");
+  private static final List<String> TOPICS = List.of("coap", "relayed", "rest");
   private static final Saga<String> SAGA =
       Saga.of("transfer", String.class).step("debit", it -> it).step("credit", it -> it);
   private static final OutboxTable OUTBOX = OutboxTable.create();
@@ -167,9 +166,7 @@ final class WaitingWorkOutageIT {
 
   private void createApplication(String url) throws SQLException {
     closing(application).setJdbcUrl(url);
-    execute(
-        ServerCommand.run(
-            ServerProcess.jar(), "intake", "ddl", "--vendor=postgresql", "--schema=app"));
+    execute("create schema app");
     try (Connection connection = application.getConnection()) {
       for (String ddl :
           TableSchema.DEFAULT.statements(DatabaseVendor.of(connection), ApplicationTable.OUTBOX)) {
@@ -193,12 +190,11 @@ final class WaitingWorkOutageIT {
                 List.of(
                     "--escrowmq.mqtt.port=0",
                     "--escrowmq.coap.enabled=true",
-                    "--escrowmq.coap.port=" + coapPort,
-                    "--escrowmq.intake.app.url=" + application.getJdbcUrl())));
+                    "--escrowmq.coap.port=" + coapPort)));
     for (String topic : List.of("plant", "coap")) {
       createTopic(topic, "escrowmq-0");
     }
-    for (String topic : List.of("enqueued", "relayed", "rest", "debit", "credit")) {
+    for (String topic : List.of("relayed", "rest", "debit", "credit")) {
       createTopic(topic, "all");
     }
   }
@@ -245,12 +241,6 @@ final class WaitingWorkOutageIT {
     repeat("sagas", number -> startSaga(sagas, Integer.toString(number)));
     repeat("coap", number -> postCoap(number) == COAP_CHANGED);
     repeat("rest", this::commitOverRest);
-    repeat(
-        "enqueued",
-        number ->
-            execute(
-                "select escrowmq_send('enqueued', '%s', ordering_key => 'k%s')"
-                    .formatted(number, number % KEYS)));
     repeat("relayed", this::commitToOutbox);
   }
 
@@ -351,7 +341,7 @@ final class WaitingWorkOutageIT {
   }
 
   private void assertWaitsForHome() throws Exception {
-    assertThat(get("overview")).contains("Sagas, enqueued rows, devices");
+    assertThat(get("overview")).contains("Sagas, devices");
     HttpResponse<String> opened = openOverRest("never sent");
     assertThat(opened.statusCode()).as(opened.body()).isEqualTo(503);
     assertThat(opened.body()).contains("database home");
@@ -374,14 +364,6 @@ final class WaitingWorkOutageIT {
     }
     await("the end of all sagas", () -> completedSagas.containsAll(numbersOf("sagas")));
     stored.forEach((topic, texts) -> assertThat(texts).as(topic).doesNotHaveDuplicates());
-    for (int key = 0; key < KEYS; key++) {
-      int remainder = key;
-      assertThat(
-              stored.get("enqueued").stream()
-                  .map(Integer::valueOf)
-                  .filter(it -> it % KEYS == remainder))
-          .isSorted();
-    }
     assertThat(effects())
         .doesNotHaveDuplicates()
         .containsAll(numbersOf("sagas").stream().map(it -> "debit " + it).toList())

@@ -30,7 +30,7 @@ final class DatabaseIsolationIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private final String secondUrl = IntakeFixture.freshUrl();
+  private final String secondUrl = TestSchemas.freshUrl();
   private SimulatedLine line;
   private SimulatedLine secondLine;
   private PostgresCluster cluster;
@@ -39,7 +39,7 @@ final class DatabaseIsolationIT {
 
   @BeforeEach
   void start(@TempDir Path directory) throws IOException {
-    String direct = IntakeFixture.freshUrl();
+    String direct = TestSchemas.freshUrl();
     String address = URI.create(direct.substring("jdbc:".length())).getAuthority();
     line = new SimulatedLine(() -> address);
     secondLine = new SimulatedLine(() -> address);
@@ -98,13 +98,13 @@ final class DatabaseIsolationIT {
   @Test
   @Tag("campaign")
   void aServerStaysOutOfADatabaseWhoseTablesWereMissingUntilItIsRestarted() throws SQLException {
-    String schema = IntakeFixture.schemaOf(secondUrl);
-    IntakeFixture.execute(secondUrl, "alter table %s.mq_server rename to dumped".formatted(schema));
+    String schema = TestSchemas.schemaOf(secondUrl);
+    TestSchemas.execute(secondUrl, "alter table %s.mq_server rename to dumped".formatted(schema));
     await().atMost(TIMEOUT).until(() -> database(first, 1).remedy().contains("Restart the server"));
     await().atMost(TIMEOUT).until(() -> cluster.served().equals(List.of(0, 1)));
     assertThat(SampleSend.send(cluster.broker(1))).succeedsWithin(TIMEOUT);
 
-    IntakeFixture.execute(secondUrl, "alter table %s.dumped rename to mq_server".formatted(schema));
+    TestSchemas.execute(secondUrl, "alter table %s.dumped rename to mq_server".formatted(schema));
     ClusterServer second = cluster.start();
     await().atMost(TIMEOUT).until(() -> second.localBroker("broker-2").isPresent());
     awaitSend(2);

@@ -64,7 +64,6 @@ final class LinkedNodes implements AutoCloseable {
         List.of(),
         Map.of("remoting", Map.of("name-server-port", "0", "port", "0")),
         usual.shutdownGrace(),
-        Map.of(),
         SiteSettings.DEFAULT,
         archive);
   }

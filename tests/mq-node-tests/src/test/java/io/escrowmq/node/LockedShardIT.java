@@ -22,8 +22,8 @@ final class LockedShardIT {
   private static final int SHARDS = 6;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private final String url = IntakeFixture.freshUrl();
-  private final String schema = IntakeFixture.schemaOf(url);
+  private final String url = TestSchemas.freshUrl();
+  private final String schema = TestSchemas.schemaOf(url);
   @AutoClose private PostgresCluster cluster;
   private ClusterServer first;
 
@@ -66,7 +66,7 @@ final class LockedShardIT {
   @Tag("campaign")
   void aDrainFinishesBesideAShardThatNoServerCanOpen() throws SQLException {
     try (Connection _ = lock(5)) {
-      IntakeFixture.execute(url, "update mq_lease set server = '', epoch = 9 where shard = 5");
+      TestSchemas.execute(url, "update mq_lease set server = '', epoch = 9 where shard = 5");
       ClusterServer second = cluster.start();
       first.drain(true);
       assertThat(first.mayStop()).isFalse();
@@ -81,7 +81,7 @@ final class LockedShardIT {
   @Test
   @Tag("campaign")
   void theOtherShardsServeWithoutTheSchemaOfShardZero() throws SQLException {
-    IntakeFixture.execute(url, "alter schema %1$s_0 rename to %1$s_gone".formatted(schema));
+    TestSchemas.execute(url, "alter schema %1$s_0 rename to %1$s_gone".formatted(schema));
     try (Connection connection = lock()) {
       assertServes(connection, 2);
     }
@@ -117,7 +117,7 @@ final class LockedShardIT {
 
   /** Returns the connection that holds the locks. */
   private Connection lock(int... shards) throws SQLException {
-    Connection locker = IntakeFixture.connect(url);
+    Connection locker = TestSchemas.connect(url);
     try (Statement statement = locker.createStatement()) {
       for (String table : List.of("mq_row", "mq_group", "mq_hold", "mq_schema")) {
         for (int shard : shards) {

@@ -60,7 +60,6 @@ final class PostgresCluster implements AutoCloseable {
         ProviderRegistry.installed().protocols().stream()
             .collect(Collectors.toMap(ProtocolProvider::id, _ -> Map.of("enabled", "false"))),
         Duration.ofSeconds(2),
-        Map.of(),
         defaults.site(),
         defaults.archive());
   }

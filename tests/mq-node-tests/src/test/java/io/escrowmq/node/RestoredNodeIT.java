@@ -169,7 +169,7 @@ final class RestoredNodeIT {
   private static List<String> idsOf(EscrowNode node) {
     try (EscrowClient client = clientOf(node)) {
       var identity = Wire.await(new Wire(client).storeIdentity()).orElseThrow();
-      return List.of(identity.clusterId(), identity.shardId(), node.broker().storeName(id -> id));
+      return List.of(identity.clusterId(), identity.shardId());
     }
   }
 

@@ -112,22 +112,6 @@ final class DatabaseSettingsIT {
 
   @Test
   @Tag("campaign")
-  void aShardOfAnotherDatabaseLeavesTheIntakeTableToShardZero() throws Exception {
-    execute(run("ddl intake --vendor postgresql --schema mq").out());
-    startOnTwoDatabases();
-    mq("topic create orders --queues 1 --brokers escrowmq-1");
-    stopServers();
-
-    start("alpha", "--escrowmq.cluster.shards=2", "--escrowmq.intake.bank.schema=mq");
-    awaitServed(2);
-    execute("select escrowmq_send('orders', 'enqueued-at-home')");
-
-    eventually(() -> assertThat(mq("message browse orders")).contains("enqueued-at-home"));
-    assertThat(servers.getFirst().json("/api/v1/overview").findValuesAsString("code")).isEmpty();
-  }
-
-  @Test
-  @Tag("campaign")
   void offlineCommandsCoverAllDatabasesOrRefuse() throws Exception {
     startOnTwoDatabases();
     stopServers();

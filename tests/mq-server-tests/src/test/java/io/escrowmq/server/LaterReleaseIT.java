@@ -108,7 +108,6 @@ final class LaterReleaseIT {
         List.of(),
         noListeners,
         defaults.shutdownGrace(),
-        Map.of(),
         SiteSettings.DEFAULT,
         Optional.empty());
   }

@@ -33,8 +33,8 @@ final class StartFailureFormatterIT {
         .contains("where:   escrowmq.storage.durability=perhaps");
     assertThat(refusal("--escrowmq.remoting.port=70000"))
         .contains("escrowmq.remoting.port is 0 to 65535, not 70000");
-    assertThat(refusal("--escrowmq.intake.bank.topics=orders,*-eu"))
-        .contains("escrowmq.intake.bank.topics has '*-eu', which is not a valid topic pattern");
+    assertThat(refusal("--escrowmq.outbox.bank.topics=orders,*-eu"))
+        .contains("escrowmq.outbox.bank.topics has '*-eu', which is not a valid topic pattern");
   }
 
   @Test

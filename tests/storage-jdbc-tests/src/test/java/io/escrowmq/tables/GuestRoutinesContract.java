@@ -7,7 +7,6 @@ import static io.escrowmq.tables.RoutineScenario.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.inbox.checkpoint.DerivedIds;
-import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.ResultSet;
@@ -67,10 +66,6 @@ public abstract class GuestRoutinesContract {
 
   private List<String> postgresObjects() {
     return List.of(
-        IntakeSchema.script("postgresql", database.schema()),
-        "grant select, insert, delete on escrow_intake, escrow_intake_mover, escrow_intake_rejected to "
-            + database.user(),
-        "insert into escrow_intake_rejected (id, topic, body, enqueued_at_ms, rejected_at_ms, reason) values (1, 't', '', 1, 1, '')",
         qualified(
             "create function announce() returns trigger language plpgsql as $$ begin perform ~escrow_outbox_add('t', 'x'); return null; end $$"),
         "create trigger announce after insert on announced for each row execute function announce()");
@@ -139,7 +134,7 @@ public abstract class GuestRoutinesContract {
 
     assertThat(bodies.keySet()).hasSizeGreaterThan(30).isSubsetOf(reached);
     assertThat(bodies.keySet())
-        .filteredOn(name -> !name.matches("escrow_(internal|intake)_.*"))
+        .filteredOn(name -> !name.startsWith("escrow_internal_"))
         .isSubsetOf(direct);
   }
 

@@ -112,7 +112,7 @@ record RoutineFuzzer(SqlSession sql, Random random) {
       }
       case ANSWER -> {
         sql.call("escrow_step_begin", COMMAND);
-        sql.call("escrow_step_end", COMMAND, text);
+        sql.call("escrow_step_finish", COMMAND, "do", text);
         assertThat(sent().path("done")).isEqualTo(JSON.readTree(text));
       }
       case COMMAND -> {
@@ -138,7 +138,7 @@ record RoutineFuzzer(SqlSession sql, Random random) {
 
   private void checkMessage(String text) throws SQLException {
     sql.call("escrow_inbox_begin", "g", text);
-    sql.call("escrow_inbox_end");
+    sql.call("escrow_inbox_finish", true);
     JsonNode message = JSON.readTree(text);
     Map<String, byte[]> same =
         Map.of(

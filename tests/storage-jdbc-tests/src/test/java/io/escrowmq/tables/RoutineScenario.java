@@ -38,7 +38,7 @@ record RoutineScenario(String name, List<String> statements) {
                     "trigger in a receiver",
                     BEGIN_INBOX,
                     "insert into ~announced values (1)",
-                    "call ~escrow_inbox_end()"),
+                    "call ~escrow_inbox_finish(true)"),
                 of(
                     "duplicate",
                     "call ~escrow_inbox_begin_key('g', 'old', null)",
@@ -49,12 +49,11 @@ record RoutineScenario(String name, List<String> statements) {
                     "reservation",
                     beginStep,
                     "call ~escrow_step_finish_reserved(" + fresh + ", 'do', '1')"),
-                of("end", beginStep, "call ~escrow_step_end_reserved(" + fresh + ", '1')"),
                 of(
                     "undo",
                     "call ~escrow_step_begin(" + command(OLD_STEP, "undo") + ")",
                     SEND,
-                    "call ~escrow_step_end(" + command(OLD_STEP, "undo") + ", null)"),
+                    "call ~escrow_step_finish(" + command(OLD_STEP, "undo") + ", 'undo', null)"),
                 of("refuse", "call ~escrow_step_refuse(" + fresh + ", 'no')"),
                 of("fail", "call ~escrow_step_fail(" + fresh + ", 'no')"),
                 of("clean the inbox", "call ~escrow_inbox_clean('g', 0)"),
@@ -69,10 +68,9 @@ record RoutineScenario(String name, List<String> statements) {
       }
       all.add(
           of(
-              "intake",
+              "functions",
               "select ~escrow_outbox_add('t', 'x')",
-              "select ~escrowmq_send('t', 'x', properties => '{\"DELAY\":1}')",
-              "select ~escrowmq_send_again(1)"));
+              "select ~escrowmq_send('t', 'x', properties => '{\"DELAY\":1}')"));
     }
     return all;
   }

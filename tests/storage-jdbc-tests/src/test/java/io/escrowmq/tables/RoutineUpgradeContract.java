@@ -70,8 +70,22 @@ public abstract class RoutineUpgradeContract {
 
   @ParameterizedTest
   @ValueSource(ints = {1, LATEST_RELEASED})
-  void anOpenTransactionContinuesWithItsIdsAndHashes(int version) throws SQLException {
+  void theProceduresThatMissedAMisreadResultAreDropped(int version) throws SQLException {
     installRunnableRelease(version);
+
+    database.install();
+
+    assertThat(
+            database.query(
+                "select routine_name from information_schema.routines where routine_schema = '%s'"
+                    .formatted(database.schema())))
+        .contains("escrow_inbox_finish")
+        .doesNotContain("escrow_inbox_end", "escrow_step_end", "escrow_step_end_reserved");
+  }
+
+  @Test
+  void anOpenTransactionContinuesWithItsIdsAndHashes() throws SQLException {
+    installRunnableRelease(LATEST_RELEASED);
     String command = RoutineScenario.command(1, "do");
     try (SqlSession receiver = SqlSession.open(database.applicationUrl());
         SqlSession step = SqlSession.open(database.applicationUrl())) {
@@ -88,9 +102,9 @@ public abstract class RoutineUpgradeContract {
       database.install();
 
       send(receiver);
-      receiver.call("escrow_inbox_end");
+      receiver.call("escrow_inbox_finish", true);
       receiver.commit();
-      step.run("call escrow_step_end(" + command + ", null)");
+      step.run("call escrow_step_finish(" + command + ", 'do', null)");
       step.commit();
     }
     assertThat(database.query("select message_id from escrow_outbox where topic = 't' order by id"))
@@ -124,7 +138,7 @@ public abstract class RoutineUpgradeContract {
 
   @Test
   void aRunningReceiverAppliesEachMessageOnce() throws Exception {
-    installRunnableRelease(1);
+    installRunnableRelease(LATEST_RELEASED);
     AtomicInteger received = new AtomicInteger();
     AtomicBoolean stop = new AtomicBoolean();
     try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
@@ -159,11 +173,12 @@ public abstract class RoutineUpgradeContract {
       for (int delivery = 0; !stop.get(); ) {
         String key = "k" + delivery / 2;
         try {
-          if (session.call("escrow_inbox_begin_key", "g", key, null).contains("1")) {
+          boolean isNew = session.call("escrow_inbox_begin_key", "g", key, null).contains("1");
+          if (isNew) {
             session.run("insert into effect (name) values (?)", key);
             send(session);
           }
-          session.call("escrow_inbox_end");
+          session.call("escrow_inbox_finish", isNew);
           session.commit();
           received.set(delivery++ / 2 + 1);
         } catch (SQLException e) {
@@ -192,7 +207,10 @@ public abstract class RoutineUpgradeContract {
           .forEach(name -> script.add("grant execute on procedure " + name + " to " + user));
     }
     database.execute(script);
-    List<String> granted = routinePrivileges();
+    List<String> granted =
+        routinePrivileges().stream()
+            .filter(it -> !it.matches("escrow_(inbox|step)_end.*"))
+            .toList();
 
     if (database.vendor() == DatabaseVendor.MYSQL) {
       database.execute("set global automatic_sp_privileges = off");

@@ -319,7 +319,7 @@ public abstract class SqlRoutinesContract {
           session.call("escrow_send", topic, "x", null);
         }
         session.call("escrow_saga_start", "s", "k", json("[{'name':'a','command':1}]"));
-        session.call("escrow_inbox_end");
+        session.call("escrow_inbox_finish", true);
         session.commit();
 
         assertThat(sql.take("message_id", "escrow_outbox"))
@@ -337,7 +337,7 @@ public abstract class SqlRoutinesContract {
     for (String action : List.of("do", followUp)) {
       sql.call("escrow_step_begin", command(1, action));
       send();
-      sql.call("escrow_step_end_reserved", command(1, action), null);
+      sql.call("escrow_step_finish_reserved", command(1, action), action, null);
       sql.commit();
     }
 
@@ -498,14 +498,16 @@ public abstract class SqlRoutinesContract {
   void theEndDetectsALostTransaction() throws SQLException {
     sql.call("escrow_inbox_begin", "g", MESSAGE);
     sql.rollback();
-    assertRefused("rolled back", () -> sql.call("escrow_inbox_end"));
+    assertRefused("rolled back", () -> sql.call("escrow_inbox_finish", true));
 
     sql.call("escrow_step_begin", command(1, "do"));
     sql.rollback();
-    assertRefused("rolled back", () -> sql.call("escrow_step_end", command(1, "do"), null));
+    assertRefused(
+        "rolled back", () -> sql.call("escrow_step_finish", command(1, "do"), "do", null));
 
     sql.call("escrow_step_begin", command(1, "do"));
-    assertRefused("escrow_step_begin", () -> sql.call("escrow_step_end", command(2, "do"), null));
+    assertRefused(
+        "escrow_step_begin", () -> sql.call("escrow_step_finish", command(2, "do"), "do", null));
   }
 
   @Test
@@ -533,7 +535,7 @@ public abstract class SqlRoutinesContract {
 
     // PostgreSQL refuses the commit; MySQL and MariaDB refuse the repetition.
     assertRefused(
-        "escrow_step_end",
+        "escrow_step_finish",
         () -> {
           sql.commit();
           sql.call("escrow_step_begin", command(1, "do"));
@@ -571,7 +573,7 @@ public abstract class SqlRoutinesContract {
     assertRefused("has no row", () -> sql.call("escrow_step_begin", undo));
 
     sql.call("escrow_step_begin", command(1, "do"));
-    sql.call("escrow_step_end_reserved", command(1, "do"), answer);
+    sql.call("escrow_step_finish_reserved", command(1, "do"), "do", answer);
     sql.commit();
     assertThat(sql.call("escrow_step_begin", delivery("A", undo.getBytes(UTF_8))))
         .containsExactly("undo", answer, "1");
@@ -663,7 +665,7 @@ public abstract class SqlRoutinesContract {
   @ValueSource(strings = {"do", "undo", "confirm"})
   void aSkippedCommandClosesItsStepWithoutAReply(String action) throws Exception {
     assertThat(sql.call("escrow_step_begin", replayed(action, "SKIP"))).startsWith("none");
-    sql.call("escrow_step_end", replayed(action, "SKIP"), null);
+    sql.call("escrow_step_finish", replayed(action, "SKIP"), "none", null);
 
     assertThat(sql.take("body", "escrow_outbox")).isEmpty();
     assertThat(outcome(Form.JAVA, false, command(1, "do"))).isEqualTo("closed");

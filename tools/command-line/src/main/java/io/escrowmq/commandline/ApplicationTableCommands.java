@@ -4,7 +4,6 @@ import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.journal.Journal;
-import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import io.escrowmq.storage.jdbc.placement.ShardGrants;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
@@ -46,8 +45,7 @@ final class ApplicationTableCommands {
       JOURNAL,
       SAGA,
       RECOVERY,
-      ROUTINES,
-      INTAKE;
+      ROUTINES;
 
       /** Returns the name as users type it. */
       @Override
@@ -79,8 +77,7 @@ final class ApplicationTableCommands {
         paramLabel = "TABLE",
         description =
             "outbox, inbox, journal, saga or recovery; by default all five, which covers escrowmq.client.defaults=1.2. Or routines: the stored"
-                + " procedures for these tables, on postgresql, mysql or mariadb. Or intake, which needs --schema"
-                + " and the vendor postgresql, postgresql-plain or h2.")
+                + " procedures for these tables, on postgresql, mysql or mariadb.")
     private @Nullable Table table;
 
     @Option(
@@ -102,7 +99,7 @@ final class ApplicationTableCommands {
         paramLabel = "ROLE",
         description =
             "Also prints the grants for the application's role, on postgresql, mysql or mariadb;"
-                + " on the last two, USER or USER@HOST. Not for routines or intake.")
+                + " on the last two, USER or USER@HOST. Not for routines.")
     private @Nullable String role;
 
     @Override
@@ -111,7 +108,7 @@ final class ApplicationTableCommands {
     }
 
     private String selectedScript() {
-      if (table == Table.ROUTINES || table == Table.INTAKE) {
+      if (table == Table.ROUTINES) {
         refuseOptionsForTables();
       }
       return switch (table) {
@@ -122,7 +119,6 @@ final class ApplicationTableCommands {
         case SAGA -> script(ApplicationTable.STEP);
         case RECOVERY -> script(ApplicationTable.OUTBOX_SENT, ApplicationTable.INBOX_CHECKPOINT);
         case ROUTINES -> SqlRoutines.script(parsedVendor(), TableSchema.of(schema));
-        case INTAKE -> intakeScript();
       };
     }
 
@@ -187,14 +183,6 @@ final class ApplicationTableCommands {
       };
     }
 
-    private String intakeScript() {
-      if (schema == null) {
-        throw new IllegalArgumentException(
-            "The intake needs --schema, for example --schema public.");
-      }
-      return IntakeSchema.script(vendor, schema);
-    }
-
     private DatabaseVendor parsedVendor() {
       return Arrays.stream(DatabaseVendor.values())
           .filter(it -> it.id().equalsIgnoreCase(vendor.strip()))
@@ -235,36 +223,6 @@ final class ApplicationTableCommands {
         String _ = vendor(this, name);
         return Journal.ddl();
       });
-    }
-  }
-
-  @Command(
-      name = "intake",
-      hidden = true,
-      description = "Prepares databases whose transactions enqueue messages.")
-  static final class IntakeCommand extends ParentCommand {
-
-    @Command(
-        name = "ddl",
-        description =
-            "Prints the script that creates the intake in an application's database:"
-                + " tables, functions and the privileges that roles need. An administrator must"
-                + " run it; servers never do.")
-    int ddl(
-        @Mixin ScriptPrinter scriptPrinter,
-        @Option(
-                names = "--vendor",
-                required = true,
-                description =
-                    "postgresql, postgresql-plain (YugabyteDB, CockroachDB), or h2 for development.")
-            String vendor,
-        @Option(
-                names = "--schema",
-                paramLabel = "NAME",
-                required = true,
-                description = "The schema of the application's tables, for example public.")
-            String schema) {
-      return scriptPrinter.print(() -> IntakeSchema.script(vendor, schema));
     }
   }
 

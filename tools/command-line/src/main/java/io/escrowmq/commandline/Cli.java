@@ -67,7 +67,6 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
           BackupCommand.class,
           RestoreCommand.class,
           ApplicationTableCommands.DdlCommand.class,
-          ApplicationTableCommands.IntakeCommand.class,
           ApplicationTableCommands.InboxCommand.class,
           ApplicationTableCommands.JournalCommand.class,
           ConfigCommand.class,

@@ -108,14 +108,14 @@ final class ConfigCommand extends ParentCommand {
   }
 
   /**
-   * Whether the key belongs to a named intake, outbox, link or database but is not a known setting.
-   * Its value is hidden, because the key may be a misspelling of {@code password}.
+   * Whether the key belongs to a named outbox, link or database but is not a known setting. Its
+   * value is hidden, because the key may be a misspelling of {@code password}.
    */
   private static boolean isUnknownNamedSetting(String setting) {
     String key =
         setting
             .replaceFirst(
-                "^escrowmq\\.(intake|outbox|link|storage\\.jdbc\\.databases)\\.[^.]+",
+                "^escrowmq\\.(outbox|link|storage\\.jdbc\\.databases)\\.[^.]+",
                 "escrowmq.$1.<name>")
             .replaceFirst("(<name>\\.filter).+", "$1.<name>");
     return !key.equals(setting)

@@ -30,7 +30,6 @@ final class PluginCommand extends ParentCommand {
     ProviderRegistry registry = ProviderRegistry.installed();
     List<InstalledProvider> providers =
         registry.all().stream()
-            .filter(it -> it.jar().isPresent() || it.kind() != InstalledProvider.Kind.INTAKE)
             .sorted(
                 Comparator.comparing(InstalledProvider::kind)
                     .thenComparing(InstalledProvider::name))

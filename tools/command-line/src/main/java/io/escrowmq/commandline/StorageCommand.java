@@ -187,7 +187,7 @@ final class StorageCommand extends ParentCommand {
   @Command(
       name = "new-ids",
       description =
-          "Makes a copy of a store a cluster of its own, for example for staging. The copy gives up the original's outboxes, intakes, archive and links, and its SQL jobs with deliveries are stopped. Run it before a server starts on the copy.")
+          "Makes a copy of a store a cluster of its own, for example for staging. The copy gives up the original's outboxes, archive and links, and its SQL jobs with deliveries are stopped. Run it before a server starts on the copy.")
   static final class NewIdsCommand implements Callable<Integer> {
     @Spec private CommandSpec spec;
     @Mixin private StoppedStoreOptions store = new StoppedStoreOptions();

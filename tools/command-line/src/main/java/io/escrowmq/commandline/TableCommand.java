@@ -5,11 +5,13 @@ import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
+import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.OptionParsing;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.jdbc.intake.IntakeConverter;
 import io.escrowmq.storage.jdbc.owners.ApplicationDatabase;
 import io.escrowmq.storage.jdbc.owners.OwnerScripts;
 import io.escrowmq.storage.jdbc.owners.OwnerScripts.KeptBatches;
@@ -20,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -31,8 +32,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.JsonNode;
 
-/** {@code mq table}: the owners of the tables in an application's database. Needs no server. */
+/** {@code mq table}: the owners of the tables in an application's database. */
 @Command(
     name = "table",
     description =
@@ -44,8 +46,7 @@ final class TableCommand extends ParentCommand {
   enum Table {
     OUTBOX,
     JOURNAL,
-    INBOX,
-    INTAKE
+    INBOX
   }
 
   /** The options that select the database. */
@@ -102,7 +103,7 @@ final class TableCommand extends ParentCommand {
     if (owners.isEmpty()) {
       throw new CliException(
           ExitCode.NOT_FOUND,
-          "the database has no outbox, journal, intake or inbox with checkpoints",
+          "the database has no outbox, journal or inbox with checkpoints",
           "Check --url and --schema.");
     }
     owners.forEach((table, cluster) ->
@@ -205,14 +206,13 @@ final class TableCommand extends ParentCommand {
         "An outbox also sends its kept messages again, with their ids, unless the new cluster has them."
       })
   int move(
-      @Parameters(paramLabel = "TABLE", description = "outbox, journal, inbox or intake")
-          Table table,
+      @Parameters(paramLabel = "TABLE", description = "outbox, journal or inbox") Table table,
       @Option(
               names = "--to",
+              required = true,
               paramLabel = "CLUSTER",
-              description =
-                  "The cluster's id, as the refused application reports it. An intake instead goes to the next server that starts")
-          Optional<String> cluster,
+              description = "The cluster's id, as the refused application reports it")
+          String cluster,
       @Option(
               names = "--drop-kept",
               description =
@@ -221,11 +221,6 @@ final class TableCommand extends ParentCommand {
       @Option(names = "--print", description = PRINT_HELP) boolean print,
       @Mixin ConfirmationOption confirmation,
       @Mixin DatabaseOptions database) {
-    if (cluster.isPresent() == (table == Table.INTAKE)) {
-      throw CliException.usage(
-          "an outbox, a journal or an inbox needs --to, and an intake takes none",
-          "Copy the command from the error of the refused process.");
-    }
     if (dropKept && table != Table.OUTBOX) {
       throw CliException.usage("only an outbox has kept messages", "Remove --drop-kept.");
     }
@@ -233,25 +228,23 @@ final class TableCommand extends ParentCommand {
     List<String> script =
         database.script(it ->
             switch (table) {
-              case OUTBOX -> it.moveOutbox(cluster.orElseThrow(), kept);
-              case JOURNAL -> it.moveJournal(cluster.orElseThrow());
-              case INBOX -> it.moveInbox(cluster.orElseThrow());
-              case INTAKE -> it.moveIntake();
+              case OUTBOX -> it.moveOutbox(cluster, kept);
+              case JOURNAL -> it.moveJournal(cluster);
+              case INBOX -> it.moveInbox(cluster);
             });
     if (print) {
       return print(script);
     }
     ApplicationDatabase tables = database.open();
     if (table == Table.OUTBOX && !announceKeptMessages(tables, kept, confirmation)) {
-      script = database.script(it -> it.moveOutbox(cluster.orElseThrow(), KeptBatches.NONE));
+      script = database.script(it -> it.moveOutbox(cluster, KeptBatches.NONE));
     }
     boolean recorded = tables.run(script).getLast() > 0;
     out()
         .println(
-            cluster
-                .filter(_ -> recorded)
-                .map(id -> "the table belongs to the cluster " + id)
-                .orElse("the table goes to the next cluster that uses it"));
+            recorded
+                ? "the table belongs to the cluster " + cluster
+                : "the table goes to the next cluster that uses it");
     return ExitCode.OK;
   }
 
@@ -315,15 +308,35 @@ final class TableCommand extends ParentCommand {
   }
 
   @Command(
-      name = "separate-intake",
+      name = "convert-intake",
       description = {
-        "Gives the intake of a copied database message ids of its own.",
-        "Waiting rows get new ids too, so first delete those that were copied from the original."
+        "Replaces an intake with an outbox, which gets its rows and its roles' rights.",
+        "Asks a server for the rows that its store already has. Can be repeated."
       })
-  int separateIntake(@Mixin DatabaseOptions database) {
-    database.open().separateIntake();
-    out().println("the intake has a source of its own");
-    return ExitCode.OK;
+  int convertIntake(@Mixin DatabaseOptions database, @Mixin AdminApiClient api) {
+    return database
+        .open()
+        .convertIntake(source -> fence(api, source))
+        .map(rows ->
+            api.done(
+                "the intake is an outbox. Waiting rows: %s, rejected rows: %s, rows that were already messages: %s"
+                    .formatted(rows.waiting(), rows.rejected(), rows.stored())))
+        .orElseGet(() -> api.done("the schema has no intake, so nothing was changed"));
+  }
+
+  private static IntakeConverter.StoreProgress fence(AdminApiClient api, long source) {
+    JsonNode response = api.send("POST", "/api/v1/intakes/" + source + "/fence", null);
+    return new IntakeConverter.StoreProgress(
+        response.required("store").asString(),
+        response
+            .required("storedRows")
+            .valueStream()
+            .map(it ->
+                new IntakeConverter.StoredRow(
+                    it.required("id").asLong(),
+                    it.required("enqueuedFromMs").asLong(),
+                    it.required("enqueuedToMs").asLong()))
+            .toList());
   }
 
   private int print(List<String> script) {

@@ -70,11 +70,6 @@ public record TableOwner(String cluster, String address) {
             : JournalKeys.hash(sorted.toArray(String[]::new)));
   }
 
-  /** Returns the address of a store whose data directory is on this host. */
-  public static String addressOfDirectory(String directory) {
-    return JournalKeys.hash(LocalHost.PREFIX, directory);
-  }
-
   public TableOwner withCluster(String id) {
     return new TableOwner(id, address);
   }

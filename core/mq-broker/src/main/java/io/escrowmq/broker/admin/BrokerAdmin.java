@@ -6,6 +6,7 @@ import io.escrowmq.broker.imports.MessageImports;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.outbox.IntakeProgress;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.BrokerServices;
@@ -55,4 +56,7 @@ public interface BrokerAdmin {
 
   /** The import of messages and offsets from another system. */
   MessageImports imports();
+
+  /** The conversion of intakes into outboxes. */
+  IntakeProgress intakes();
 }

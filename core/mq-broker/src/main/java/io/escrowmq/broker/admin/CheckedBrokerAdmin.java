@@ -7,9 +7,11 @@ import io.escrowmq.broker.imports.MessageImports;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.outbox.IntakeProgress;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.access.PermissionChecker;
+import io.escrowmq.spi.protocol.security.Role;
 
 /** Checks one caller's permissions on a broker's administration. */
 final class CheckedBrokerAdmin implements BrokerAdmin {
@@ -72,6 +74,14 @@ final class CheckedBrokerAdmin implements BrokerAdmin {
     return fromMs -> {
       permissionChecker.requireCluster(PermissionChecker.LIST);
       return admin.conflicts().countSince(fromMs);
+    };
+  }
+
+  @Override
+  public IntakeProgress intakes() {
+    return source -> {
+      permissionChecker.requireRole(Role.ADMIN, "convert an intake");
+      return admin.intakes().fence(source);
     };
   }
 }

@@ -6,6 +6,7 @@ import io.escrowmq.broker.imports.MessageImports;
 import io.escrowmq.broker.letters.DeadLetterChanges;
 import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.outbox.IntakeProgress;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 
 /** The broker's own admin services, which check no permissions. */
@@ -19,6 +20,7 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   private final RecoveryEvents recovery;
   private final TransactionConflicts conflicts;
   private final MessageImports imports;
+  private final IntakeProgress intakes;
   private final CatalogAdmin catalog;
 
   public UncheckedBrokerAdmin(
@@ -30,7 +32,9 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
       RecoveryEvents recovery,
       TransactionConflicts conflicts,
       MessageImports imports,
+      IntakeProgress intakes,
       CatalogAdmin catalog) {
+    this.intakes = intakes;
     this.imports = imports;
     this.groups = groups;
     this.history = history;
@@ -85,5 +89,10 @@ public final class UncheckedBrokerAdmin implements BrokerAdmin {
   @Override
   public TransactionConflicts conflicts() {
     return conflicts;
+  }
+
+  @Override
+  public IntakeProgress intakes() {
+    return intakes;
   }
 }

@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The messages of one write that were enqueued in the home database. Only a cluster with several
- * databases has such records: shard 0 of the rows that it has moved, and each shard of another
- * database of the batches that it has received. After a restore of home, their difference is the
- * messages without a transaction.
+ * The messages of one write that version 1 has moved from an intake in the home database. Only a
+ * cluster with several databases has such records: shard 0 of the rows that it has moved, and each
+ * shard of another database of the batches that it has received. After a restore of home, their
+ * difference is the messages without a transaction.
  *
  * @param sequence on shard 0, an ascending number that follows the clock; otherwise the batch's
  */
@@ -32,16 +32,6 @@ record EnqueueRecord(long sequence, long storedAtMs, List<MessageSummary> messag
   private static final int VERSION = 1;
   private static final int PAGE_ROWS = 64;
   private static final String PREFIX = "enqueued/";
-
-  /** Returns the rows that record moved messages on shard 0. Call under the forwarder's lock. */
-  static List<Mutation> ofMove(Tables tables, long nowMs, List<MessageSummary> messages) {
-    ForwardRows.Cursor last = new ForwardRows(tables).moved();
-    long sequence = Math.max(last.sequence() + 1, nowMs * ForwardSender.SEQUENCES_PER_MS);
-    return Stream.concat(
-            last.advanceTo(sequence, last.total() + messages.size()).stream(),
-            Stream.of(new EnqueueRecord(sequence, nowMs, messages).put()))
-        .toList();
-  }
 
   /** Returns the records after a sequence number. Later pages are read on demand. */
   static Stream<List<EnqueueRecord>> pagesAfter(Tables tables, long sequence) {

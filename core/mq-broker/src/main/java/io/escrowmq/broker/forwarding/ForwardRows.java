@@ -137,11 +137,6 @@ final class ForwardRows {
     return cursor(Bytes.utf8(RECEIVED + source));
   }
 
-  /** On shard 0, the last {@link EnqueueRecord}. */
-  Cursor moved() {
-    return cursor(Bytes.utf8("moved"));
-  }
-
   /** The last {@link EnqueueRecord} that retention has deleted. */
   Cursor expired() {
     return cursor(Bytes.utf8("expired"));

@@ -1,6 +1,5 @@
 package io.escrowmq.broker.forwarding;
 
-import io.escrowmq.broker.recovery.MessageSummary;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.PeerPoller;
@@ -46,7 +45,6 @@ public final class ShardForwarder implements BrokerFeature {
   private final BrokerRuntime runtime;
   private final ForwardReceiver receiver;
   private final Map<Integer, ForwardSender> senders = new ConcurrentHashMap<>();
-  private final Map<String, ForwardSender.Backlog> waitingRows = new ConcurrentHashMap<>();
   private final List<Registration> registrations = new ArrayList<>();
   private final LongAdder forwarded = new LongAdder();
 
@@ -72,23 +70,9 @@ public final class ShardForwarder implements BrokerFeature {
       List<Mutation> mutations,
       List<ForwardedMessage> messages,
       Function<WriteBatch, WriteReceipt> writer) {
-    return write(mutations, messages, List.of(), writer);
-  }
-
-  /**
-   * Like {@link #write(List, List, Function)}, and adds an {@link EnqueueRecord}.
-   *
-   * @param enqueued all messages of the write whose transactions are in the home database, if the
-   *     cluster has several databases
-   */
-  public WriteReceipt write(
-      List<Mutation> mutations,
-      List<ForwardedMessage> messages,
-      List<MessageSummary> enqueued,
-      Function<WriteBatch, WriteReceipt> writer) {
     WriteBatch.Builder batch =
         WriteBatch.builder().durability(Durability.DURABLE).addAll(mutations);
-    if (messages.isEmpty() && enqueued.isEmpty()) {
+    if (messages.isEmpty()) {
       return writer.apply(batch.build());
     }
     Map<Integer, List<ForwardedMessage>> byShard =
@@ -98,9 +82,6 @@ public final class ShardForwarder implements BrokerFeature {
     writeLock.lock();
     try {
       byShard.forEach((shard, part) -> batch.addAll(senderTo(shard).append(part)));
-      if (!enqueued.isEmpty()) {
-        batch.addAll(EnqueueRecord.ofMove(storage.tables(), runtime.time().nowMs(), enqueued));
-      }
       receipt = writer.apply(batch.build());
     } finally {
       writeLock.unlock();
@@ -114,26 +95,10 @@ public final class ShardForwarder implements BrokerFeature {
     return receipt;
   }
 
-  /** Returns the number of messages that waited for a shard a few seconds ago. */
-  public long backlogOf(int shard) {
-    return senderTo(shard).backlog().messages();
-  }
-
   /** Whether a message has waited for another shard for at least this time. */
   public boolean hasBacklog(long minAgeMs) {
     long latestMs = runtime.time().nowMs() - minAgeMs;
     return senders.values().stream().anyMatch(it -> it.backlog().sinceMs() <= latestMs);
-  }
-
-  /** Reports the rows that stay in an intake table, because their shard cannot take them yet. */
-  public void setWaitingRows(String intake, int rows) {
-    waitingRows.compute(
-        intake,
-        (_, before) ->
-            rows == 0
-                ? null
-                : new ForwardSender.Backlog(
-                    rows, before == null ? runtime.time().nowMs() : before.sinceMs()));
   }
 
   private ForwardSender senderTo(int shard) {
@@ -242,9 +207,8 @@ public final class ShardForwarder implements BrokerFeature {
     long nowMs = runtime.time().nowMs();
     long waiting = 0;
     long sinceMs = nowMs;
-    List<ForwardSender.Backlog> backlogs = new ArrayList<>(waitingRows.values());
-    senders.values().forEach(it -> backlogs.add(it.backlog()));
-    for (ForwardSender.Backlog backlog : backlogs) {
+    for (ForwardSender sender : senders.values()) {
+      ForwardSender.Backlog backlog = sender.backlog();
       waiting += backlog.messages();
       sinceMs = Math.min(sinceMs, backlog.sinceMs());
     }

@@ -2,7 +2,6 @@ package io.escrowmq.broker.lookup;
 
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.forwarding.ShardForwarder;
-import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.broker.lookup.SearchGap.Place;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.sagas.SagaReader;
@@ -35,12 +34,11 @@ public final class MessageFinder implements MessageLookup {
       TopicManager topics,
       TransactionCoordinator coordinator,
       OutboxAdmin outboxes,
-      IntakeManager intakes,
       ShardForwarder forwarder,
       PopFailureLog popFailures) {
     OrderingWaits waits = coordinator.multiMessage().orderingWaits();
     this.time = time;
-    this.outboxRows = new OutboxRowSearch(outboxes, intakes, forwarder);
+    this.outboxRows = new OutboxRowSearch(outboxes, forwarder);
     this.held =
         new HeldMessageSearch(
             storage.escrow(), coordinator.register(), coordinator.contents(), waits);

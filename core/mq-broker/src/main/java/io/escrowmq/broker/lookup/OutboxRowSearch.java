@@ -1,7 +1,6 @@
 package io.escrowmq.broker.lookup;
 
 import io.escrowmq.broker.forwarding.ShardForwarder;
-import io.escrowmq.broker.intake.IntakeManager;
 import io.escrowmq.spi.protocol.outbox.OutboxAdmin;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
@@ -20,12 +19,10 @@ final class OutboxRowSearch {
   private static final long MIN_FORWARD_AGE_MS = 5_000;
 
   private final OutboxAdmin outboxes;
-  private final IntakeManager intakes;
   private final ShardForwarder forwarder;
 
-  OutboxRowSearch(OutboxAdmin outboxes, IntakeManager intakes, ShardForwarder forwarder) {
+  OutboxRowSearch(OutboxAdmin outboxes, ShardForwarder forwarder) {
     this.outboxes = outboxes;
-    this.intakes = intakes;
     this.forwarder = forwarder;
   }
 
@@ -43,11 +40,6 @@ final class OutboxRowSearch {
       } else if (outbox.report().oldestAgeMs() >= MIN_BACKLOG_AGE_MS) {
         addGap(progress, outbox.lease().source(), "has rows that wait to be sent");
       }
-    }
-    if (intakes.hasUnsentRows(MIN_BACKLOG_AGE_MS)) {
-      progress.addGap(
-          SearchGap.Place.OUTBOXES,
-          "An intake has waiting or rejected rows, or cannot be read. Query the tables escrow_intake and escrow_intake_rejected.");
     }
     if (forwarder.hasBacklog(MIN_FORWARD_AGE_MS)) {
       progress.addGap(

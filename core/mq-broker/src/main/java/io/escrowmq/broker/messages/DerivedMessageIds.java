@@ -7,9 +7,6 @@ import java.util.regex.Pattern;
  */
 public final class DerivedMessageIds {
 
-  /** The property that carries the id in a row of an intake table, which has no column for it. */
-  public static final String INTAKE_PROPERTY = "EMQ_DERIVED_ID";
-
   private static final Pattern FORM = Pattern.compile("F0DE21ED[0-9A-F]{24}");
 
   private DerivedMessageIds() {}

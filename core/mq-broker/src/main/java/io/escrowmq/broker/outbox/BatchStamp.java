@@ -31,14 +31,6 @@ public record BatchStamp(String source, long sequence) {
         .formatHex(HashFunctions.sha256(shard + "/" + positionKey), 0, SOURCE_BYTES);
   }
 
-  /**
-   * Returns the stamp of a row that leaves the home database, where its transaction stays. It is as
-   * long as any stamp, so that the target can {@linkplain #inForwardedBatch replace} its number.
-   */
-  public static String ofEnqueuedAtHome() {
-    return HOME_INTAKE + "_" + "f".repeat(15);
-  }
-
   /** Puts the number of its forwarded batch into the stamp of a message from home's intake. */
   public static Message inForwardedBatch(Message message, long sequence) {
     if (!isEnqueuedAtHome(message)) {

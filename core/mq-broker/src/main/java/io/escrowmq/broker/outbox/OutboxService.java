@@ -191,11 +191,11 @@ public final class OutboxService implements OutboxServices, BrokerFeature {
       boolean staleRoute = false;
       try {
         OutboxChecks.checkMessage(message);
-        TopicConfig topic = admission.awaitTopic(message, SendOrigin.INTAKE);
+        TopicConfig topic = admission.awaitTopic(message, SendOrigin.OUTBOX);
         staleRoute = !topic.writable() || message.queue() >= topic.writeQueues();
         writes.add(
             admission
-                .admit(message, topic, queues.select(message, topic), SendOrigin.INTAKE)
+                .admit(message, topic, queues.select(message, topic), SendOrigin.OUTBOX)
                 .withPropertyIfFits(BatchStamp.PROPERTY, stamp)
                 .toWrite());
       } catch (RuntimeException e) {

@@ -172,7 +172,7 @@ public final class MessageAdmission {
   /** Transactions and outbox relays of earlier releases name a key's queue, but no layout. */
   private static SendRequest withTemplate(SendRequest request, SendOrigin origin) {
     boolean fixed =
-        (origin == SendOrigin.TRANSACTION || origin == SendOrigin.INTAKE)
+        (origin == SendOrigin.TRANSACTION || origin == SendOrigin.OUTBOX)
             && request.queue() >= 0
             && !LayoutFence.isKeyed(request)
             && List.of("", TopicNames.TEMPLATE).contains(request.defaultTopic());
@@ -435,7 +435,7 @@ public final class MessageAdmission {
   private void checkKind(TopicConfig topic, PropertyScan scan, SendOrigin origin) {
     if (!settings.topics().checkMessageType()
         || origin == SendOrigin.LINK
-        || ((origin == SendOrigin.TRANSACTION || origin == SendOrigin.INTAKE)
+        || ((origin == SendOrigin.TRANSACTION || origin == SendOrigin.OUTBOX)
             && TopicAttributes.isTransactionTopic(topic))) {
       return;
     }

@@ -23,8 +23,8 @@ public enum SendOrigin {
   TRANSACTION,
   /** An MQTT or CoAP publish. */
   DEVICE,
-  /** A row of an application's intake table or outbox table. */
-  INTAKE,
+  /** A row of an application's outbox table. */
+  OUTBOX,
   /**
    * A message that a link copies from another site. The message was visible there, so its delay and
    * transaction properties are ignored.
@@ -56,7 +56,7 @@ public enum SendOrigin {
           BrokerExceptions.invalidParameter(
               "a transaction cannot add messages to the retry or dead-letter topic " + topic,
               "Send to the original topic.");
-      case CLIENT, DEVICE, INTAKE, LINK, STREAM, SAGA ->
+      case CLIENT, DEVICE, OUTBOX, LINK, STREAM, SAGA ->
           BrokerExceptions.illegalMessage(
               "the topic " + topic + " belongs to a consumer group", "Use an application topic.");
     };
@@ -64,10 +64,10 @@ public enum SendOrigin {
 
   /**
    * Scans a request's properties. A committed half message that a consumer forwards with all its
-   * properties counts as a plain message, except in a transaction or an intake table.
+   * properties counts as a plain message, except in a transaction or an outbox.
    */
   PropertyScan scan(SendRequest request) {
-    return this == TRANSACTION || this == INTAKE
+    return this == TRANSACTION || this == OUTBOX
         ? new PropertyScan(request.propertiesText())
         : PropertyScan.sentBy(request.producerGroup(), request.propertiesText());
   }
@@ -91,9 +91,9 @@ public enum SendOrigin {
                   + " delayed",
               "Send the message without a transaction, and either without a delay or"
                   + " without retaining it.");
-      case CLIENT, INTAKE, LINK, STREAM, SAGA ->
+      case CLIENT, OUTBOX, LINK, STREAM, SAGA ->
           BrokerExceptions.illegalMessage(
-              "a message that was enqueued in a transaction cannot be a half message",
+              "a message of an outbox cannot be a half message",
               "Remove the property " + MessageProperties.TRANSACTION + ".");
     };
   }

@@ -51,13 +51,8 @@ public final class BrokerWrites extends DelegatingStorage {
 
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
-    return write(batch, engineWriter);
-  }
-
-  /** Writes a batch with the given writer, such as that of an intake table. */
-  public CompletionStage<WriteReceipt> write(
-      WriteBatch batch, Function<WriteBatch, CompletionStage<WriteReceipt>> writer) {
-    CompletionStage<WriteReceipt> result = fence.write(batch, () -> sequencer.write(batch, writer));
+    CompletionStage<WriteReceipt> result =
+        fence.write(batch, () -> sequencer.write(batch, engineWriter));
     for (Mutation mutation : batch.mutations()) {
       if (mutation instanceof Mutation.Hold hold) {
         holdListener.accept(hold.message(), result);

@@ -4,8 +4,8 @@ import io.escrowmq.archive.catalog.ArchiveIdentityRow;
 import io.escrowmq.broker.StoredAddresses;
 import io.escrowmq.broker.audit.StoredAuditLog;
 import io.escrowmq.broker.incarnations.StoreIds;
-import io.escrowmq.broker.intake.RelayedIntake;
 import io.escrowmq.broker.jobs.JobTable;
+import io.escrowmq.broker.outbox.IntakeProgressTable;
 import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
@@ -65,7 +65,7 @@ public final class StoreAmendments {
     List<Mutation> rows = new ArrayList<>(JobTable.stopDeliveries(tables));
     ArchiveIdentityRow.copyMark(tables).ifPresent(rows::add);
     rows.add(StoredAddresses.deletion());
-    rows.add(RelayedIntake.nameDeletion());
+    rows.add(IntakeProgressTable.nameDeletion());
     rows.add(StoreIds.linkBan(!allowLinks));
     rows.add(StoreIds.renewal(random));
     rows.add(

@@ -33,7 +33,7 @@ public record PlacementCheck(PlacementReport report, List<ShardReplicas> replica
   private static final Duration MAX_SILENCE = Duration.ofMinutes(10);
 
   private static final String WAITING_FOR_HOME =
-      ". Sagas, enqueued rows, devices and changes of the catalog wait for it too";
+      ". Sagas, devices and changes of the catalog wait for it too";
 
   /** The smallest number of replicas that survives the loss of a server. */
   private static final int MIN_REPLICAS = 3;

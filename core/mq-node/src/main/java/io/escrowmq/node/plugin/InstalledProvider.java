@@ -1,7 +1,6 @@
 package io.escrowmq.node.plugin;
 
 import io.escrowmq.spi.protocol.ProtocolProvider;
-import io.escrowmq.spi.storage.IntakeProvider;
 import io.escrowmq.spi.storage.StorageProvider;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -10,7 +9,7 @@ import java.util.Optional;
 /**
  * A provider with its origin.
  *
- * @param name the id of an engine or protocol, or the class name of an intake provider
+ * @param name the id of an engine or protocol
  * @param instance an implementation of the kind's interface
  * @param jar the plug-in's jar that has the provider; empty for a provider on the class path
  */
@@ -19,8 +18,7 @@ public record InstalledProvider(Kind kind, String name, Object instance, Optiona
   /** The interfaces that are found through {@code META-INF/services}. */
   public enum Kind {
     ENGINE(StorageProvider.class),
-    PROTOCOL(ProtocolProvider.class),
-    INTAKE(IntakeProvider.class);
+    PROTOCOL(ProtocolProvider.class);
 
     private final Class<?> service;
 
@@ -36,7 +34,6 @@ public record InstalledProvider(Kind kind, String name, Object instance, Optiona
       return switch (this) {
         case ENGINE -> ((StorageProvider) provider).id();
         case PROTOCOL -> ((ProtocolProvider) provider).id();
-        case INTAKE -> provider.getClass().getName();
       };
     }
 

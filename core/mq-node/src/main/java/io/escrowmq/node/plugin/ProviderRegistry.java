@@ -2,7 +2,6 @@ package io.escrowmq.node.plugin;
 
 import io.escrowmq.node.plugin.InstalledProvider.Kind;
 import io.escrowmq.spi.protocol.ProtocolProvider;
-import io.escrowmq.spi.storage.IntakeProvider;
 import io.escrowmq.spi.storage.StorageProvider;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,10 +88,6 @@ public final class ProviderRegistry {
 
   public List<ProtocolProvider> protocols() {
     return instances(ProtocolProvider.class);
-  }
-
-  public List<IntakeProvider> intakes() {
-    return instances(IntakeProvider.class);
   }
 
   private <T> List<T> instances(Class<T> service) {

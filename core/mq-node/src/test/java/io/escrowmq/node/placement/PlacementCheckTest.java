@@ -82,8 +82,7 @@ final class PlacementCheckTest {
 
   @Test
   void theOutageOfHomeNamesTheWorkThatWaits() {
-    assertThat(problemsWithout("home", true).getFirst().text())
-        .contains("refused. Sagas, enqueued rows, devices");
+    assertThat(problemsWithout("home", true).getFirst().text()).contains("refused. Sagas, devices");
   }
 
   @Test

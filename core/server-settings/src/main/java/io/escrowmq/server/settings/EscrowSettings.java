@@ -1,6 +1,5 @@
 package io.escrowmq.server.settings;
 
-import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.broker.settings.RetainedLimits;
 import io.escrowmq.links.LinkEngine;
 import io.escrowmq.node.EscrowNode;
@@ -38,7 +37,6 @@ public record EscrowSettings(
     @DefaultValue Streams streams,
     @DefaultValue JobSettings jobs,
     @DefaultValue Retained retained,
-    Map<String, Intake> intake,
     Map<String, OutboxOptions> outbox,
     Map<String, LinkOptions> link,
     @DefaultValue Backup backup,
@@ -49,7 +47,6 @@ public record EscrowSettings(
 
   public EscrowSettings {
     protocols = protocols == null ? Map.of() : Collections.unmodifiableMap(protocols);
-    intake = intake == null ? Map.of() : Map.copyOf(intake);
     outbox = outbox == null ? Map.of() : Map.copyOf(outbox);
     link = link == null ? Map.of() : Map.copyOf(link);
     RangeValidator rangeValidator =
@@ -58,10 +55,6 @@ public record EscrowSettings(
         "disposable",
         !disposable || cluster.shards() == 0,
         " (--dev) is for a single server: remove it, or remove cluster.shards");
-    // Validate the intakes now. Otherwise an error would appear only when this server takes over
-    // the shard that uses the intake.
-    intake.forEach((name, one) ->
-        rangeValidator.parses("intake." + name + ".topics", () -> one.allowed(name)));
     outbox.forEach((name, one) -> one.check(name, rangeValidator));
     rangeValidator.check();
   }
@@ -111,7 +104,6 @@ public record EscrowSettings(
         streams,
         jobs,
         retained,
-        intake,
         outbox,
         link,
         backup,
@@ -338,26 +330,6 @@ public record EscrowSettings(
           memory,
           bytes(maxMemoryPerUser, Math.ceilDiv(memory, 2)),
           bytes(maxSize, RetainedLimits.DEFAULT.bodyBytes()));
-    }
-  }
-
-  /** An intake table, into which applications insert messages within their own transactions. */
-  public record Intake(
-      @Nullable String url,
-      @Nullable String username,
-      @Nullable String password,
-      @Nullable Path passwordFile,
-      @Nullable String schema,
-      @DefaultValue("*") String topics) {
-
-    /**
-     * Returns the topics to which this intake may send, parsed from the setting {@code topics}.
-     *
-     * @param name the name of the intake
-     * @throws IllegalArgumentException if the setting can match no topic
-     */
-    IntakeTopicAllowlist allowed(String name) {
-      return IntakeTopicAllowlist.of(PREFIX + ".intake." + name + ".topics", topics);
     }
   }
 

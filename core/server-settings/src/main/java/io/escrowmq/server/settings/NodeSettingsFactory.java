@@ -57,7 +57,6 @@ public final class NodeSettingsFactory {
         settings.cluster().additionalBrokerNames(),
         protocols(settings),
         settings.shutdownGrace(),
-        IntakeSettingsFactory.from(settings.intake()),
         SiteSettingsFactory.from(settings),
         ArchiveOptionsFactory.from(settings));
   }
@@ -137,9 +136,7 @@ public final class NodeSettingsFactory {
     @Override
     public NodeSettings of(int shard, boolean anyPort) {
       ListenerPlace place = new ListenerPlace(1 + shard, shard, anyPort);
-      return node.withIntakes(
-              IntakeSettingsFactory.ofShard(node.intakes(), shard, settings.cluster().shards()))
-          .withBroker(broker(shard))
+      return node.withBroker(broker(shard))
           .withProtocols(PROTOCOLS.optionsAt(place, plan(settings)))
           .withSite(node.site().ofShard(shard))
           .withShutdownGrace(Duration.ofSeconds(5));

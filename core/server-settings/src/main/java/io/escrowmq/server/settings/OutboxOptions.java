@@ -1,6 +1,5 @@
 package io.escrowmq.server.settings;
 
-import io.escrowmq.broker.intake.IntakeTopicAllowlist;
 import io.escrowmq.node.NodeStartException;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.database.JdbcUrl;
@@ -36,8 +35,8 @@ public record OutboxOptions(
   }
 
   /** Returns the topics to which the outbox with this name may send. */
-  public IntakeTopicAllowlist allowedTopics(String name) {
-    return IntakeTopicAllowlist.of(PREFIX + "." + name + ".topics", topics);
+  public TopicAllowlist allowedTopics(String name) {
+    return TopicAllowlist.of(PREFIX + "." + name + ".topics", topics);
   }
 
   /** Returns the address and the login of the database. Reads the password's file. */

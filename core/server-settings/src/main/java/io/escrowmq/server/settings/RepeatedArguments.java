@@ -16,7 +16,7 @@ public final class RepeatedArguments {
   private static final Map<String, String> LISTS =
       Map.of(
           ",",
-              "morebrokernames|members|allowedhosts|proxyprotocolfrom|up|down|scopes|oneserviceperuser|ldap\\.url|(archive|(intake|outbox)\\.[^.]+)\\.topics",
+              "morebrokernames|members|allowedhosts|proxyprotocolfrom|up|down|scopes|oneserviceperuser|ldap\\.url|(archive|outbox\\.[^.]+)\\.topics",
           ";", "servers|maskedfields|roles\\.\\w+",
           " ", "javaoptions");
 

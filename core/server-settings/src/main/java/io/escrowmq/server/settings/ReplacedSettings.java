@@ -45,6 +45,10 @@ final class ReplacedSettings {
       return Optional.of(
           "Set escrowmq.remoting.tls=enforced instead. If the value was false, only remove it.");
     }
+    if (wanted.startsWith("intake")) {
+      return Optional.of(
+          "Replace escrowmq.intake with escrowmq.outbox, and run './mq table convert-intake'; see docs/operating/upgrading.md.");
+    }
     return ROCKETMQ.entrySet().stream()
         .filter(setting -> normalize(setting.getKey()).equals(wanted))
         .map(setting -> "Replace this RocketMQ setting with escrowmq." + setting.getValue() + ".")

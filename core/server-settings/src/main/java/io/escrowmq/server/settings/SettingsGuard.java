@@ -42,7 +42,6 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
 
   private static final String MANAGEMENT_ADDRESS = "management.server.address";
   private static final String DATA_DIR = EscrowSettings.PREFIX + ".data-dir";
-  private static final String INTAKE = EscrowSettings.PREFIX + ".intake";
   private static final String SECURITY = EscrowSettings.PREFIX + ".security";
   private static final String FOUR_EYES = EscrowSettings.PREFIX + ".transactions.four-eyes";
   private static final String CHECKS = EscrowSettings.PREFIX + ".transactions.checks-file";
@@ -147,7 +146,6 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
     problems.check(
         () -> LoginSettingsCheck.check(settings.security(), settings.transactions().fourEyes()),
         SECURITY);
-    problems.check(() -> IntakeSettingsFactory.from(settings.intake()), INTAKE);
     settings
         .outbox()
         .forEach((name, outbox) ->
@@ -190,9 +188,8 @@ final class SettingsGuard implements EnvironmentPostProcessor, Ordered {
         .map(LinkOptions::secretFile)
         .filter(Objects::nonNull)
         .forEach(secrets::add);
-    Stream.concat(
-            settings.intake().values().stream().map(EscrowSettings.Intake::passwordFile),
-            settings.outbox().values().stream().map(OutboxOptions::passwordFile))
+    settings.outbox().values().stream()
+        .map(OutboxOptions::passwordFile)
         .filter(Objects::nonNull)
         .forEach(secrets::add);
   }

@@ -44,7 +44,7 @@ public record SettingsReport(
    */
   private static final Pattern NAMED =
       Pattern.compile(
-          "(escrowmq\\.(?:intake|outbox|link|storage\\.jdbc\\.databases)|server|management|logging)\\..*");
+          "(escrowmq\\.(?:outbox|link|storage\\.jdbc\\.databases)|server|management|logging)\\..*");
 
   private static final Pattern FILE_URL = Pattern.compile("\\[(file:/.*)]");
 

@@ -16,7 +16,7 @@ public final class ServerCommand {
   /**
    * Runs a command to completion. Its standard error goes to that of this process.
    *
-   * @param words the arguments, such as {@code intake}, {@code ddl}, {@code --vendor=postgresql}
+   * @param words the arguments, such as {@code ddl}, {@code outbox}, {@code --vendor=postgresql}
    * @return the standard output
    * @throws IllegalStateException if the command fails
    */

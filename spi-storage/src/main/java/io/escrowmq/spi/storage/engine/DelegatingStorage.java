@@ -4,7 +4,6 @@ import io.escrowmq.spi.storage.ArchiveTier;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Escrow;
-import io.escrowmq.spi.storage.IntakeScope;
 import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.MessageLog;
@@ -13,7 +12,6 @@ import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Ownership;
 import io.escrowmq.spi.storage.Snapshots;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.StoreIntake;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
@@ -98,11 +96,6 @@ public abstract class DelegatingStorage implements Storage {
   @Override
   public Ownership ownership() {
     return storage.ownership();
-  }
-
-  @Override
-  public Optional<StoreIntake> intake(IntakeScope scope) {
-    return storage.intake(scope);
   }
 
   @Override

@@ -138,11 +138,6 @@ record PostgresDialect() implements SqlDialect {
   }
 
   @Override
-  public IntakeDialect intake() {
-    return new IntakeDialect.Postgres();
-  }
-
-  @Override
   public boolean seeksNewestRowVersion() {
     return true;
   }

@@ -183,11 +183,6 @@ public final class PrimaryConnector {
     }
   }
 
-  /** Whether the newest connection is shared. */
-  public boolean sharesSessions() {
-    return lastShared.orElse(false);
-  }
-
   boolean isShared(Connection connection) throws SQLException {
     return sessionOf(connection).shared;
   }

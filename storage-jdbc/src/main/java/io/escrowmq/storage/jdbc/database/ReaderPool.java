@@ -9,7 +9,7 @@ import org.jdbi.v3.core.JdbiException;
 
 /**
  * The pooled connections of a store, for reads and for the writes that bypass the store's writer:
- * those of leases and intakes. Work is retried after a serialization failure. Thread-safe.
+ * those of leases. Work is retried after a serialization failure. Thread-safe.
  */
 public final class ReaderPool implements SqlReads, AutoCloseable {
 

@@ -142,11 +142,6 @@ public sealed interface SqlDialect
     return true;
   }
 
-  /** Returns the dialect of intake tables in this database. */
-  default IntakeDialect intake() {
-    return new IntakeDialect.Plain();
-  }
-
   /**
    * Whether {@code mq_row} needs the {@link io.escrowmq.storage.jdbc.rows.PostgresRowStatements}.
    */

@@ -1,6 +1,6 @@
 /**
- * Tables in which applications enqueue messages within their own transactions, in the store's
- * database or another one. Start at {@code IntakeRows}.
+ * Converts an intake, the table behind {@code escrowmq_send} in version 1, into an outbox. Start at
+ * {@code IntakeConverter}.
  */
 @NullMarked
 package io.escrowmq.storage.jdbc.intake;

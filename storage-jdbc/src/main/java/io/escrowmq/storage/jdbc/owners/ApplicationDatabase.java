@@ -4,6 +4,7 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.jdbc.database.JdbcUrl;
 import io.escrowmq.storage.jdbc.database.PrimaryConnector;
 import io.escrowmq.storage.jdbc.database.SqlFailure;
+import io.escrowmq.storage.jdbc.intake.IntakeConverter;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.InboxOwnerRow;
@@ -18,6 +19,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -58,11 +60,6 @@ public final class ApplicationDatabase {
                 connection,
                 "select sole_broker from %s where name = '%s'"
                     .formatted(schema.qualify("escrow_outbox_relay"), OwnerRows.OWNER)));
-      }
-      if (exists(connection, "escrow_intake_state")) {
-        owners.put(
-            "intake",
-            cluster(connection, "select store from " + schema.qualify("escrow_intake_state")));
       }
       return owners;
     });
@@ -113,25 +110,36 @@ public final class ApplicationDatabase {
         : 0;
   }
 
-  /** Gives a copied intake a source of its own. */
-  public void separateIntake() {
-    boolean hasFunction = connect(it -> exists(it, "escrow_intake_mover"));
-    List<Integer> _ =
-        run(new OwnerScripts(schema).separateIntake(SourceRandomness.next(), hasFunction));
+  /** Converts the schema's intake into an outbox. Returns empty if there is no intake. */
+  public Optional<IntakeConverter.RowCounts> convertIntake(IntakeConverter.StoreFence store) {
+    String name = schema.name().orElse(null);
+    Optional<IntakeConverter.RowCounts> counts =
+        transact(it -> new IntakeConverter(it, name).convert(store));
+    return transact(it -> {
+      new IntakeConverter(it, name).dropRemains();
+      return counts;
+    });
   }
 
   /** Runs statements in one transaction, and returns the number of rows that each has changed. */
   public List<Integer> run(List<String> statements) {
-    return connect(connection -> {
-      connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-      connection.setAutoCommit(false);
-      primary.prepareTransaction(connection);
+    return transact(connection -> {
       List<Integer> rows = new ArrayList<>();
       for (String statement : statements) {
         rows.add(Sql.on(connection).update(statement));
       }
-      connection.commit();
       return rows;
+    });
+  }
+
+  private <T> T transact(Sql.Mapper<Connection, T> work) {
+    return connect(connection -> {
+      connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+      connection.setAutoCommit(false);
+      primary.prepareTransaction(connection);
+      T result = work.apply(connection);
+      connection.commit();
+      return result;
     });
   }
 

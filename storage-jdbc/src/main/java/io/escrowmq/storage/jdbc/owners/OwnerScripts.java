@@ -8,7 +8,6 @@ import io.escrowmq.tables.internal.KeepSentRow;
 import io.escrowmq.tables.internal.OwnerRows;
 import io.escrowmq.tables.internal.TableOwner;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -82,11 +81,6 @@ public record OwnerScripts(TableSchema schema) {
             .formatted(schema.qualify(InboxOwnerRow.TABLE), ownerText(cluster), InboxOwnerRow.KEY));
   }
 
-  /** Frees an intake for the next server that starts. */
-  public List<String> moveIntake() {
-    return List.of("update %s set store = ''".formatted(schema.qualify("escrow_intake_state")));
-  }
-
   /** Lets the rows that wait for a broker go to the other brokers. */
   public List<String> releaseBroker(String broker) {
     if (!broker.matches("[^'\\\\\\p{Cntrl}]{1,200}")) {
@@ -100,17 +94,6 @@ public record OwnerScripts(TableSchema schema) {
             .formatted(outbox, broker),
         "delete from %s_relay where name = '%s%s'".formatted(outbox, OwnerRows.SENT, broker),
         "update %s set state = 'new' where state = 'broker:%s'".formatted(outbox, broker));
-  }
-
-  List<String> separateIntake(long source, boolean hasFunction) {
-    String state =
-        "update %s set source = %s".formatted(schema.qualify("escrow_intake_state"), source);
-    String function =
-        "create or replace function %s() returns text immutable language sql as 'select ''%s''::text'"
-            .formatted(
-                schema.qualify("escrow_intake_source"),
-                HexFormat.of().withUpperCase().toHexDigits(source));
-    return hasFunction ? List.of(state, function) : List.of(state);
   }
 
   private static String ownerText(String cluster) {

@@ -1,10 +1,8 @@
 package io.escrowmq.storage.jdbc.writing;
 
 import io.escrowmq.database.store.history.RewindDetector;
-import io.escrowmq.database.store.rows.IntakeRowsToDelete;
 import io.escrowmq.database.store.rows.QueueHead;
 import io.escrowmq.database.store.rows.QueueHeadCache;
-import io.escrowmq.database.store.writing.BatchResult;
 import io.escrowmq.database.store.writing.CommitDurability;
 import io.escrowmq.database.store.writing.GroupBatchEvaluator;
 import io.escrowmq.database.store.writing.GroupOverlay;
@@ -241,17 +239,7 @@ public final class WriterSession {
       GroupOverlay overlay, List<WriterJob.Write> group, long clockMs, StoredDecisions decisions)
       throws SQLException {
     new GroupPrefetcher(handle, dialect, queueHeadCache, deletedRows).fill(overlay);
-    PreparedGroup prepared =
-        new GroupBatchEvaluator(overlay, clockMs, decisions).evaluate(group, initial.groupBytes);
-    for (int i = 0; i < prepared.group().size(); i++) {
-      Optional<IntakeRowsToDelete> intake = group.get(i).batch().intakeRows();
-      if (intake.isPresent()
-          && prepared.results().get(i) instanceof BatchResult.Receipt(var receipt)
-          && receipt.applied()) {
-        IntakeRowDeleter.delete(handle, intake.get().table(), intake.get().rows());
-      }
-    }
-    return prepared;
+    return new GroupBatchEvaluator(overlay, clockMs, decisions).evaluate(group, initial.groupBytes);
   }
 
   /**

@@ -148,7 +148,6 @@ final class SimulatedServer implements BackgroundWork {
         List.of(),
         Map.of(),
         NodeSettings.DEFAULT_SHUTDOWN_GRACE,
-        Map.of(),
         SiteSettings.DEFAULT,
         Optional.empty());
   }

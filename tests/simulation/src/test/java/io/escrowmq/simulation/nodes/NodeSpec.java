@@ -54,7 +54,6 @@ public record NodeSpec(
         brokerNames.subList(1, brokerNames.size()),
         Map.of(),
         NodeSettings.DEFAULT_SHUTDOWN_GRACE,
-        Map.of(),
         site,
         archive ? Optional.of(archiveOptions(bucket)) : Optional.empty());
   }

@@ -92,8 +92,7 @@ class DatabaseTroubleIT {
   }
 
   /**
-   * Otherwise an intake could delete rows on the new primary, and read them again on the former
-   * one.
+   * Otherwise a relay could delete rows on the new primary, and read them again on the former one.
    */
   @Test
   void aConnectionIsCheckedAgainAsSoonAsAnotherMayHaveReachedANewPrimary() throws SQLException {

@@ -1,23 +1,14 @@
 package io.escrowmq.storage.jdbc;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.Durability;
-import io.escrowmq.spi.storage.ForeignIntake;
-import io.escrowmq.spi.storage.IntakeRow;
 import io.escrowmq.spi.storage.Mishap;
-import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
-import io.escrowmq.storage.jdbc.intake.IntakeSchema;
-import io.escrowmq.storage.jdbc.intake.JdbcIntakeProvider;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,51 +101,6 @@ class PlainStorageIT extends WithoutLocksContract {
     execute("drop table mq_messages");
     try (Storage storage = open(0, AUTO)) {
       assertThat(append(storage, "m")).isZero();
-    }
-  }
-
-  @Test
-  void rowsOfApplicationsAreFoundByLooking() throws SQLException {
-    String schema = PostgresServer.schemaOf(directory);
-    execute(IntakeSchema.script("postgresql-plain", schema));
-    Map<String, String> options = Map.of("url", pretending(COCKROACH), "schema", schema);
-    try (ForeignIntake intake = new JdbcIntakeProvider().open(options, "a", TimeSource.system())) {
-      assertThat(intake.check()).isPositive();
-      intake.await(Duration.ofMillis(1), true);
-      execute(
-          "insert into escrow_intake (topic, body, properties) values ('orders', 'paid',"
-              + " '{\"bank\": \"b\"}'), ('orders', 'wrong', '[')");
-
-      List<IntakeRow> rows = intake.read(10, 1 << 20);
-
-      assertThat(rows).hasSize(2);
-      IntakeRow paid = rows.getFirst();
-      assertThat(UTF_8.decode(paid.body()).toString()).isEqualTo("paid");
-      assertThat(paid.properties()).containsEntry("bank", "b");
-      assertThat(rows.getLast().defect()).isNotEmpty();
-      intake.remove(new MovedRows(List.of(paid.id()), paid.enqueuedAtMs()));
-      intake.reject(rows.getLast(), "no JSON");
-      assertThat(intake.read(10, 1 << 20)).isEmpty();
-      assertThat(intake.figures().rejectedRows()).isOne();
-    }
-    assertThatThrownBy(() -> execute("insert into escrow_intake (topic, body) values ('a b', '')"))
-        .hasRootCauseInstanceOf(SQLException.class)
-        .rootCause()
-        .hasMessageContaining("topic_check");
-  }
-
-  @Test
-  void anIntakeWhoseIdsAreCachedIsReported() {
-    String schema = PostgresServer.schemaOf(directory);
-    execute(IntakeSchema.script("postgresql-plain", schema));
-    execute("alter table escrow_intake alter id set cache 100");
-    String url = pretending("PostgreSQL 15.2-YB-2025.1.0.0-b0");
-    try (LogLines log = new LogLines();
-        ForeignIntake intake =
-            new JdbcIntakeProvider()
-                .open(Map.of("url", url, "schema", schema), "a", TimeSource.system())) {
-      assertThat(intake.check()).isPositive();
-      assertThat(log.lines()).anyMatch(line -> line.contains("ysql_sequence_cache_minval"));
     }
   }
 

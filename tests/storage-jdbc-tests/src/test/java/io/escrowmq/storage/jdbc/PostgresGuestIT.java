@@ -3,16 +3,7 @@ package io.escrowmq.storage.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.journal.Journal;
-import io.escrowmq.spi.storage.ForeignIntake;
-import io.escrowmq.spi.storage.IntakeRow;
-import io.escrowmq.spi.storage.MovedRows;
-import io.escrowmq.spi.storage.StorageContext;
-import io.escrowmq.storage.jdbc.intake.IntakeSchema;
-import io.escrowmq.storage.jdbc.intake.JdbcIntakeProvider;
 import io.escrowmq.storage.jdbc.journal.JournalCheck;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The guest's contract on PostgreSQL, with defaults that differ from the server's settings. */
@@ -32,34 +23,6 @@ class PostgresGuestIT extends GuestConnectionContract {
         """
             .formatted(role));
     return url.replace("user=postgres", "user=" + role);
-  }
-
-  @Test
-  void theIntakeInAnotherSchema() throws Exception {
-    String schema = PostgresServer.schemaOf(directory.resolve("intake"));
-    String url = PostgresServer.urlFor(directory.resolve("intake"));
-    PostgresServer.execute(url, IntakeSchema.script("postgresql", schema));
-    PostgresServer.execute(url, "select escrowmq_send('good', 'm'), escrowmq_send('bad', 'm')");
-    Map<String, String> options = Map.of("url", serverUrl() + "&currentSchema=" + schema);
-
-    assertLeavesSession(() -> {
-      try (ForeignIntake intake =
-          new JdbcIntakeProvider().open(options, "store", StorageContext.system().time())) {
-        long _ = intake.check();
-        List<IntakeRow> rows = intake.read(10, 1000);
-        assertThat(rows).extracting(IntakeRow::topic).containsExactly("good", "bad");
-        intake.reject(rows.getLast(), "a reason");
-        intake.reject(rows.getLast(), "again");
-        intake.remove(MovedRows.of(rows.subList(0, 1)));
-        assertThat(intake.advanceMark(intake.mark().orElseThrow(), 5)).isTrue();
-        for (int poll = 0; poll < 6; poll++) {
-          intake.await(Duration.ZERO, true);
-          assertThat(intake.read(10, 1000)).isEmpty();
-        }
-      }
-    });
-    assertThat(column("select reason from " + schema + ".escrow_intake_rejected"))
-        .containsExactly("a reason");
   }
 
   @Test

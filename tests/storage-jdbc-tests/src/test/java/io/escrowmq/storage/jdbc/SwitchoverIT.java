@@ -6,12 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.dev.mariadb.ReplicatedMySql;
 import io.escrowmq.spi.storage.Bytes;
-import io.escrowmq.spi.storage.ForeignIntake;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
 import io.escrowmq.spi.storage.HoldKind;
-import io.escrowmq.spi.storage.IntakeRow;
-import io.escrowmq.spi.storage.MovedRows;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.ShardLeases.ShardLease;
@@ -22,15 +19,12 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.testkit.SampleMessages;
-import io.escrowmq.storage.jdbc.intake.IntakeSchema;
-import io.escrowmq.storage.jdbc.intake.JdbcIntakeProvider;
 import io.escrowmq.storage.jdbc.journal.JournalCheck;
 import io.escrowmq.storage.jdbc.journal.JournalCheck.Verdict;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -51,25 +45,8 @@ class SwitchoverIT {
   @Test
   @Tag("campaign")
   void allConnectionsFollowThePrimaryOfPostgres() throws Exception {
-    try (EmbeddedPostgresPair pair = new EmbeddedPostgresPair(directory);
-        ForeignIntake intake =
-            new JdbcIntakeProvider()
-                .open(Map.of("url", pair.url()), "store", StorageContext.system().time())) {
-      execute(pair.url(), IntakeSchema.script("postgresql", "public"));
-      execute(pair.url(), "select escrowmq_send('before', 'm')");
-      long _ = intake.check();
-      List<IntakeRow> moved = intake.read(10, 1000);
-      assertThat(moved).hasSize(1);
-
+    try (EmbeddedPostgresPair pair = new EmbeddedPostgresPair(directory)) {
       verify(pair.url(), sql -> execute(pair.url(), sql), pair::switchOver, 1);
-
-      execute(pair.url(), "select escrowmq_send('after', 'm')");
-      List<IntakeRow> remaining =
-          firstResult(() -> {
-            intake.remove(MovedRows.of(moved));
-            return intake.read(10, 1000);
-          });
-      assertThat(remaining).extracting(IntakeRow::topic).containsExactly("after");
     }
   }
 

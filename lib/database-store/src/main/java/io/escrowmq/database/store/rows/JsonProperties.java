@@ -72,7 +72,8 @@ public final class JsonProperties {
     }
   }
 
-  private static String plain(String text) {
+  /** Returns the text, or throws if it contains a separator of properties. */
+  public static String plain(String text) {
     if (text.indexOf(MessageProperties.NAME_END) >= 0
         || text.indexOf(MessageProperties.VALUE_END) >= 0) {
       throw new IllegalArgumentException(

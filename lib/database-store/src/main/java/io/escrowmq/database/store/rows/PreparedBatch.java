@@ -8,7 +8,6 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param durable whether the commit must reach the disk
  * @param patient whether the batch may wait briefly for another batch
  * @param bytes the total size of messages, keys and values
- * @param intakeRows the intake rows that are deleted in the same transaction
  */
 public record PreparedBatch(
     List<Mutation> mutations,
     List<@Nullable MessageRow> rows,
     boolean durable,
     boolean patient,
-    long bytes,
-    Optional<IntakeRowsToDelete> intakeRows) {
+    long bytes) {
 
   /**
    * Validates and copies a batch.
@@ -48,8 +45,7 @@ public record PreparedBatch(
         Arrays.asList(rows),
         durability != Durability.WRITTEN,
         batch.patient(),
-        bytes,
-        Optional.empty());
+        bytes);
   }
 
   /** Rejects a durability that this engine does not support. */
@@ -59,11 +55,6 @@ public record PreparedBatch(
           "this engine does not manage replicas: let the database replicate, and choose"
               + " durability written or durable");
     }
-  }
-
-  /** Returns a copy that also deletes the given intake rows. */
-  public PreparedBatch withIntakeRows(IntakeRowsToDelete rowsOfIntake) {
-    return new PreparedBatch(mutations, rows, durable, patient, bytes, Optional.of(rowsOfIntake));
   }
 
   /** Returns the message of the mutation at the index, which must be an append or a hold. */

@@ -13,7 +13,6 @@ import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import io.escrowmq.storage.jdbc.JdbcStorageProvider;
 import io.escrowmq.storage.jdbc.database.SchemaManager;
-import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -39,7 +38,6 @@ final class AgedStore implements AutoCloseable {
     this.run = run;
     run.execute(SchemaManager.script(run.vendor()));
     if (isPostgres()) {
-      run.execute(IntakeSchema.script("postgresql", "cost"));
       run.execute(
           """
           drop role if exists mq; create role mq login; grant usage on schema cost to mq;

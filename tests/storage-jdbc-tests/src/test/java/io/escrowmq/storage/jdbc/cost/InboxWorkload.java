@@ -160,10 +160,10 @@ public final class InboxWorkload implements Workload {
           () -> {
             statement.execute("call escrow_inbox_begin_key('g0', 'routine', 'content')");
             statement.execute("call escrow_send('t', 'body', null)");
-            statement.execute("call escrow_inbox_end()");
+            statement.execute("call escrow_inbox_finish(true)");
             statement.execute("call escrow_step_begin(" + command + ")");
             statement.execute("call escrow_send('t', 'body', null)");
-            statement.execute("call escrow_step_end(" + command + ", null)");
+            statement.execute("call escrow_step_finish(" + command + ", 'do', null)");
             connection.commit();
           };
       run.measure("routines", calls);

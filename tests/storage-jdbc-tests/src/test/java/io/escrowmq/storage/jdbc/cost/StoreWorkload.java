@@ -18,9 +18,8 @@ final class StoreWorkload implements Workload {
   public void run(CostRun run) throws Exception {
     try (AgedStore store = new AgedStore(run)) {
       StoreSteps steps = new StoreSteps(run, store);
-      ApplicationTableSteps applicationTables = new ApplicationTableSteps(run, store);
+      ApplicationTableSteps applicationTables = new ApplicationTableSteps(run);
       steps.passRetentionPeriod();
-      applicationTables.passRows();
       run.tablesEmptied();
       steps.cachePlans();
       steps.fill();

@@ -1,4 +1,4 @@
-package io.escrowmq.broker.intake;
+package io.escrowmq.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class IntakeTopicAllowlistTest {
+class TopicAllowlistTest {
 
   private static final String SETTING = "escrowmq.intake.bank.topics";
 
@@ -24,14 +24,13 @@ class IntakeTopicAllowlistTest {
     "orders-*, orders-"
   })
   void allows(String text, String topic) {
-    assertThatCode(() -> IntakeTopicAllowlist.of(SETTING, text).check(topic))
-        .doesNotThrowAnyException();
+    assertThatCode(() -> TopicAllowlist.of(SETTING, text).check(topic)).doesNotThrowAnyException();
   }
 
   @ParameterizedTest
   @CsvSource({"orders, orders-eu", "orders-*, orders", "'payments, orders', Orders"})
   void refuses(String text, String topic) {
-    assertThatThrownBy(() -> IntakeTopicAllowlist.of(SETTING, text).check(topic))
+    assertThatThrownBy(() -> TopicAllowlist.of(SETTING, text).check(topic))
         .isInstanceOfSatisfying(
             BrokerException.class, e -> assertThat(e.describe()).contains(topic, SETTING));
   }
@@ -40,12 +39,12 @@ class IntakeTopicAllowlistTest {
   @ValueSource(strings = {"", " ", "orders,", "*-eu", "a*b", "or ders", "orders;payments", "**"})
   void aValueThatFitsNoTopicIsAnError(String text) {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> IntakeTopicAllowlist.of(SETTING, text))
+        .isThrownBy(() -> TopicAllowlist.of(SETTING, text))
         .withMessageContaining(SETTING);
   }
 
   @Test
   void allIsEveryTopic() {
-    assertThatCode(() -> IntakeTopicAllowlist.ALL.check("orders")).doesNotThrowAnyException();
+    assertThatCode(() -> TopicAllowlist.ALL.check("orders")).doesNotThrowAnyException();
   }
 }

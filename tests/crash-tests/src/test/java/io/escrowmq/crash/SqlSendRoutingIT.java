@@ -26,13 +26,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Enqueued rows and a client's sends keep each key's order through a takeover, growth and resizes.
+ * Calls of {@code escrowmq_send} and a client's sends keep each key's order through a takeover,
+ * growth and resizes.
  */
 @Tag("campaign")
-final class EnqueueRoutingIT {
+final class SqlSendRoutingIT {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final List<String> INTAKES = List.of("beside", "relayed");
+  private static final List<String> SCHEMAS = List.of("first", "second");
   private static final int KEYS = 12;
   private static final int ROWS_PER_KEY = 100;
 
@@ -41,18 +42,19 @@ final class EnqueueRoutingIT {
 
   @Test
   void eachKeyArrivesOnceAndInOrder(@TempDir Path directory) throws Exception {
-    for (String schema : INTAKES) {
-      execute(
-          schema,
-          ServerCommand.run(
-              ServerProcess.jar(), "intake", "ddl", "--vendor=postgresql", "--schema=" + schema));
+    for (String schema : SCHEMAS) {
+      execute(schema, "create schema " + schema);
+      for (String script : List.of("outbox", "routines")) {
+        execute(
+            schema, ServerCommand.run(ServerProcess.jar(), "ddl", script, "--vendor=postgresql"));
+      }
     }
-    String[] intakes = {
-      "--escrowmq.intake.beside.schema=beside",
-      "--escrowmq.intake.relayed.url=" + database.url("relayed")
+    String[] outboxes = {
+      "--escrowmq.outbox.first.url=" + database.url("first"),
+      "--escrowmq.outbox.second.url=" + database.url("second")
     };
-    try (ServerProcess one = ClusterServers.start(directory.resolve("one"), database, 2, intakes);
-        ServerProcess two = ClusterServers.start(directory.resolve("two"), database, 2, intakes)) {
+    try (ServerProcess one = ClusterServers.start(directory.resolve("one"), database, 2, outboxes);
+        ServerProcess two = ClusterServers.start(directory.resolve("two"), database, 2, outboxes)) {
       ClusterServers.awaitShared(one, two);
       two.request("POST", "/api/v1/topics", "{\"name\":\"orders\",\"queues\":2}");
       enqueue();
@@ -88,7 +90,7 @@ final class EnqueueRoutingIT {
         .atMost(TIMEOUT)
         .until(
             () -> numbers.values().stream().filter(it -> it.contains(sentPerKey)).count(),
-            it -> it == (long) KEYS * INTAKES.size());
+            it -> it == (long) KEYS * SCHEMAS.size());
     assertThat(numbers.values())
         .containsOnly(IntStream.rangeClosed(1, sentPerKey).boxed().toList());
     Map.copyOf(lastOffsets)
@@ -110,7 +112,7 @@ final class EnqueueRoutingIT {
   }
 
   private void enqueue() throws SQLException {
-    for (String schema : INTAKES) {
+    for (String schema : SCHEMAS) {
       execute(
           schema,
           ("select escrowmq_send('orders', k || ' ' || n, ordering_key => k) from (select n, '%s' || i as k"

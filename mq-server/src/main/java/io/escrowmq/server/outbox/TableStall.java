@@ -1,7 +1,7 @@
-package io.escrowmq.broker.intake;
+package io.escrowmq.server.outbox;
 
 /**
- * A failure that keeps the server from sending the rows of an application's intake or outbox.
+ * A failure that keeps the server from sending the rows of an application's outbox.
  *
  * @param durationMs the time since the first of the consecutive failures
  */

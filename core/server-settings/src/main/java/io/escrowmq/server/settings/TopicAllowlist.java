@@ -1,4 +1,4 @@
-package io.escrowmq.broker.intake;
+package io.escrowmq.server.settings;
 
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The topics to which the rows of one intake or outbox may be sent. Database privileges control
- * which users may insert rows, but cannot restrict topics.
+ * The topics to which the rows of one outbox may be sent. Database privileges control which users
+ * may insert rows, but cannot restrict topics.
  *
  * @param setting the name of the setting that defines the list, for error messages
  * @param patterns topic names; a trailing {@code *} matches any suffix
  */
-public record IntakeTopicAllowlist(String setting, List<String> patterns) {
+public record TopicAllowlist(String setting, List<String> patterns) {
 
   private static final String ANY = "*";
 
   /** Allows every topic that clients may send to. */
-  public static final IntakeTopicAllowlist ALL = new IntakeTopicAllowlist("", List.of(ANY));
+  public static final TopicAllowlist ALL = new TopicAllowlist("", List.of(ANY));
 
-  public IntakeTopicAllowlist {
+  public TopicAllowlist {
     patterns = List.copyOf(patterns);
   }
 
@@ -29,7 +29,7 @@ public record IntakeTopicAllowlist(String setting, List<String> patterns) {
    *
    * @throws IllegalArgumentException if a pattern cannot match any topic name
    */
-  public static IntakeTopicAllowlist of(String setting, String text) {
+  public static TopicAllowlist of(String setting, String text) {
     List<String> patterns = Stream.of(text.split(",", -1)).map(String::strip).toList();
     for (String pattern : patterns) {
       if (pattern.isEmpty() || !TopicNames.legalCharacters(prefix(pattern))) {
@@ -39,7 +39,7 @@ public record IntakeTopicAllowlist(String setting, List<String> patterns) {
                 .formatted(setting, pattern));
       }
     }
-    return new IntakeTopicAllowlist(setting, patterns);
+    return new TopicAllowlist(setting, patterns);
   }
 
   /**
