@@ -27,6 +27,10 @@ final class CliTest {
     "sever, server",
     "topic remove t, delete",
     "tx describe h, show",
+    "topic describe t, show",
+    "cluster info, show",
+    "user remove u, delete",
+    "message send t --dry-run, --preview",
     "group reset g t --dry-run, --preview",
     "topic list --jsn, --json"
   })
@@ -34,14 +38,6 @@ final class CliTest {
     CliRun run = CliRun.of(command.split(" ", -1));
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains("Did you mean '" + intended + "'?").hasLineCount(3);
-  }
-
-  @Test
-  void helpOmitsDeprecatedSpellings() {
-    assertThat(CliRun.of("topic", "--help").out()).contains("show").doesNotContain("describe");
-    assertThat(CliRun.of("message", "send", "--help").out())
-        .contains("--preview")
-        .doesNotContain("--dry-run");
   }
 
   private static final class BodyCommand implements Runnable {

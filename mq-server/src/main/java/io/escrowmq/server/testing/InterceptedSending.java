@@ -120,9 +120,8 @@ final class InterceptedSending implements SendServices {
     return new InterceptedTransactions(sending.transactions(), interceptor);
   }
 
-  @Deprecated
   @Override
-  public JointServices joint() {
+  public JointServices multiMessageTransactions() {
     return new InterceptedMultiMessageTx(sending.multiMessageTransactions(), interceptor);
   }
 }

@@ -19,18 +19,8 @@ public final class DevicePaths {
   /** The maximum length of a path or filter, in UTF-8 bytes. */
   public static final int MAX_BYTES = 1_000;
 
-  /**
-   * @deprecated Use {@link #MAX_BYTES}.
-   */
-  @Deprecated public static final int MOST_BYTES = MAX_BYTES;
-
   /** The maximum number of levels in a path or filter. */
   public static final int MAX_LEVELS = 16;
-
-  /**
-   * @deprecated Use {@link #MAX_LEVELS}.
-   */
-  @Deprecated public static final int MOST_LEVELS = MAX_LEVELS;
 
   /** The {@link Subscription#expressionType} whose expression is a path filter. */
   public static final String FILTER_TYPE = "MQTT";
@@ -228,14 +218,6 @@ public final class DevicePaths {
   /** Whether the first level of a filter is a wildcard. */
   public static boolean startsWithWildcard(String filter) {
     return filter.startsWith(ONE) || filter.startsWith(ALL);
-  }
-
-  /**
-   * @deprecated Use {@link #startsWithWildcard}.
-   */
-  @Deprecated
-  public static boolean isAboutAllTopics(String filter) {
-    return startsWithWildcard(filter);
   }
 
   /** Returns the part of a filter before the first wildcard, including the slash. */

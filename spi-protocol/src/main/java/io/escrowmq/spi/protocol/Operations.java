@@ -38,52 +38,20 @@ public interface Operations {
   record Rate(double tenSeconds, double minute, double tenMinutes) {}
 
   /** Returns the admin service for transaction queries and manual decisions. */
-  default TransactionDesk transactionAdmin() {
-    return transactionDesk();
-  }
-
-  /**
-   * @deprecated Call {@link #transactionAdmin}. Implementations still override this method.
-   */
-  @Deprecated
-  TransactionDesk transactionDesk();
+  TransactionDesk transactionAdmin();
 
   /** Returns the admin service for message histories, delayed messages and dead letters. */
   default MessageDesk messageAdmin() {
-    return messageDesk();
-  }
-
-  /**
-   * @deprecated Call {@link #messageAdmin}. Implementations still override this method.
-   */
-  @Deprecated
-  default MessageDesk messageDesk() {
     throw new UnsupportedOperationException("this server does not trace single messages");
   }
 
   /** Returns the admin service for sagas. */
   default SagaDesk sagaAdmin() {
-    return sagaDesk();
-  }
-
-  /**
-   * @deprecated Call {@link #sagaAdmin}. Implementations still override this method.
-   */
-  @Deprecated
-  default SagaDesk sagaDesk() {
     throw new UnsupportedOperationException("this server does not support sagas");
   }
 
   /** Returns the admin service for stream applications. */
   default StreamDesk streamAdmin() {
-    return streamDesk();
-  }
-
-  /**
-   * @deprecated Call {@link #streamAdmin}. Implementations still override this method.
-   */
-  @Deprecated
-  default StreamDesk streamDesk() {
     throw new UnsupportedOperationException("this server does not support stream applications");
   }
 
@@ -94,14 +62,6 @@ public interface Operations {
 
   /** Returns the admin service for device sessions and retained messages. */
   default DeviceDesk deviceAdmin() {
-    return deviceDesk();
-  }
-
-  /**
-   * @deprecated Call {@link #deviceAdmin}. Implementations still override this method.
-   */
-  @Deprecated
-  default DeviceDesk deviceDesk() {
     throw new UnsupportedOperationException("this server does not support device sessions");
   }
 
@@ -114,15 +74,7 @@ public interface Operations {
   AuditLog auditLog();
 
   /** Returns the traffic statistics of topics and groups, which are served from memory. */
-  default Flow traffic() {
-    return flow();
-  }
-
-  /**
-   * @deprecated Call {@link #traffic}. Implementations still override this method.
-   */
-  @Deprecated
-  Flow flow();
+  Flow traffic();
 
   /**
    * Returns the report on messages that retention has deleted, or will delete, before a group has

@@ -60,14 +60,6 @@ public final class ProducerRights {
   }
 
   /**
-   * @deprecated Use {@link #forMultiMessage}.
-   */
-  @Deprecated
-  public static Need ofSeveral(String producerGroup) {
-    return forMultiMessage(producerGroup);
-  }
-
-  /**
    * Whether the user is forbidden to produce transactions, regardless of ACL entries. If manual
    * decisions need two operators (the four-eyes rule), users with the role SETTLE are barred,
    * because they could otherwise decide alone by acting as the producer.
@@ -103,15 +95,6 @@ public final class ProducerRights {
         .filter(user -> !barred(authority, user))
         .filter(user -> user.refusal(need, caller.get().address()).isEmpty())
         .isPresent();
-  }
-
-  /**
-   * @deprecated Use {@link #mayReceiveCheckBack}.
-   */
-  @Deprecated
-  public static boolean mayBeAsked(
-      Authority authority, ClientConnection client, String topic, String producerGroup) {
-    return mayReceiveCheckBack(authority, client, topic, producerGroup);
   }
 
   /** Returns the exception for a user that is {@link #barred}. */

@@ -92,15 +92,7 @@ public interface SendServices {
   TransactionServices transactions();
 
   /** Returns the services for transactions that commit several messages atomically. */
-  default JointServices multiMessageTransactions() {
-    return joint();
-  }
-
-  /**
-   * @deprecated Call {@link #multiMessageTransactions}. Implementations still override this method.
-   */
-  @Deprecated
-  JointServices joint();
+  JointServices multiMessageTransactions();
 
   /**
    * A sender's idempotency key for one or more messages.

@@ -7,13 +7,6 @@ public enum Capability {
    * MessageLog#bounds}.
    */
   PUSH_NOTIFICATIONS,
-  /**
-   * Several servers may open the same store at once.
-   *
-   * @deprecated Unused; such an engine provides a {@link SharedStore} instead.
-   */
-  @Deprecated
-  SHARED,
   /** {@link Durability#REPLICATED} is available. */
   REPLICATION,
 

@@ -121,14 +121,6 @@ public final class RetentionClock {
   }
 
   /**
-   * @deprecated Use {@link #persist}.
-   */
-  @Deprecated
-  public void look() {
-    persist();
-  }
-
-  /**
    * Prepends this clock's row to a command's changes if the store has no such row. Otherwise the
    * next opening would count the whole time before the command's write as the age of the data.
    */

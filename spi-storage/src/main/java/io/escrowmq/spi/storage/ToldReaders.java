@@ -24,14 +24,6 @@ public final class ToldReaders implements QueueReaders {
     };
   }
 
-  /**
-   * @deprecated Use {@link #register}.
-   */
-  @Deprecated
-  public Registration tell(QueueReaders readers) {
-    return register(readers);
-  }
-
   /** Whether all readers have read these queues at least up to these offsets. */
   public boolean haveRead(Map<QueueId, Long> offsets) {
     Map<QueueId, Long> read = readUntil(offsets.keySet());

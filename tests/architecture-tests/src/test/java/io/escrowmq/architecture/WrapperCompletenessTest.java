@@ -42,7 +42,6 @@ final class WrapperCompletenessTest {
    */
   private static final Map<String, String> ALLOWED =
       Map.ofEntries(
-          Map.entry("SendServices.multiMessageTransactions/0", "calls the wrapper's joint()"),
           Map.entry("BrokerServices.isNameServer/0 in NamedBroker", "always wraps a broker"),
           Map.entry(
               "GroupDirectory.consuming/1 in NamedGroupDirectory", "uses the translated methods"),

@@ -119,7 +119,7 @@ final class MemberServersIT {
                   .containsPattern(second + " +two\\S* +votes"));
 
       // The command goes to the member that is removed, which forwards it to the leader.
-      assertThat(member("two", "remove", second).out()).contains("is no longer a member");
+      assertThat(member("two", "delete", second).out()).contains("is no longer a member");
       Awaitility.await("the one that goes to know it")
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(() -> {

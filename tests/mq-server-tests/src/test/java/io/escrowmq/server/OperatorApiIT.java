@@ -406,7 +406,7 @@ final class OperatorApiIT {
       assertThat(readers.path(0).path("lag").asLong())
           .as("a subscriber without a commit")
           .isEqualTo(5);
-      assertThat(CliRun.of("topic", "describe", "read", "--data=" + directory).out())
+      assertThat(CliRun.of("topic", "show", "read", "--data=" + directory).out())
           .contains("reader-far", "no member", "Incoming messages per second: ");
     }
     // The overview lists only the largest lags, and other tests look for theirs.
@@ -744,7 +744,7 @@ final class OperatorApiIT {
     send("kept", 2);
     group("kept-reader", "kept", 1);
 
-    assertThat(CliRun.of("topic", "update", "kept", "--compact", "--dry-run", data).out())
+    assertThat(CliRun.of("topic", "update", "kept", "--compact", "--preview", data).out())
         .contains(
             "New retention: forever, compacted",
             "Deletes 2 messages, 1 of them unread",
@@ -764,7 +764,7 @@ final class OperatorApiIT {
     assertThat(shorter.out()).contains("Deletes 0 messages", "retention: 30d, at most 1GB");
     assertThat(CliRun.of("topic", "update", "kept", "--retention=60d", data).code()).isZero();
     assertThat(CliRun.of("topic", "list", data).out()).contains("60d, at most 1GB");
-    assertThat(CliRun.of("topic", "update", "kept", "--compaction-lag=1m", "--dry-run", data).err())
+    assertThat(CliRun.of("topic", "update", "kept", "--compaction-lag=1m", "--preview", data).err())
         .contains("Only a compacted topic");
     assertThat(CliRun.of("topic", "update", "kep", "--retention=60d", data).code()).isEqualTo(3);
 

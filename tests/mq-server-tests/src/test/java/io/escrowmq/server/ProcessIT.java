@@ -39,7 +39,7 @@ final class ProcessIT {
           .contains(" http=127.0.0.1:")
           .contains(" started-in=");
       assertThat(directory.resolve("endpoints.json")).exists();
-      assertThat(CliRun.of("cluster", "info", "--data", directory.toString()).out())
+      assertThat(CliRun.of("cluster", "show", "--data", directory.toString()).out())
           .containsPattern("survives +server kill, power cut");
       aSecondServerIsRefused(server.pid());
       withoutJobsNoSqlCodeRuns(server.pid(), classes);

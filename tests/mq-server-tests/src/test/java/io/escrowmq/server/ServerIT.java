@@ -272,7 +272,7 @@ final class ServerIT {
     assertThat(CliRun.of("group", "create", "cli%2Egroup", data).code()).isEqualTo(4);
     assertThat(CliRun.of("group", "create", "cli.group", data).code()).isEqualTo(2);
     assertThat(server.request("POST", "/api/v1/groups", "{}").statusCode()).isEqualTo(400);
-    assertThat(CliRun.of("group", "describe", "cli%2Egroup", data).out()).contains("0 members");
+    assertThat(CliRun.of("group", "show", "cli%2Egroup", data).out()).contains("0 members");
     assertThat(CliRun.of("group", "delete", "cli%2Egroup", "--yes", data).code()).isZero();
   }
 
@@ -283,13 +283,13 @@ final class ServerIT {
     assertThat(created.code()).as(created.err()).isZero();
     assertThat(CliRun.of("topic", "create", "cli-topic", data).code()).isEqualTo(4);
     assertThat(CliRun.of("topic", "list", data).out()).contains("cli-topic");
-    assertThat(CliRun.of("topic", "describe", "cli-topic", data).out()).contains("MAX OFFSET");
-    assertThat(CliRun.of("topic", "describe", "cli-topic", "--json", data).out())
+    assertThat(CliRun.of("topic", "show", "cli-topic", data).out()).contains("MAX OFFSET");
+    assertThat(CliRun.of("topic", "show", "cli-topic", "--json", data).out())
         .contains("\"writeQueues\" : 2");
-    assertThat(CliRun.of("topic", "describe", "none", data).code()).isEqualTo(3);
+    assertThat(CliRun.of("topic", "show", "none", data).code()).isEqualTo(3);
     assertThat(CliRun.of("topic", "delete", "cli-topic", "--yes", data).code()).isZero();
     assertThat(CliRun.of("group", "list", data).code()).isZero();
-    assertThat(CliRun.of("cluster", "info", data).out())
+    assertThat(CliRun.of("cluster", "show", data).out())
         .contains("DefaultCluster")
         .containsPattern("survives +nothing");
     assertThat(CliRun.of("cluster", "status", data).out()).contains("does not share its store");
@@ -326,8 +326,8 @@ final class ServerIT {
         .as(allowed.err())
         .containsPattern("Topic:orders\\* +allow +Pub +everywhere");
     assertThat(CliRun.of("user", "show", "app", data).out()).contains("settle", "Topic:orders*");
-    assertThat(CliRun.of("user", "remove", "app", data).code()).as("nobody confirmed").isEqualTo(1);
-    assertThat(CliRun.of("user", "remove", "app", "--yes", "--reason", "=left", data).code())
+    assertThat(CliRun.of("user", "delete", "app", data).code()).as("nobody confirmed").isEqualTo(1);
+    assertThat(CliRun.of("user", "delete", "app", "--yes", "--reason", "=left", data).code())
         .isZero();
     CliRun audit = CliRun.of("audit", "--subject", "app", "--limit", "2", data);
     assertThat(audit.out())

@@ -323,9 +323,9 @@ final class TransactionsIT {
     assertThat(CliRun.of("tx-rules", "list", data).out()).contains("t-1", "ruled", "160");
     assertThat(CliRun.of("tx-rules", "show", "--group", "ruled", "--topic", "t-1", data).out())
         .contains("interval 60s", "limit 3");
-    assertThat(CliRun.of("tx-rules", "remove", "--topic", "t-1", data).code()).isZero();
-    assertThat(CliRun.of("tx-rules", "remove", "--topic", "t-1", data).code()).isEqualTo(3);
-    assertThat(CliRun.of("tx-rules", "remove", "--group", "ruled", data).code()).isZero();
+    assertThat(CliRun.of("tx-rules", "delete", "--topic", "t-1", data).code()).isZero();
+    assertThat(CliRun.of("tx-rules", "delete", "--topic", "t-1", data).code()).isEqualTo(3);
+    assertThat(CliRun.of("tx-rules", "delete", "--group", "ruled", data).code()).isZero();
     assertThat(server.json(rules).path("entries").isEmpty()).isTrue();
   }
 

@@ -68,8 +68,7 @@ class OperationCoverageTest {
 
   private static boolean isOperation(Method method) {
     return !Modifier.isStatic(method.getModifiers())
-        && method.getDeclaringClass().getName().startsWith("io.escrowmq.")
-        && !method.isAnnotationPresent(Deprecated.class);
+        && method.getDeclaringClass().getName().startsWith("io.escrowmq.");
   }
 
   private static boolean isService(Class<?> type) {

@@ -121,10 +121,7 @@ final class AclCommand extends ParentCommand {
     return decide(api, permissionOptions, "DENY");
   }
 
-  @Command(
-      name = "delete",
-      aliases = "remove",
-      description = "Removes a user's entries for exactly this resource.")
+  @Command(name = "delete", description = "Removes a user's entries for exactly this resource.")
   int remove(
       @Mixin AdminApiClient api,
       @Parameters(index = "0", paramLabel = "USER") String user,

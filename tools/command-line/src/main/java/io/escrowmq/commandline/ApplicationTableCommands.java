@@ -2,8 +2,6 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.ScriptPrinter;
-import io.escrowmq.inbox.Inbox;
-import io.escrowmq.journal.Journal;
 import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import io.escrowmq.storage.jdbc.placement.ShardGrants;
 import io.escrowmq.tables.ApplicationTable;
@@ -25,9 +23,6 @@ import picocli.CommandLine.Parameters;
  * databases.
  */
 final class ApplicationTableCommands {
-
-  private static final List<String> VENDORS = List.of("postgresql", "mariadb", "mysql", "h2");
-  static final String VENDOR = "postgresql, mariadb, mysql or h2.";
 
   private ApplicationTableCommands() {}
 
@@ -206,39 +201,6 @@ final class ApplicationTableCommands {
   }
 
   @Command(
-      name = "inbox",
-      hidden = true,
-      description = "Prepares the inbox table, which deduplicates the messages of a consumer.")
-  static final class InboxCommand extends ParentCommand {
-
-    @Command(name = "ddl", description = "Prints the script that creates the table escrow_inbox.")
-    int ddl(
-        @Mixin ScriptPrinter scriptPrinter,
-        @Option(names = "--vendor", required = true, description = VENDOR) String name) {
-      return scriptPrinter.print(() -> Inbox.ddl(vendor(this, name)));
-    }
-  }
-
-  @Command(
-      name = "journal",
-      hidden = true,
-      description =
-          "Prepares the journal table, which records whether an application's"
-              + " transaction committed.")
-  static final class JournalCommand extends ParentCommand {
-
-    @Command(name = "ddl", description = "Prints the script that creates the table escrow_tx.")
-    int ddl(
-        @Mixin ScriptPrinter scriptPrinter,
-        @Option(names = "--vendor", required = true, description = VENDOR) String name) {
-      return scriptPrinter.print(() -> {
-        String _ = vendor(this, name);
-        return Journal.ddl();
-      });
-    }
-  }
-
-  @Command(
       name = "intake",
       hidden = true,
       description = "Prepares databases whose transactions enqueue messages.")
@@ -266,18 +228,5 @@ final class ApplicationTableCommands {
             String schema) {
       return scriptPrinter.print(() -> IntakeSchema.script(vendor, schema));
     }
-  }
-
-  static String vendor(ParentCommand parentCommand, String name) {
-    String vendor = name.strip().toLowerCase(Locale.ROOT);
-    if (!VENDORS.contains(vendor)) {
-      throw parentCommand.usageError(
-          "--vendor must be "
-              + VENDOR
-              + " Got: '"
-              + name
-              + "'. For Oracle and SQL Server, use 'mq ddl'.");
-    }
-    return vendor;
   }
 }

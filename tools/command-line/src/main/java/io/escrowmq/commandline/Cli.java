@@ -68,8 +68,6 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
           RestoreCommand.class,
           ApplicationTableCommands.DdlCommand.class,
           ApplicationTableCommands.IntakeCommand.class,
-          ApplicationTableCommands.InboxCommand.class,
-          ApplicationTableCommands.JournalCommand.class,
           ConfigCommand.class,
           PluginCommand.class,
           ContextCommand.class,
@@ -134,7 +132,6 @@ public final class Cli extends ParentCommand implements CommandEnvironment.Provi
     try {
       requireDecodable(args);
       CommandLine line = command instanceof Cli root ? root.parser(args) : new CommandLine(command);
-      line.setHelpFactory(UsagePrinter::new);
       line.setParameterExceptionHandler((e, _) -> UsagePrinter.printError(e, err));
       line.setOut(out);
       line.setErr(err);

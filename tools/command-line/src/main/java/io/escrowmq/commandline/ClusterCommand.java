@@ -34,10 +34,7 @@ import tools.jackson.databind.JsonNode;
     })
 final class ClusterCommand extends ParentCommand {
 
-  @Command(
-      name = "show",
-      aliases = "info",
-      description = "Shows the server's identity, addresses and health.")
+  @Command(name = "show", description = "Shows the server's identity, addresses and health.")
   int info(@Mixin AdminApiClient api) {
     JsonNode answer = api.get("/api/v1/cluster");
     ConsoleTable table = new ConsoleTable("cluster", answer.path("cluster").asString());

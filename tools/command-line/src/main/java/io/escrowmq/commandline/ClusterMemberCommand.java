@@ -98,7 +98,6 @@ final class ClusterMemberCommand extends ParentCommand {
 
   @Command(
       name = "delete",
-      aliases = "remove",
       description =
           "Removes a member, whether running or lost, and waits until the others have taken"
               + " over. With a shard map, several members can be named: the command prints the"

@@ -45,7 +45,6 @@ final class GroupCommand extends ParentCommand {
 
   @Command(
       name = "show",
-      aliases = "describe",
       description = "Shows a group's lag with its cause and age, and the state of each queue.")
   int describe(@Mixin AdminApiClient api, @Parameters(paramLabel = "GROUP") String group) {
     api.missingBrokers.tolerate();

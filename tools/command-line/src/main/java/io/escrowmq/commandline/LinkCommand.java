@@ -292,7 +292,6 @@ final class LinkCommand extends ParentCommand {
 
   @Command(
       name = "delete",
-      aliases = "remove",
       description = "Removes a site with its user and its consumer group. Asks for confirmation.")
   int remove(
       @Mixin AdminApiClient api,

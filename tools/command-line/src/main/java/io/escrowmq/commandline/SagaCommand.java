@@ -1,14 +1,12 @@
 package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.ParentCommand;
-import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.LimitOption;
 import io.escrowmq.commandline.rest.PagedQueries;
 import io.escrowmq.commandline.rest.UnmaskOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
-import io.escrowmq.inbox.Fence;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -221,19 +219,6 @@ final class SagaCommand extends ParentCommand {
       @Mixin TransactionCommand.ManualActionOptions options,
       @Parameters(paramLabel = "ID") String id) {
     return postAction(api, id, "/withdraw", options.requestBody(api));
-  }
-
-  @Command(
-      name = "ddl",
-      hidden = true,
-      description =
-          "Prints the script that creates the table escrow_step in the database of a step's"
-              + " service.")
-  int ddl(
-      @Mixin ScriptPrinter scriptPrinter,
-      @Option(names = "--vendor", required = true, description = ApplicationTableCommands.VENDOR)
-          String name) {
-    return scriptPrinter.print(() -> Fence.ddl(ApplicationTableCommands.vendor(this, name)));
   }
 
   private static int postAction(

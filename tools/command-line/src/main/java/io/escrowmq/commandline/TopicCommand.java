@@ -101,7 +101,6 @@ final class TopicCommand extends ParentCommand {
 
   @Command(
       name = "show",
-      aliases = "describe",
       description = "Shows a topic, its retention, its queues and its consumer groups.")
   int describe(@Mixin AdminApiClient api, @Parameters(paramLabel = "TOPIC") String topic) {
     JsonNode answer = api.get(PATH + "/" + AdminApiClient.encode(topic));

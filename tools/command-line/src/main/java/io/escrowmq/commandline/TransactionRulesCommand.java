@@ -158,10 +158,7 @@ final class TransactionRulesCommand extends ParentCommand {
     return printRules(api, api.send("PUT", scopeOptions.path(), rules));
   }
 
-  @Command(
-      name = "delete",
-      aliases = "remove",
-      description = "Removes the rules of a group or topic.")
+  @Command(name = "delete", description = "Removes the rules of a group or topic.")
   int remove(
       @Mixin AdminApiClient api,
       @ArgGroup(multiplicity = "1") ScopeOptions scopeOptions,

@@ -9,13 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Prints help without the deprecated spellings, and usage errors with a suggestion. */
-final class UsagePrinter extends Help {
+/** Prints usage errors with a suggestion. */
+final class UsagePrinter {
 
   /** Words that other tools use for the same action; the preferred word is first. */
   private static final List<List<String>> SYNONYMS =
@@ -30,27 +29,7 @@ final class UsagePrinter extends Help {
           List.of("tx", "transaction", "transactions"),
           List.of("--preview", "--dry-run"));
 
-  UsagePrinter(CommandSpec command, ColorScheme colors) {
-    super(command, colors);
-  }
-
-  /** Omits the aliases of a command. */
-  @Override
-  public Ansi.Text commandNamesText(String separator) {
-    return colorScheme().commandText(commandSpec().name());
-  }
-
-  @Override
-  public IOptionRenderer createDefaultOptionRenderer() {
-    IOptionRenderer standard = super.createDefaultOptionRenderer();
-    return (option, labels, colors) ->
-        standard.render(
-            List.of(option.names()).contains("--preview")
-                ? option.toBuilder().names("--preview").build()
-                : option,
-            labels,
-            colors);
-  }
+  private UsagePrinter() {}
 
   /** Prints a usage error in a few lines, and returns the exit code. */
   static int printError(ParameterException error, PrintWriter err) {

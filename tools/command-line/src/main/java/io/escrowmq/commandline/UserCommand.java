@@ -199,7 +199,6 @@ final class UserCommand extends ParentCommand {
 
   @Command(
       name = "delete",
-      aliases = "remove",
       description =
           "Removes a user and the user's permissions. The user's running clients are rejected"
               + " from then on.")

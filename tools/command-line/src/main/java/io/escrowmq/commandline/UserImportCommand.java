@@ -55,9 +55,7 @@ final class UserImportCommand implements Callable<Integer> {
       description = "Replace the passwords and Path entries of users that already exist")
   private boolean replace;
 
-  @Option(
-      names = {"--preview", "--dry-run"},
-      description = "Only check the files and the names of the users")
+  @Option(names = "--preview", description = "Only check the files and the names of the users")
   private boolean dryRun;
 
   private int imported;

@@ -100,9 +100,7 @@ final class MigrateCommand implements Callable<Integer>, CommandEnvironment.Prov
       description = "Only these groups, with the same patterns.")
   private List<String> groups = List.of();
 
-  @Option(
-      names = {"--preview", "--dry-run"},
-      description = "Prints what would be done, and does nothing.")
+  @Option(names = "--preview", description = "Prints what would be done, and does nothing.")
   private boolean dryRun;
 
   @Option(

@@ -262,7 +262,7 @@ final class MigrationJobIT {
   @Tag("campaign")
   void saysWhatItWouldDoAndDoesNothing() {
     Path data = folder.resolve("nothing");
-    Run run = migrate(data, "--dry-run", "--topics", "ord*", "--groups", SLOW_GROUP);
+    Run run = migrate(data, "--preview", "--topics", "ord*", "--groups", SLOW_GROUP);
     assertThat(run.exit()).as(run.toString()).isZero();
     assertThat(run.out())
         .containsPattern("orders +4 +28 ")

@@ -219,7 +219,7 @@ final class InstallationLayoutIT {
     try (InstalledServer after = InstalledServer.start(mq, "--set", "paper.port=0")) {
       assertThat(after.ready()).contains("data=" + data, "version=", " paper=");
       assertThat(after.messages("orders", "k-1").toString()).contains("kept");
-      assertThat(Commands.run(Commands.java(), mq.toString(), "cluster", "info").printed())
+      assertThat(Commands.run(Commands.java(), mq.toString(), "cluster", "show").printed())
           .contains("our-bank");
     }
     dpkg(root, "--purge", "escrowmq");

@@ -22,31 +22,30 @@ import java.util.function.Supplier;
  *
  * @param statisticsSupplier supplies the counters and gauges, by name
  * @param ratesSupplier supplies the rates of the counters, by name
- * @param transactionDesk transaction queries and manual decisions
- * @param messageDesk queries about individual messages
- * @param sagaDesk saga queries and operator actions
- * @param deviceDesk device sessions
+ * @param transactionAdmin transaction queries and manual decisions
+ * @param messageAdmin queries about individual messages
+ * @param sagaAdmin saga queries and operator actions
+ * @param deviceAdmin device sessions
  * @param auditLog the changes made by operators
- * @param flow the traffic of topics and groups
+ * @param traffic the traffic of topics and groups
  * @param admin the services outside the SPI, which always use the internal queue numbers
  * @param retention the report on messages deleted before they were consumed
  * @param readiness supplies {@link #isReady}
  */
-@SuppressWarnings("deprecation") // The accessors implement the deprecated methods of Operations.
 public record BrokerOperations(
     GroupDirectory groups,
     NamedValues values,
     Supplier<Map<String, Long>> statisticsSupplier,
     Supplier<Map<String, Rate>> ratesSupplier,
-    TransactionDesk transactionDesk,
-    MessageDesk messageDesk,
-    SagaDesk sagaDesk,
-    StreamDesk streamDesk,
+    TransactionDesk transactionAdmin,
+    MessageDesk messageAdmin,
+    SagaDesk sagaAdmin,
+    StreamDesk streamAdmin,
     JobAdmin jobs,
-    DeviceDesk deviceDesk,
+    DeviceDesk deviceAdmin,
     QuotaAdmin quotas,
     AuditLog auditLog,
-    Flow flow,
+    Flow traffic,
     BrokerAdmin admin,
     RetentionReport retention,
     BooleanSupplier readiness,

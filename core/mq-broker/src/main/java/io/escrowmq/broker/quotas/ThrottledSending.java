@@ -158,9 +158,8 @@ record ThrottledSending(SendServices sending, QuotaScope scope, RequestThrottler
     return sending.transactions();
   }
 
-  @Deprecated
   @Override
-  public JointServices joint() {
+  public JointServices multiMessageTransactions() {
     JointServices joint = sending.multiMessageTransactions();
     return new JointServices() {
       @Override

@@ -194,9 +194,8 @@ public final class SendService implements SendServices {
     return transactions;
   }
 
-  @Deprecated
   @Override
-  public JointServices joint() {
+  public JointServices multiMessageTransactions() {
     return joint;
   }
 }

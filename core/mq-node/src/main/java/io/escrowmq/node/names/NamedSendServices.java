@@ -143,9 +143,8 @@ final class NamedSendServices implements SendServices {
     return broker.sending().transactions();
   }
 
-  @Deprecated
   @Override
-  public JointServices joint() {
+  public JointServices multiMessageTransactions() {
     return joint;
   }
 

@@ -7,12 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The replacements for settings of earlier builds and for common keys of RocketMQ's {@code
- * broker.conf}. A search for a similar name finds no setting or a wrong one for these keys.
+ * The replacements for common keys of RocketMQ's {@code broker.conf}. A search for a similar name
+ * finds no setting or a wrong one for these keys.
  */
 final class ReplacedSettings {
-
-  private static final String TLS_REQUIRED = "remoting.tls-required";
 
   /** The corresponding setting for each RocketMQ key, with a note if the values differ. */
   private static final Map<String, String> ROCKETMQ =
@@ -41,10 +39,6 @@ final class ReplacedSettings {
   /** Returns the remedy for a replaced key, which may have any spelling and may lack the prefix. */
   static Optional<String> remedy(String key) {
     String wanted = normalize(key);
-    if (wanted.equals(normalize(TLS_REQUIRED))) {
-      return Optional.of(
-          "Set escrowmq.remoting.tls=enforced instead. If the value was false, only remove it.");
-    }
     return ROCKETMQ.entrySet().stream()
         .filter(setting -> normalize(setting.getKey()).equals(wanted))
         .map(setting -> "Replace this RocketMQ setting with escrowmq." + setting.getValue() + ".")

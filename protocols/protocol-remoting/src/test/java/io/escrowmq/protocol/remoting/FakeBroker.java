@@ -202,9 +202,8 @@ final class FakeBroker
     return this;
   }
 
-  @Deprecated
   @Override
-  public FakeJoint joint() {
+  public FakeJoint multiMessageTransactions() {
     failIfTold();
     return joint;
   }

@@ -61,15 +61,13 @@ final class FakeOperations
     return Map.of("sent-messages-total", new Rate(1.5, 2.25, 3));
   }
 
-  @Deprecated
   @Override
-  public TransactionDesk transactionDesk() {
+  public TransactionDesk transactionAdmin() {
     throw new UnsupportedOperationException("no protocol has use for it yet");
   }
 
-  @Deprecated
   @Override
-  public SagaDesk sagaDesk() {
+  public SagaDesk sagaAdmin() {
     return new FakeSagas();
   }
 
@@ -78,9 +76,8 @@ final class FakeOperations
     throw new UnsupportedOperationException("no protocol has use for it yet");
   }
 
-  @Deprecated
   @Override
-  public Flow flow() {
+  public Flow traffic() {
     return (kind, topic, group) -> Optional.ofNullable(volumes.get(kind + " " + topic + group));
   }
 

@@ -43,12 +43,6 @@ record CheckedAuthority(Authority authority, PermissionChecker permissionChecker
     return permissionChecker.allows(need);
   }
 
-  @Deprecated
-  @Override
-  public void requireSuperUser() {
-    permissionChecker.requireSuperUser("perform this operation");
-  }
-
   @Override
   public void requireRole(Role role) {
     permissionChecker.requireRole(role, "perform this operation");

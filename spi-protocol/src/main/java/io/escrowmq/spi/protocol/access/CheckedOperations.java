@@ -43,27 +43,23 @@ record CheckedOperations(
     return operations.rates();
   }
 
-  @Deprecated
   @Override
-  public TransactionDesk transactionDesk() {
+  public TransactionDesk transactionAdmin() {
     return new CheckedTransactionAdmin(broker, operations.transactionAdmin(), permissionChecker);
   }
 
-  @Deprecated
   @Override
-  public MessageDesk messageDesk() {
+  public MessageDesk messageAdmin() {
     return new CheckedMessageAdmin(broker, operations.messageAdmin(), permissionChecker);
   }
 
-  @Deprecated
   @Override
-  public SagaDesk sagaDesk() {
+  public SagaDesk sagaAdmin() {
     return new CheckedSagas(operations.sagaAdmin(), permissionChecker);
   }
 
-  @Deprecated
   @Override
-  public StreamDesk streamDesk() {
+  public StreamDesk streamAdmin() {
     return new CheckedStreamAdmin(operations.streamAdmin(), permissionChecker);
   }
 
@@ -77,9 +73,8 @@ record CheckedOperations(
     return new CheckedAuditLog(operations.auditLog(), permissionChecker);
   }
 
-  @Deprecated
   @Override
-  public Flow flow() {
+  public Flow traffic() {
     return new CheckedTrafficStats(operations.traffic(), permissionChecker);
   }
 
@@ -99,9 +94,8 @@ record CheckedOperations(
     return operations.startedAtMs();
   }
 
-  @Deprecated
   @Override
-  public DeviceDesk deviceDesk() {
+  public DeviceDesk deviceAdmin() {
     return new CheckedDeviceAdmin(operations.deviceAdmin(), permissionChecker);
   }
 

@@ -317,9 +317,8 @@ record CheckedSending(BrokerServices broker, PermissionChecker permissionChecker
     return new CheckedTransactions(broker, broker.sending().transactions(), permissionChecker);
   }
 
-  @Deprecated
   @Override
-  public JointServices joint() {
+  public JointServices multiMessageTransactions() {
     return new CheckedMultiMessageTx(
         broker, broker.sending().multiMessageTransactions(), permissionChecker);
   }

@@ -14,18 +14,8 @@ public interface RetainedMessages {
   /** A nominal limit of retained messages. The broker enforces a server setting instead. */
   int MAX_PATHS = 100_000;
 
-  /**
-   * @deprecated Use {@link #MAX_PATHS}.
-   */
-  @Deprecated int MOST = MAX_PATHS;
-
   /** A nominal limit of a retained message's body. The broker enforces a server setting instead. */
   int MAX_BODY_BYTES = 256 * 1024;
-
-  /**
-   * @deprecated Use {@link #MAX_BODY_BYTES}.
-   */
-  @Deprecated int MOST_BYTES = MAX_BODY_BYTES;
 
   /**
    * Lists the paths with this prefix that have a retained message, in byte order.

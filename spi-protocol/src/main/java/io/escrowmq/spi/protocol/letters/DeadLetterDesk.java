@@ -13,11 +13,6 @@ public interface DeadLetterDesk {
   int MAX_LETTERS = 1_000;
 
   /**
-   * @deprecated Use {@link #MAX_LETTERS}.
-   */
-  @Deprecated int MOST_LETTERS = MAX_LETTERS;
-
-  /**
    * Returns, by offset, the latest resend of each of these dead letters. Dead letters that were
    * never resent are omitted.
    *

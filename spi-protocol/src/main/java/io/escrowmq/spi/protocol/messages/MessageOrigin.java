@@ -36,14 +36,6 @@ public final class MessageOrigin {
     return isRetry(topic) || topic.startsWith(DEAD_LETTERS);
   }
 
-  /**
-   * @deprecated Use {@link #isRetryOrDeadLetter}.
-   */
-  @Deprecated
-  public static boolean holdsFailed(String topic) {
-    return isRetryOrDeadLetter(topic);
-  }
-
   /** Returns the name of a group's retry topic. */
   public static String retriesOf(String consumerGroup) {
     return RETRY + consumerGroup;

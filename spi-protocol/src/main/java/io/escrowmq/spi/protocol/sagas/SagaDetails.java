@@ -17,11 +17,6 @@ public record SagaDetails(
   public static final int MAX_PAYLOAD_CHARACTERS = 8_192;
 
   /**
-   * @deprecated Use {@link #MAX_PAYLOAD_CHARACTERS}.
-   */
-  @Deprecated public static final int MOST_CHARACTERS = MAX_PAYLOAD_CHARACTERS;
-
-  /**
    * A step's command and reply as JSON, possibly truncated; empty if absent.
    *
    * @param hidden true if the caller may not read the step's topic

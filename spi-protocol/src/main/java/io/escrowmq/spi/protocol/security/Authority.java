@@ -40,14 +40,6 @@ public interface Authority {
     return true;
   }
 
-  /**
-   * Like {@link #require}, but checks that the caller is a super user.
-   *
-   * @deprecated use {@link #requireRole} or {@link #require}; super users pass both checks
-   */
-  @Deprecated
-  default void requireSuperUser() {}
-
   /** Like {@link #require}, but checks a role. */
   default void requireRole(Role role) {}
 

@@ -43,14 +43,6 @@ public record Caller(
             : authority.principal(proven.login()).filter(current -> current.isSameLogin(proven)));
   }
 
-  /**
-   * @deprecated Use {@link #currentPrincipal}.
-   */
-  @Deprecated
-  public Optional<Principal> now(Authority authority) {
-    return currentPrincipal(authority);
-  }
-
   /** Returns the user's name, or an empty string if the caller is unauthenticated. */
   public String userName() {
     return user.isPresent() ? user.get().name() : "";

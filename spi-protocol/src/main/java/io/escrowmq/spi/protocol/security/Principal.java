@@ -272,14 +272,6 @@ public final class Principal {
     return mac(algorithm);
   }
 
-  /**
-   * @deprecated Use {@link #newMac}.
-   */
-  @Deprecated
-  public Mac keyed(String algorithm) {
-    return newMac(algorithm);
-  }
-
   /** Returns a number that changes when the user's secret, or its hash, changes. */
   public long secretFingerprint(byte[] context) {
     return ByteBuffer.wrap(mac("HmacSHA256").doFinal(context)).getLong();

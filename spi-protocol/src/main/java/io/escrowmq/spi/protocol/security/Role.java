@@ -48,12 +48,4 @@ public enum Role {
     }
     return all;
   }
-
-  /**
-   * @deprecated Use {@link #withImplied}.
-   */
-  @Deprecated
-  public static Set<Role> withParts(Set<Role> roles) {
-    return withImplied(roles);
-  }
 }

@@ -14,15 +14,4 @@ import io.escrowmq.spi.storage.Internal;
  */
 @Internal(stable = true)
 public record CopyFigures(
-    long queues, long messages, long messageBytes, long holds, long decisions, long rows) {
-
-  /**
-   * Whether the store holds nothing.
-   *
-   * @deprecated Use {@link StoreCopy#isEmpty}, which inspects the store itself.
-   */
-  @Deprecated
-  public boolean isEmpty() {
-    return queues + holds + decisions + rows == 0;
-  }
-}
+    long queues, long messages, long messageBytes, long holds, long decisions, long rows) {}

@@ -53,14 +53,6 @@ public final class Preconditions {
     return failed ? Optional.of(outcomes) : Optional.empty();
   }
 
-  /**
-   * @deprecated Use {@link #evaluate}.
-   */
-  @Deprecated
-  public static Optional<List<Outcome>> judge(List<Mutation> mutations, Known store) {
-    return evaluate(mutations, store);
-  }
-
   private static Outcome evaluate(Mutation mutation, Known store) {
     return switch (mutation) {
       case Mutation.Require require ->

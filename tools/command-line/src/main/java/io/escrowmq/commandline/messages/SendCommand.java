@@ -48,7 +48,7 @@ public final class SendCommand implements Callable<Integer> {
   @Nullable String body;
 
   @Option(
-      names = {"--preview", "--dry-run"},
+      names = "--preview",
       description = "Print the messages as JSON lines instead of sending them; needs no server")
   boolean dryRun;
 

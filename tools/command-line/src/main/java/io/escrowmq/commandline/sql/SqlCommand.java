@@ -97,7 +97,6 @@ public final class SqlCommand extends ParentCommand {
 
   @Command(
       name = "schema",
-      aliases = "describe",
       description =
           "Prints a CREATE TABLE statement that fits the newest 1,000 messages of a topic.")
   int describe(

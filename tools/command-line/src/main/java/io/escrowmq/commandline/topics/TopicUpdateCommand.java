@@ -49,9 +49,7 @@ public final class TopicUpdateCommand implements Callable<Integer> {
 
   @Mixin RetentionOptions retention = new RetentionOptions();
 
-  @Option(
-      names = {"--preview", "--dry-run"},
-      description = "Only show what would be deleted")
+  @Option(names = "--preview", description = "Only show what would be deleted")
   boolean dryRun;
 
   @Mixin ReasonOption reason = new ReasonOption();
