@@ -38,7 +38,6 @@ interface Finding {
   brokers?: string[];
   id?: string;
   code: string;
-  kind?: string;
   topic?: string;
   state?: 'OPEN' | 'ACKNOWLEDGED';
   acknowledged?: {at: string, user: string, note: string};

@@ -16,10 +16,10 @@ const REFRESH_MS = 30_000;
 const PAGE_ROWS = 50;
 
 /** @param {Finding} finding */
-const groupOf = ({code, kind, severity, state}) => `${severity === 'ACT' ? kind ?? code : code} ${severity} ${state}`;
+const groupOf = ({code, severity, state}) => `${code} ${severity} ${state}`;
 
 /**
- * The current findings. Urgent findings of one kind, and other findings with one code and state, share a row until the row is expanded.
+ * The current findings. Findings with the same code, severity and state share a row until the row is expanded.
  *
  * @param {{findings: Finding[], reload: () => void}} props
  */
@@ -41,6 +41,7 @@ function FindingGroup({findings, choose}) {
       <strong class=${finding.acknowledged && 'muted'} title=${finding.text}>${describe(finding)}</strong>
       ${finding.topic && html`${' '}<span class="muted">${t('findings.topic', {topic: finding.topic})}${finding.brokers && ' ·'}</span>`}
       ${finding.brokers && html`${' '}<span class="muted">${finding.brokers.join(', ')}</span>`}
+      ${causeOf(finding)}
       ${finding.acknowledged && html`<p class="acknowledged">
         ${t('findings.acknowledged')} ${absolute(finding.acknowledged.at)} <strong>${finding.acknowledged.user}</strong> “${finding.acknowledged.note}”
       </p>`}
@@ -76,6 +77,7 @@ function AcknowledgeDialog({finding, reload, close}) {
   return html`<${Change} title=${t('findings.acknowledge.title')} action=${t('findings.acknowledge')} run=${run} close=${close}
     command=${command(['finding', 'acknowledge'], [id], {note, count: count?.toString()})}>
     <p><strong>${describe(finding)}</strong></p>
+    ${causeOf(finding)}
     <p>${t('findings.acknowledge.effect')}</p>
     <${Field} label=${t('findings.note')} name="note" value=${note} onChange=${setNote} required focus />
   <//>`;
@@ -113,6 +115,15 @@ export function PastFindings({range}) {
 
 /** @param {Finding} finding */
 function describe({code, count, subject, text}) {
-  const key = `finding.${code}`;
-  return hasText(key) ? t(key, {count, subject}) : (text ?? `${code} ${subject ?? ''}`);
+  const key = [`finding.${code}`, `finding.title.${code}`].find(hasText);
+  return key ? t(key, {count, subject}) : (text ?? `${code} ${subject ?? ''}`);
+}
+
+/**
+ * A code with several causes has only a title, and the server's text names the cause.
+ *
+ * @param {Finding} finding
+ */
+function causeOf({code, text}) {
+  return hasText(`finding.title.${code}`) && html`<p class="cause">${text}</p>`;
 }

@@ -21,7 +21,7 @@ const REFRESH_MS = 10_000;
 const MARKS = {NEEDS_ATTENTION: 'ACT', DETECTED: 'LOOK', REPAIRED: 'WELL', CLOSED: 'ROLLED_BACK'};
 
 /** @param {RecoveryEvent} event */
-const titleOf = ({kind, subject}) => t(`finding.${kind === 'BROKER_REWOUND' ? 'STORE_REWOUND' : kind}`, {subject});
+const titleOf = ({kind, subject}) => t(`recovery.title.${kind}`, {subject});
 
 /** @param {RecoveryEvent} event */
 const stateOf = ({state}) => html`<span class="state"><${Mark} state=${MARKS[state]} />${t(`recovery.state.${state}`)}</span>`;

@@ -25,7 +25,8 @@ final class FindingSampler {
   private static final int MAX_SKIPPED_SAMPLES = 4;
 
   /** The codes of findings whose subjects use topics with other names. */
-  private static final Pattern USES_TOPICS = Pattern.compile("(TRANSACTIONS|SAGA|STREAM|JOB)_.*");
+  private static final Pattern USES_TOPICS =
+      Pattern.compile("(TRANSACTIONS|SAGA|STREAM|JOB)_.*|PRODUCERS_ABSENT|LATE_EVENTS");
 
   private final MetricHistory history;
   private final Supplier<List<Finding>> inspection;
@@ -73,7 +74,7 @@ final class FindingSampler {
       List<ObservedFinding> present = new ArrayList<>(latest);
       present.add(
           new ObservedFinding(
-              Finding.Code.NOT_ACCEPTING.name(), true, "", false, 0, now.reason(), "cluster"));
+              Finding.Code.STORE_FAILING.name(), true, "", false, 0, now.reason(), "cluster"));
       history.recordFindings(time.nowMs(), present);
     }
   }
@@ -88,7 +89,7 @@ final class FindingSampler {
         code,
         finding.severity() == Finding.Severity.ACT,
         Objects.requireNonNullElse(finding.subject(), ""),
-        USES_TOPICS.matcher(code).matches(),
+        USES_TOPICS.matcher(code).matches() || Finding.isOfStream(finding.page()),
         Objects.requireNonNullElse(finding.count(), 0L),
         finding.subject() == null ? finding.text() : "",
         finding.page());

@@ -32,12 +32,6 @@ final class FindingMetrics {
 
   /** The label is not named "severity", which alert rules set. */
   private static Labels labels(Code code, Severity severity) {
-    return Labels.of(
-        "code",
-        code.name(),
-        "kind",
-        code.kind(),
-        "urgent",
-        Boolean.toString(severity == Severity.ACT));
+    return Labels.of("code", code.name(), "urgent", Boolean.toString(severity == Severity.ACT));
   }
 }

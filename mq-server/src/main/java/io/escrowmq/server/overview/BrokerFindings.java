@@ -4,7 +4,7 @@ import io.escrowmq.broker.history.FindingAcknowledgements;
 import io.escrowmq.server.overview.Finding.Code;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +18,10 @@ public final class BrokerFindings {
    * broker that omits a finding is missing from the cluster's sum.
    */
   static final int MAX_LOSSES_PER_CODE = 100;
+
+  private static final Comparator<Finding> BY_URGENCY =
+      Comparator.comparing(Finding::severity)
+          .thenComparing(it -> it.state() == Finding.State.ACKNOWLEDGED);
 
   private final String broker;
   private final Optional<String> nameInCommands;
@@ -51,16 +55,15 @@ public final class BrokerFindings {
 
   /** Returns urgent findings first and acknowledged ones last, so that these displace no other. */
   List<Finding> list() {
-    Map<Code, Integer> reported = new EnumMap<>(Code.class);
+    // Losses of groups, devices and links share a code, and must not displace each other.
+    Map<String, Integer> reported = new HashMap<>();
     List<Finding> listed = new ArrayList<>();
     drafts.stream()
-        .map(this::build)
-        .sorted(
-            Comparator.comparing(Finding::severity)
-                .thenComparing(it -> it.state() == Finding.State.ACKNOWLEDGED))
+        .map(it -> Map.entry(it.idPrefix(), build(it)))
+        .sorted(Map.Entry.comparingByValue(BY_URGENCY))
         .forEachOrdered(it -> {
-          if (reported.merge(it.code(), 1, Integer::sum) <= MAX_LOSSES_PER_CODE) {
-            listed.add(it);
+          if (reported.merge(it.getKey(), 1, Integer::sum) <= MAX_LOSSES_PER_CODE) {
+            listed.add(it.getValue());
           }
         });
     return List.copyOf(listed);

@@ -127,10 +127,7 @@ public final class BrokerInspection {
   private void health(NodeHealth health) {
     boolean degraded = health.storage().state() == StorageHealth.State.DEGRADED;
     if (!health.canSend() || degraded) {
-      add(
-          health.canSend() ? Code.STORE_DEGRADED : Code.NOT_ACCEPTING,
-          health.reason() + ". " + health.remedy(),
-          DetailsLink.CLUSTER);
+      add(Code.STORE_FAILING, health.reason() + ". " + health.remedy(), DetailsLink.CLUSTER);
     }
   }
 
@@ -140,14 +137,13 @@ public final class BrokerInspection {
           case NOT_TAKEN -> Code.ARCHIVE_NOT_TAKEN;
           case UNREACHABLE -> Code.ARCHIVE_UNREACHABLE;
           case DAMAGED -> Code.ARCHIVE_DAMAGED;
-          case BEHIND -> Code.ARCHIVE_BEHIND;
-          case TOO_MANY_TOPICS -> Code.ARCHIVE_TOO_MANY_TOPICS;
+          case BEHIND, TOO_MANY_TOPICS -> Code.ARCHIVE_SLOW;
           case UNDELETABLE -> Code.ARCHIVE_UNDELETABLE;
         };
     add(
-        code,
-        problem.detail() + ". " + problem.remedy(),
-        new DetailsLink("archive", "archive status"));
+        FindingDraft.of(code, new DetailsLink("archive", "archive status"))
+            .qualifier(code == Code.ARCHIVE_SLOW ? problem.kind().name() : "")
+            .text(problem.detail() + ". " + problem.remedy()));
   }
 
   private void certificate(CertificateState state) {
@@ -174,7 +170,7 @@ public final class BrokerInspection {
     if (!proposals.isEmpty()) {
       long since = proposals.stream().mapToLong(TransactionDesk.Proposal::atMs).min().orElse(nowMs);
       addCounted(
-          Code.DECISIONS_PROPOSED,
+          CountedText.DECISIONS_PROPOSED,
           proposals.size(),
           null,
           since,
@@ -194,7 +190,7 @@ public final class BrokerInspection {
     long parked = statistics.getOrDefault(BrokerStatistics.SAGAS_PARKED, 0L);
     if (parked > 0) {
       addCounted(
-          Code.SAGAS_PARKED,
+          CountedText.SAGAS_PARKED,
           parked,
           null,
           null,
@@ -203,7 +199,7 @@ public final class BrokerInspection {
     long failing = statistics.getOrDefault(BrokerStatistics.SAGAS_FAILING, 0L);
     if (failing > 0) {
       addCounted(
-          Code.SAGAS_FAILING,
+          CountedText.SAGAS_FAILING,
           failing,
           null,
           null,
@@ -223,7 +219,8 @@ public final class BrokerInspection {
     long waitedMs = statistics.getOrDefault(BrokerStatistics.SAGAS_OLDEST_EVENT_MS, 0L);
     if (waitedMs > STALLED_AFTER.toMillis()) {
       add(
-          FindingDraft.of(Code.SAGAS_STALLED, DetailsLink.CLUSTER)
+          FindingDraft.of(Code.BROKER_STALLED, DetailsLink.CLUSTER)
+              .qualifier("sagas")
               .count(statistics.get(BrokerStatistics.SAGAS_EVENTS_WAITING))
               .since(nowMs - waitedMs)
               .urgentOnlyIf(waitedMs > URGENT_STALL.toMillis())
@@ -279,7 +276,7 @@ public final class BrokerInspection {
 
   private void withoutProducer(UndecidedTransactionSummary it) {
     addCounted(
-        Code.TRANSACTIONS_WITHOUT_PRODUCER,
+        CountedText.NO_PRODUCER,
         it.overdue(),
         it.name(),
         it.oldestMs(),
@@ -295,19 +292,21 @@ public final class BrokerInspection {
         .forEach(it -> byGroup.merge(it.name(), it, UndecidedTransactionSummary::merge));
     worst(byGroup.values().stream(), UndecidedTransactionSummary::orphaned)
         .forEach(it ->
-            addCounted(
-                Code.TRANSACTIONS_ORPHANED,
-                it.orphaned(),
-                it.name(),
-                it.oldestMs(),
-                new DetailsLink(
-                    TRANSACTIONS + "?group=" + DetailsLink.urlEncode(it.name()),
-                    "tx list --group " + DetailsLink.shellQuote(it.name()))));
+            add(
+                FindingDraft.of(
+                        CountedText.ORPHANED_TRANSACTIONS,
+                        new DetailsLink(
+                            TRANSACTIONS + "?group=" + DetailsLink.urlEncode(it.name()),
+                            "tx list --group " + DetailsLink.shellQuote(it.name())))
+                    .subject(it.name())
+                    .qualifier("orphaned")
+                    .count(it.orphaned())
+                    .since(it.oldestMs())));
   }
 
   private void parked(UndecidedTransactionSummary it) {
     addCounted(
-        Code.TRANSACTIONS_PARKED,
+        CountedText.TRANSACTIONS_PARKED,
         it.count(),
         it.name(),
         it.oldestMs(),
@@ -354,25 +353,26 @@ public final class BrokerInspection {
     switch (it.cause()) {
       case NONE -> {}
       case NO_MEMBER -> withoutMember(it, since, lags.isAbandoned(group, nowMs));
-      case FAILING -> addCounted(Code.GROUP_FAILING, failed, group, null, DetailsLink.group(group));
+      case FAILING ->
+          addCounted(CountedText.GROUP_FAILING, failed, group, null, DetailsLink.group(group));
       case BLOCKED ->
           add(
-              FindingDraft.of(Code.GROUP_BLOCKED, DetailsLink.group(group))
+              FindingDraft.of(CountedText.GROUP_BLOCKED, DetailsLink.group(group))
                   .subject(group)
                   .count(it.messages())
                   .since(since)
                   .urgentOnlyIf(since == null || nowMs - since > URGENT_BLOCK.toMillis()));
       case PAUSED ->
           addCounted(
-              Code.GROUP_PAUSED,
+              CountedText.GROUP_PAUSED,
               it.messages(),
               group,
               lags.status(group).pausedAt().map(Instant::toEpochMilli).orElse(null),
               DetailsLink.group(group));
       case SLOW -> {
         boolean waits = !lags.status(group).resizeWaits().isEmpty();
-        Code code = waits ? Code.GROUP_AWAITS_RESIZE : Code.GROUP_SLOW;
-        addCounted(code, it.messages(), group, since, DetailsLink.group(group));
+        CountedText text = waits ? CountedText.AWAITED_RESIZE : CountedText.SLOW_GROUP;
+        addCounted(text, it.messages(), group, since, DetailsLink.group(group));
       }
     }
   }
@@ -381,7 +381,7 @@ public final class BrokerInspection {
 
     if (abandoned) {
       addCounted(
-          Code.GROUP_ABANDONED,
+          CountedText.ABANDONED_GROUP,
           it.messages(),
           it.group(),
           since,
@@ -390,11 +390,7 @@ public final class BrokerInspection {
               "group delete " + DetailsLink.shellQuote(it.group())));
     } else {
       addCounted(
-          Code.GROUP_WITHOUT_MEMBER,
-          it.messages(),
-          it.group(),
-          since,
-          DetailsLink.group(it.group()));
+          CountedText.NO_CONSUMER, it.messages(), it.group(), since, DetailsLink.group(it.group()));
     }
   }
 
@@ -402,7 +398,7 @@ public final class BrokerInspection {
     int ids = broker.groups().sharedClientIds(group).size();
     if (ids > 0) {
       add(
-          Code.CLIENT_ID_SHARED,
+          Code.ID_SHARED,
           (long) ids,
           group,
           null,
@@ -418,7 +414,7 @@ public final class BrokerInspection {
     worst(counts.stream().filter(it -> it.lastDay() > 0), DeadLetterCount::lastDay)
         .forEach(it ->
             addCounted(
-                Code.DEAD_LETTERS,
+                CountedText.NEW_DEAD_LETTERS,
                 it.lastDay(),
                 it.group(),
                 it.sinceMs(),
@@ -432,7 +428,7 @@ public final class BrokerInspection {
         broker.operations().rates().get(BrokerStatistics.OVERLOADED_REFUSALS_TOTAL);
     long lastMinute = refused == null ? 0 : Math.round(refused.minute() * 60);
     if (lastMinute > 0) {
-      addCounted(Code.OVERLOADED, lastMinute, null, null, DetailsLink.CLUSTER);
+      addCounted(CountedText.OVERLOADED, lastMinute, null, null, DetailsLink.CLUSTER);
     }
   }
 
@@ -441,8 +437,12 @@ public final class BrokerInspection {
   }
 
   void addCounted(
-      Code code, long count, @Nullable String subject, @Nullable Long sinceMs, DetailsLink link) {
-    add(FindingDraft.of(code, link).subject(subject).count(count).since(sinceMs));
+      CountedText text,
+      long count,
+      @Nullable String subject,
+      @Nullable Long sinceMs,
+      DetailsLink link) {
+    add(FindingDraft.of(text, link).subject(subject).count(count).since(sinceMs));
   }
 
   /** Adds a finding that has no count, subject or start time. */

@@ -35,9 +35,10 @@ public final class ClusterFindings {
 
   /** Adds one broker's finding, and takes ownership of the object. */
   public void add(String broker, ObjectNode finding) {
-    if (!finding.has("id")) {
-      EarlierFindings.complete(finding, codeOf(finding).orElseThrow(), broker);
-    }
+    // A server of release 1.2.0 reports a stored code, and the current one as "kind".
+    finding
+        .put("code", StoredFindingCodes.translate(finding.path("code").asString("")))
+        .remove("kind");
     if (!outages.contains(finding.path("id").asString())) {
       put(broker, finding);
     }
@@ -52,7 +53,7 @@ public final class ClusterFindings {
   public void addMissingBroker(String broker, String cause) {
     addFor(
         broker,
-        FindingDraft.of(Code.NOT_ACCEPTING, new DetailsLink("cluster", "cluster status"))
+        FindingDraft.of(Code.STORE_FAILING, new DetailsLink("cluster", "cluster status"))
             .subject(broker)
             .text("Broker " + broker + " is missing from this overview: " + cause));
   }
@@ -105,16 +106,18 @@ public final class ClusterFindings {
   }
 
   private static void mergeCounts(ObjectNode sum, long first, long next) {
-    Optional<Code> summed = codeOf(sum).filter(it -> it.scope() == Finding.Scope.SUMMED);
-    sum.put(COUNT, summed.isPresent() ? first + next : Math.max(first, next));
+    String text = sum.path(TEXT).asString("");
+    Optional<Code> summed =
+        codeOf(sum)
+            .filter(it ->
+                it.scope() == Finding.Scope.SUMMED
+                    || (it == Code.RECOVERY_EVENT && RecoveryInspection.isStoreRewind(text)));
+    String subject = sum.path("subject").stringValueOpt().orElse(null);
+    String topic = sum.path("topic").stringValueOpt().orElse(null);
     summed
-        .flatMap(code ->
-            CountedFindingTexts.of(
-                code,
-                sum.path("subject").stringValueOpt().orElse(null),
-                sum.path("topic").stringValueOpt().orElse(null),
-                first + next))
-        .ifPresent(text -> sum.put(TEXT, text));
+        .flatMap(code -> CountedText.find(code, text, subject, topic, sum.path(COUNT).asLong(0)))
+        .ifPresent(it -> sum.put(TEXT, it.format(subject, topic, first + next)));
+    sum.put(COUNT, summed.isPresent() ? first + next : Math.max(first, next));
   }
 
   private static Optional<Code> codeOf(JsonNode finding) {

@@ -44,7 +44,7 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
     if (count > 0) {
       inspection.add(
           FindingDraft.of(
-                  Code.TRANSACTION_CONFLICTS,
+                  CountedText.TRANSACTION_CONFLICTS,
                   new DetailsLink("transactions?state=CONFLICT", "tx conflicts --from 1d"))
               .count(count)
               .past(new FindingOccurrence("", timeMs -> conflicts.countSince(timeMs + 1) > 0)));
@@ -111,9 +111,9 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
     String group = it.consumerGroup();
     FindingDraft finding =
         group.isEmpty()
-            ? FindingDraft.of(Code.UNREAD_DELETED, DetailsLink.topic(it.topic()))
+            ? FindingDraft.of(CountedText.LOSS_OF_TOPIC, DetailsLink.topic(it.topic()))
                 .subject(it.topic())
-            : FindingDraft.of(Code.UNREAD_DELETED, DetailsLink.group(group))
+            : FindingDraft.of(CountedText.LOSS_OF_GROUP, DetailsLink.group(group))
                 .subject(group)
                 .topic(it.topic());
     inspection.add(
@@ -121,12 +121,13 @@ record DataLossInspection(BrokerServices broker, BrokerInspection inspection) {
             .count(it.messages())
             .since(it.sinceMs())
             .urgentOnlyIf(!group.isEmpty())
+            .idPrefix("UNREAD_DELETED")
             .past(FindingOccurrence.marked(it.messages() + "@" + it.sinceMs())));
   }
 
   private void expiring(RetentionReport.Unread it) {
     inspection.add(
-        FindingDraft.of(Code.UNREAD_EXPIRING, DetailsLink.group(it.consumerGroup()))
+        FindingDraft.of(CountedText.EXPIRING_MESSAGES, DetailsLink.group(it.consumerGroup()))
             .subject(it.consumerGroup())
             .topic(it.topic())
             .count(it.messages()));

@@ -1,6 +1,5 @@
 package io.escrowmq.server.overview;
 
-import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerStatistics;
 import java.util.Map;
 
@@ -15,7 +14,11 @@ final class DelayInspection {
     long failing = statistics.getOrDefault(BrokerStatistics.DELAYED_FAILING, 0L);
     if (failing > 0) {
       inspection.addCounted(
-          Code.DELAYED_FAILING, failing, null, null, new DetailsLink("delayed", "delayed list"));
+          CountedText.DELAYED_FAILING,
+          failing,
+          null,
+          null,
+          new DetailsLink("delayed", "delayed list"));
     }
   }
 }

@@ -1,7 +1,5 @@
 package io.escrowmq.server.overview;
 
-import static io.escrowmq.server.overview.BrokerInspection.countOf;
-
 import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.devices.DeviceTrouble;
@@ -28,7 +26,7 @@ record DeviceInspection(BrokerServices broker, BrokerInspection inspection) {
     switch (it.kind()) {
       case CLIENT_ID_SHARED ->
           inspection.add(
-              Code.DEVICE_ID_SHARED,
+              Code.ID_SHARED,
               it.count(),
               subject,
               null,
@@ -37,13 +35,11 @@ record DeviceInspection(BrokerServices broker, BrokerInspection inspection) {
               DetailsLink.device(it));
       case MESSAGES_MISSED ->
           inspection.add(
-              FindingDraft.of(Code.DEVICE_MISSED_MESSAGES, DetailsLink.device(it))
+              FindingDraft.of(CountedText.LOSS_OF_DEVICE, DetailsLink.device(it))
                   .subject(subject)
                   .count(it.count())
                   .past(FindingOccurrence.marked(it.count() + "@" + it.atMs()))
-                  .text(
-                      "Device %s missed up to %s, deleted before its session had read them"
-                          .formatted(subject, countOf(it.count(), "message"))));
+                  .idPrefix("DEVICE_MISSED_MESSAGES"));
       case TOPIC_ELSEWHERE ->
           inspection.add(
               Code.DEVICE_TOPIC_ELSEWHERE,

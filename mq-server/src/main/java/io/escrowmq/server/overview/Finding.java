@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * A condition that an operator should know about.
  *
  * @param id identifies the condition in the whole cluster, for as long as the condition lasts
- * @param kind the name of the codes that have one remedy, or the code if no other has its remedy
  * @param count the number of affected transactions, messages or clients
  * @param subject the affected group or other subject, if there is one
  * @param topic the affected topic, if a subject can have this finding for several topics
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 public record Finding(
     String id,
     Code code,
-    String kind,
     Severity severity,
     @Nullable Long count,
     @Nullable String subject,
@@ -39,6 +37,11 @@ public record Finding(
   public Finding {
     text = OwnCommand.in(text);
     command = OwnCommand.in(command);
+  }
+
+  /** Whether the subject of a finding with this page is a stream application. */
+  public static boolean isOfStream(String page) {
+    return page.startsWith(DetailsLink.stream("").page());
   }
 
   /** The urgency of a finding. */
@@ -74,32 +77,10 @@ public record Finding(
     LOCAL
   }
 
-  /** The kinds that consist of several codes with one remedy. */
-  private enum MergedKind {
-    STORE_FAILING,
-    BROKER_STALLED,
-    JOB_UNHEALTHY,
-    LINK_BROKEN,
-    OUTBOX_NOT_SENDING,
-    RECOVERY_EVENT,
-    MESSAGES_LOST,
-    MESSAGES_EXPIRING,
-    CONSUMERS_ABSENT,
-    CONSUMERS_BEHIND,
-    PRODUCERS_ABSENT,
-    SUBSCRIPTIONS_DIFFER,
-    ID_SHARED,
-    LATE_EVENTS,
-    DEAD_LETTERS_OPEN,
-    ARCHIVE_SLOW
-  }
-
-  /** The condition that a finding reports. */
+  /** The condition that a finding reports. Conditions with the same remedy share a code. */
   public enum Code {
-    /** The server accepts no messages. */
-    NOT_ACCEPTING(Severity.ACT, Scope.LOCAL, MergedKind.STORE_FAILING),
-    /** Messages are accepted, but the store is degraded. */
-    STORE_DEGRADED(Severity.ACT, Scope.LOCAL, MergedKind.STORE_FAILING),
+    /** The broker accepts no messages, or its store is degraded. */
+    STORE_FAILING(Severity.ACT, Scope.LOCAL),
     /**
      * One of a cluster's several databases does not respond, or is refused. Replaces the findings
      * about its shards and about the work that waits for them. Urgent if the database has shards.
@@ -125,10 +106,11 @@ public record Finding(
     ARCHIVE_UNREACHABLE(Severity.ACT, Scope.SHARED),
     /** An archived object is missing or damaged. */
     ARCHIVE_DAMAGED(Severity.ACT, Scope.LOCAL),
-    /** Messages have waited for their upload for more than twice the configured time. */
-    ARCHIVE_BEHIND(Severity.LOOK, Scope.LOCAL, MergedKind.ARCHIVE_SLOW),
-    /** More archived topics have messages than a broker supports. */
-    ARCHIVE_TOO_MANY_TOPICS(Severity.LOOK, Scope.LOCAL, MergedKind.ARCHIVE_SLOW),
+    /**
+     * Messages have waited for their upload for more than twice the configured time, or more
+     * archived topics have messages than a broker supports.
+     */
+    ARCHIVE_SLOW(Severity.LOOK, Scope.LOCAL),
     /** The bucket rejects the deletion of an expired object, for example under a legal hold. */
     ARCHIVE_UNDELETABLE(Severity.LOOK, Scope.LOCAL),
     /**
@@ -156,13 +138,11 @@ public record Finding(
     TRANSACTIONS_PARKED(Severity.ACT, Scope.SUMMED),
     /** An operator has proposed commits or rollbacks that a second operator must confirm. */
     DECISIONS_PROPOSED(Severity.LOOK, Scope.SUMMED),
-    /** Transactions are open, and no producer of their group is connected to answer check-backs. */
-    TRANSACTIONS_WITHOUT_PRODUCER(Severity.LOOK, Scope.SUMMED, MergedKind.PRODUCERS_ABSENT),
     /**
-     * Senders without a producer group have left transactions that other producers may not roll
-     * back.
+     * Transactions are open, and no connected producer can answer their check-backs or may roll
+     * them back.
      */
-    TRANSACTIONS_ORPHANED(Severity.LOOK, Scope.SUMMED, MergedKind.PRODUCERS_ABSENT),
+    PRODUCERS_ABSENT(Severity.LOOK, Scope.SUMMED),
     /**
      * Requests contradicted recorded decisions in the last 24 hours, such as a commit after a
      * rollback.
@@ -179,122 +159,94 @@ public record Finding(
      * in turn.
      */
     SAGA_STEP_SHARED(Severity.ACT, Scope.SHARED),
-    /** Saga starts and step replies have waited for more than 10 s. Urgent after two minutes. */
-    SAGAS_STALLED(Severity.ACT, Scope.SUMMED, MergedKind.BROKER_STALLED),
     /**
-     * Enqueued messages, saga starts or step replies wait for another shard. Urgent after two
-     * minutes.
+     * Saga starts, step replies or messages for another shard have waited for more than 10 s.
+     * Urgent after two minutes.
      */
-    FORWARDS_STALLED(Severity.ACT, Scope.SUMMED, MergedKind.BROKER_STALLED),
+    BROKER_STALLED(Severity.ACT, Scope.SUMMED),
     /**
      * Tasks of a stream application have stopped at an event that fails, and wait for an operator.
      */
     STREAM_PARKED(Severity.ACT, Scope.SUMMED),
     /** The last commit of a stream application was rejected, usually because of a limit. */
     STREAM_REFUSED(Severity.ACT, Scope.SHARED),
-    /** A stream application has pending events but no running instance. */
-    STREAM_WITHOUT_INSTANCE(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_ABSENT),
-    /** A stream application has pending events that have reached half their retention time. */
-    STREAM_NEAR_RETENTION(Severity.ACT, Scope.SUMMED, MergedKind.MESSAGES_EXPIRING),
+    /**
+     * A group or a stream application has unconsumed messages and no consumer, or a group keeps old
+     * messages that it does not consume.
+     */
+    CONSUMERS_ABSENT(Severity.LOOK, Scope.SUMMED),
+    /** Retention will soon delete messages that a group or a stream application has not read. */
+    MESSAGES_EXPIRING(Severity.ACT, Scope.SUMMED),
     /** The reset of a stream application has started but not finished. */
     STREAM_HALF_RESET(Severity.LOOK, Scope.SHARED),
-    /** A stream application has recently dropped late events. */
-    STREAM_DROPPING(Severity.LOOK, Scope.SHARED, MergedKind.LATE_EVENTS),
+    /** Events have recently come too late for the results of a stream application or an SQL job. */
+    LATE_EVENTS(Severity.LOOK, Scope.SUMMED),
     /** The watermark of a stream application does not advance. */
     STREAM_STALLED(Severity.LOOK, Scope.SHARED),
-    /** A stream application is running but does not keep up. */
-    STREAM_BEHIND(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_BEHIND),
-    /** An SQL job has crashed the worker process repeatedly, so the server has stopped the job. */
-    JOB_FAILED(Severity.ACT, Scope.SHARED, MergedKind.JOB_UNHEALTHY),
-    /** An SQL job cannot start or proceed, or its last change is incomplete. */
-    JOB_NOT_RUNNING(Severity.ACT, Scope.SHARED, MergedKind.JOB_UNHEALTHY),
-    /** The destination of an SQL job has been unavailable for a minute, or rejects a message. */
-    JOB_DELIVERY_FAILING(Severity.ACT, Scope.SHARED, MergedKind.JOB_UNHEALTHY),
-    /** Rows of an SQL job have come too late for its results within the last hour. */
-    JOB_LATE_ROWS(Severity.LOOK, Scope.SUMMED, MergedKind.LATE_EVENTS),
+    /** A group or a stream application is running but does not keep up. */
+    CONSUMERS_BEHIND(Severity.LOOK, Scope.SUMMED),
+    /**
+     * An SQL job has failed or cannot proceed, or its destination has been unavailable for a minute
+     * or rejects a message.
+     */
+    JOB_UNHEALTHY(Severity.ACT, Scope.SHARED),
     /**
      * An SQL job runs a script that can give wrong results, and that would be refused as a new job.
      */
     JOB_DEFECT(Severity.LOOK, Scope.SHARED),
     /** The file with the destinations of SQL jobs has become missing or invalid. */
     DESTINATIONS_FILE_UNUSABLE(Severity.LOOK, Scope.SHARED),
-    /** A group has unconsumed messages and no consumer. */
-    GROUP_WITHOUT_MEMBER(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_ABSENT),
-    /** A group has unconsumed messages and has had no consumer for a long time. */
-    GROUP_ABANDONED(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_ABSENT),
     /** Messages failed in a group and wait for a retry. */
     GROUP_FAILING(Severity.LOOK, Scope.SUMMED),
     /** A group that consumes in order has stopped at a message. Urgent after five minutes. */
     GROUP_BLOCKED(Severity.ACT, Scope.SUMMED),
     /** An operator has paused a group. */
     GROUP_PAUSED(Severity.LOOK, Scope.SUMMED),
-    /** A group does not keep up. */
-    GROUP_SLOW(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_BEHIND),
-    /** An ordered group lags, and has not finished the messages from before a resize. */
-    GROUP_AWAITS_RESIZE(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_BEHIND),
     /** A group uses both POP and pulls on a server of an earlier release, which delivers twice. */
     GROUP_MIXED_MODES(Severity.LOOK, Scope.SHARED),
-    /** Clients of a group share a client id, so they all receive the same messages. */
-    CLIENT_ID_SHARED(Severity.LOOK, Scope.SHARED, MergedKind.ID_SHARED),
-    /** Devices with the same client id keep disconnecting each other. */
-    DEVICE_ID_SHARED(Severity.LOOK, Scope.SHARED, MergedKind.ID_SHARED),
+    /** Several clients of a group, or several devices, use the same client id. */
+    ID_SHARED(Severity.LOOK, Scope.SHARED),
     /** Devices use at least 80 percent of a limit, in total or for one user. */
     DEVICE_LIMIT_NEAR(Severity.LOOK, Scope.SHARED),
-    /** Messages were deleted before the session of a device had read them. */
-    DEVICE_MISSED_MESSAGES(Severity.ACT, Scope.SHARED, MergedKind.MESSAGES_LOST),
+    /**
+     * Messages were deleted before a group, the session of a device or a link had read them. Not
+     * urgent for a topic that no group reads.
+     */
+    MESSAGES_LOST(Severity.ACT, Scope.SUMMED),
     /**
      * Other brokers hold part of a topic that devices read, and devices do not receive that part.
      */
     DEVICE_TOPIC_ELSEWHERE(Severity.ACT, Scope.SHARED),
     /** A linked site has had no contact for 15 minutes. */
     LINK_SILENT(Severity.LOOK, Scope.SHARED),
-    /** A queue or topic of a link is not being copied. */
-    LINK_STOPPED(Severity.ACT, Scope.LOCAL, MergedKind.LINK_BROKEN),
-    /** The source of a link deleted messages before they were copied. */
-    LINK_GAP(Severity.ACT, Scope.SUMMED, MergedKind.MESSAGES_LOST),
+    /**
+     * A queue or topic of a link is not being copied, or two stores link under the same site name.
+     */
+    LINK_BROKEN(Severity.ACT, Scope.LOCAL),
     /** A linked store was wiped or restored, or lost its last writes. */
     LINK_SITE_RESET(Severity.LOOK, Scope.SHARED),
     /**
-     * Two servers with different stores link under the same site name, and one of them is refused.
+     * The relay of an outbox has not reported for a minute or has failed for 10 s, or a committed
+     * row has waited for more than a minute. A silent relay is urgent if rows waited at its last
+     * report.
      */
-    LINK_SITE_TWICE(Severity.ACT, Scope.SHARED, MergedKind.LINK_BROKEN),
-    /**
-     * The relay of an application's outbox table has not reported for a minute. Urgent if rows
-     * waited at its last report.
-     */
-    OUTBOX_SILENT(Severity.ACT, Scope.SHARED, MergedKind.OUTBOX_NOT_SENDING),
-    /** A server has failed for 10 s to send the rows of a configured outbox or intake table. */
-    OUTBOX_STALLED(Severity.ACT, Scope.SHARED, MergedKind.OUTBOX_NOT_SENDING),
-    /** A committed row of an outbox or intake table has waited for more than a minute. */
-    OUTBOX_BEHIND(Severity.ACT, Scope.SHARED, MergedKind.OUTBOX_NOT_SENDING),
+    OUTBOX_NOT_SENDING(Severity.ACT, Scope.SHARED),
     /** An outbox or intake table has rows that cannot be sent. */
     OUTBOX_REJECTED(Severity.ACT, Scope.SHARED),
     /** An outbox has kept its sent messages, but its current relay keeps none. */
     OUTBOX_NOT_KEEPING(Severity.LOOK, Scope.SHARED),
     /** The SQL routines beside an outbox are older than those of the server that relays it. */
     ROUTINES_OUTDATED(Severity.LOOK, Scope.SHARED),
-    /** Messages of a group became dead letters in the last 24 hours and have not been resent. */
-    DEAD_LETTERS(Severity.LOOK, Scope.SUMMED, MergedKind.DEAD_LETTERS_OPEN),
     /**
-     * The broker's store lost acknowledged writes, for example in a failover to a lagging standby.
+     * A group has open dead letters from the last 24 hours, or keeps older ones, which delays inbox
+     * cleaning.
      */
-    STORE_REWOUND(Severity.ACT, Scope.SUMMED, MergedKind.RECOVERY_EVENT),
-    /** The database of a receiving application went back in time. */
-    RECEIVER_REWOUND(Severity.ACT, Scope.SHARED, MergedKind.RECOVERY_EVENT),
-    /** The database of a sending application went back in time. */
-    SENDER_REWOUND(Severity.ACT, Scope.SHARED, MergedKind.RECOVERY_EVENT),
-    /** An application on a copy of a database was refused. */
-    COPY_REFUSED(Severity.ACT, Scope.SHARED, MergedKind.RECOVERY_EVENT),
-    /** Messages were deleted before they were read. Urgent if a group should have read them. */
-    UNREAD_DELETED(Severity.ACT, Scope.SUMMED, MergedKind.MESSAGES_LOST),
-    /** Retention will soon delete messages that a group has not read. */
-    UNREAD_EXPIRING(Severity.ACT, Scope.SUMMED, MergedKind.MESSAGES_EXPIRING),
-    /** A group keeps old unfinished messages, which fill the store. */
-    GROUP_KEEPS_BACKLOG(Severity.LOOK, Scope.SUMMED, MergedKind.CONSUMERS_ABSENT),
-    /** A group keeps old messages of a topic to which none of its running consumers subscribes. */
-    GROUP_KEEPS_UNSUBSCRIBED(Severity.LOOK, Scope.SHARED, MergedKind.CONSUMERS_ABSENT),
-    /** A group keeps open dead letters that are over a day old, which delays inbox cleaning. */
-    GROUP_KEEPS_DEAD_LETTERS(Severity.LOOK, Scope.SUMMED, MergedKind.DEAD_LETTERS_OPEN),
+    DEAD_LETTERS_OPEN(Severity.LOOK, Scope.SUMMED),
+    /**
+     * The broker's store or the database of an application went back in time, or an application on
+     * a copy of a database was refused.
+     */
+    RECOVERY_EVENT(Severity.ACT, Scope.SHARED),
     /**
      * The group of a listener with an inbox, or of a saga step, does not keep unfinished messages;
      * or a server of an earlier release ignores a group's retention.
@@ -303,12 +255,10 @@ public record Finding(
     /** A group without a start position has started behind messages that are still stored. */
     GROUP_SKIPPED_BACKLOG(Severity.LOOK, Scope.SHARED),
     /**
-     * A group's consumers with different filters skipped each other's messages in the last 24
-     * hours.
+     * The members of a group subscribe to different topics, so queues are not read; or their
+     * different filters skipped each other's messages in the last 24 hours.
      */
-    GROUP_FILTERS_DIFFER(Severity.LOOK, Scope.SHARED, MergedKind.SUBSCRIPTIONS_DIFFER),
-    /** Queues are not read, because only some members of a group subscribe to their topic. */
-    GROUP_TOPICS_DIFFER(Severity.LOOK, Scope.SHARED, MergedKind.SUBSCRIPTIONS_DIFFER),
+    SUBSCRIPTIONS_DIFFER(Severity.LOOK, Scope.SHARED),
     /**
      * The official push consumer in POP mode may have dropped failed messages without a dead letter
      * in the last 24 hours.
@@ -326,18 +276,10 @@ public record Finding(
 
     private final Severity severity;
     private final Scope scope;
-    private final String kind;
 
     Code(Severity severity, Scope scope) {
       this.severity = severity;
       this.scope = scope;
-      this.kind = name();
-    }
-
-    Code(Severity severity, Scope scope, MergedKind kind) {
-      this.severity = severity;
-      this.scope = scope;
-      this.kind = kind.name();
     }
 
     /** Returns the highest severity of a finding with this code. */
@@ -345,24 +287,19 @@ public record Finding(
       return severity;
     }
 
-    /** Returns the name that the codes with the same remedy share. */
-    public String kind() {
-      return kind;
-    }
-
     /** Whether stopping an application or wiping its broker is enough to cause the finding. */
     boolean isOrdinaryInDevelopment() {
-      return kind.equals(MergedKind.CONSUMERS_ABSENT.name()) || this == GROUP_NOT_KEEPING;
+      return this == CONSUMERS_ABSENT || this == GROUP_NOT_KEEPING;
     }
 
     /** Whether a shard that cannot be served is enough to cause the finding on other shards. */
     boolean followsFromOutage() {
-      return kind.equals(MergedKind.BROKER_STALLED.name()) || this == CATALOG_FAILING;
+      return this == BROKER_STALLED || this == CATALOG_FAILING;
     }
 
     /** Whether the finding's text has the cause, which may or may not be an unserved shard. */
     boolean mayFollowFromOutage() {
-      return this == OUTBOX_BEHIND || this == OUTBOX_STALLED;
+      return this == OUTBOX_NOT_SENDING;
     }
 
     Scope scope() {

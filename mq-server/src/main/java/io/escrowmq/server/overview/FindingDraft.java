@@ -18,23 +18,33 @@ import org.jspecify.annotations.Nullable;
 final class FindingDraft {
 
   private final Code code;
+  private final @Nullable CountedText countedText;
   private final DetailsLink link;
   private @Nullable String subject;
   private @Nullable String topic;
   private String qualifier = "";
+  private String idPrefix;
   private @Nullable Long count;
   private @Nullable Long sinceMs;
   private @Nullable String text;
   private @Nullable FindingOccurrence occurrence;
   private boolean urgent = true;
 
-  private FindingDraft(Code code, DetailsLink link) {
+  private FindingDraft(Code code, @Nullable CountedText countedText, DetailsLink link) {
     this.code = code;
+    this.countedText = countedText;
+    this.idPrefix = code.name();
     this.link = link;
   }
 
+  /** Starts a finding that needs a {@link #text}. */
   static FindingDraft of(Code code, DetailsLink link) {
-    return new FindingDraft(code, link);
+    return new FindingDraft(code, null, link);
+  }
+
+  /** Starts a finding that needs a {@link #count}. */
+  static FindingDraft of(CountedText text, DetailsLink link) {
+    return new FindingDraft(text.code(), text, link);
   }
 
   Code code() {
@@ -63,6 +73,19 @@ final class FindingDraft {
     return this;
   }
 
+  /**
+   * Derives the id from this name instead of the code. Stored acknowledgements refer to ids, so the
+   * name of a finding about the past must not change.
+   */
+  FindingDraft idPrefix(String name) {
+    this.idPrefix = name;
+    return this;
+  }
+
+  String idPrefix() {
+    return idPrefix;
+  }
+
   FindingDraft count(@Nullable Long count) {
     this.count = count;
     return this;
@@ -73,7 +96,6 @@ final class FindingDraft {
     return this;
   }
 
-  /** Sets the text. The default is the text that {@link CountedFindingTexts} has for the code. */
   FindingDraft text(String text) {
     this.text = text;
     return this;
@@ -93,8 +115,8 @@ final class FindingDraft {
 
   String idOn(String broker) {
     return FindingIds.of(
-        code,
-        broker,
+        idPrefix,
+        code.scope() == Finding.Scope.LOCAL ? broker : "",
         Objects.requireNonNullElse(subject, ""),
         Objects.requireNonNullElse(topic, qualifier),
         link.page());
@@ -133,7 +155,6 @@ final class FindingDraft {
     return new Finding(
         id,
         code,
-        code.kind(),
         urgent && acknowledged.isEmpty() ? code.severity() : Severity.LOOK,
         count,
         subject,
@@ -141,8 +162,8 @@ final class FindingDraft {
         sinceMs == null ? null : Instant.ofEpochMilli(sinceMs),
         text != null
             ? text
-            : CountedFindingTexts.of(code, subject, topic, Objects.requireNonNull(count))
-                .orElseThrow(),
+            : Objects.requireNonNull(countedText)
+                .format(subject, topic, Objects.requireNonNull(count)),
         link.page(),
         "./mq " + nameInCommand.map(link::commandFor).orElse(link.command()),
         occurrence == null ? null : state,

@@ -1,7 +1,6 @@
 package io.escrowmq.server.overview;
 
 import io.escrowmq.codec.HashFunctions;
-import io.escrowmq.server.overview.Finding.Code;
 import java.util.HexFormat;
 
 /**
@@ -17,17 +16,14 @@ final class FindingIds {
   /**
    * Returns the id that every broker gives to the same condition.
    *
+   * @param prefix usually the code
+   * @param broker empty unless each broker has its own finding
    * @param qualifier distinguishes the findings of one subject, usually by topic; may be empty
    * @param page the finding's console page
    */
-  static String of(Code code, String broker, String subject, String qualifier, String page) {
+  static String of(String prefix, String broker, String subject, String qualifier, String page) {
     String identity =
-        String.join(
-            "\n",
-            code.name(),
-            code.scope() == Finding.Scope.LOCAL ? broker : "",
-            isIdentifiedBy(page) ? page : subject,
-            qualifier);
+        String.join("\n", prefix, broker, isIdentifiedBy(page) ? page : subject, qualifier);
     return HexFormat.of().formatHex(HashFunctions.sha256(identity), 0, ID_BYTES);
   }
 

@@ -16,7 +16,7 @@ final class ForwardInspection {
     long waitedMs = statistics.getOrDefault(BrokerStatistics.FORWARD_OLDEST_MS, 0L);
     if (waitedMs > STALLED_AFTER.toMillis()) {
       inspection.add(
-          FindingDraft.of(Code.FORWARDS_STALLED, DetailsLink.CLUSTER)
+          FindingDraft.of(Code.BROKER_STALLED, DetailsLink.CLUSTER)
               .count(statistics.get(BrokerStatistics.FORWARD_WAITING_MESSAGES))
               .since(nowMs - waitedMs)
               .urgentOnlyIf(waitedMs > BrokerInspection.URGENT_STALL.toMillis())

@@ -17,12 +17,12 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
                 .filter(it -> it.getValue() > 0),
             Map.Entry::getValue)
         .forEach(it ->
-            inspection.addCounted(
-                Finding.Code.GROUP_KEEPS_BACKLOG,
-                it.getValue(),
-                it.getKey(),
-                lags.oldestUnreadMs(it.getKey()).orElse(nowMs),
-                DetailsLink.group(it.getKey())));
+            inspection.add(
+                FindingDraft.of(CountedText.KEPT_BACKLOG, DetailsLink.group(it.getKey()))
+                    .subject(it.getKey())
+                    .qualifier("kept backlog")
+                    .count(it.getValue())
+                    .since(lags.oldestUnreadMs(it.getKey()).orElse(nowMs))));
     BrokerInspection.worst(groups.stream().filter(this::shouldKeep), lags::lag)
         .forEach(this::suggestKeeping);
     groups.stream()
@@ -33,19 +33,18 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
         .forEach(this::suggestDeletingOffsets);
   }
 
-  /** Reports the kept dead letters that are too old for the finding {@code DEAD_LETTERS}. */
+  /** Reports the kept dead letters that are over a day old. */
   void inspectDeadLetters(List<DeadLetterCount> counts) {
     BrokerInspection.worst(
             counts.stream()
                 .filter(it -> it.all() > it.lastDay() && policyOf(it.group()).keepsUnfinished()),
             DeadLetterCount::all)
         .forEach(it ->
-            inspection.addCounted(
-                Finding.Code.GROUP_KEEPS_DEAD_LETTERS,
-                it.all() - it.lastDay(),
-                it.group(),
-                null,
-                DetailsLink.deadLetters(it.group())));
+            inspection.add(
+                FindingDraft.of(CountedText.KEPT_DEAD_LETTERS, DetailsLink.deadLetters(it.group()))
+                    .subject(it.group())
+                    .qualifier("kept")
+                    .count(it.all() - it.lastDay())));
   }
 
   /** Reports the groups whose retention a server of an earlier release would ignore. */
@@ -74,7 +73,7 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
   private void suggestDeletingOffsets(GroupLags.GroupTopic kept) {
     inspection.add(
         FindingDraft.of(
-                Finding.Code.GROUP_KEEPS_UNSUBSCRIBED,
+                Finding.Code.CONSUMERS_ABSENT,
                 DetailsLink.offsetDeletion(kept.group(), kept.topic()))
             .subject(kept.group())
             .topic(kept.topic())

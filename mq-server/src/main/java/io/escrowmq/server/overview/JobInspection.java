@@ -42,16 +42,16 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
             : 0;
     if (rows > 0) {
       inspection.add(
-          Code.JOB_LATE_ROWS,
-          rows,
-          job.name(),
-          null,
-          "The results of job "
-              + job.name()
-              + " lack late rows, which are in the topic "
-              + topic
-              + ". Increase the WATERMARK interval, or 'idle-after' if producers pause; for a feed that is behind, SET 'follow-clock' = 'false'",
-          DetailsLink.job(job.name()));
+          FindingDraft.of(Code.LATE_EVENTS, DetailsLink.job(job.name()))
+              .subject(job.name())
+              .qualifier(topic)
+              .count(rows)
+              .text(
+                  "The results of job "
+                      + job.name()
+                      + " lack late rows, which are in the topic "
+                      + topic
+                      + ". Increase the WATERMARK interval, or 'idle-after' if producers pause; for a feed that is behind, SET 'follow-clock' = 'false'"));
     }
   }
 
@@ -59,7 +59,7 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
     DetailsLink link = DetailsLink.job(job.name());
     if (job.error() != null && job.state() != JobState.PARKED) {
       inspection.add(
-          job.state() == JobState.FAILED ? Code.JOB_FAILED : Code.JOB_NOT_RUNNING,
+          Code.JOB_UNHEALTHY,
           null,
           job.name(),
           null,
@@ -81,7 +81,7 @@ record JobInspection(BrokerInspection inspection, long nowMs) {
       if (delivery.error() != null
           && (sinceMs == null || nowMs - sinceMs >= TOLERATED_OUTAGE.toMillis())) {
         inspection.add(
-            FindingDraft.of(Code.JOB_DELIVERY_FAILING, link)
+            FindingDraft.of(Code.JOB_UNHEALTHY, link)
                 .subject(job.name())
                 .qualifier(delivery.table())
                 .count(delivery.lag())

@@ -32,10 +32,9 @@ record LinkInspection(BrokerServices broker, BrokerInspection inspection) {
     Finding.Code code =
         switch (problem.kind()) {
           case SILENT -> Finding.Code.LINK_SILENT;
-          case STOPPED -> Finding.Code.LINK_STOPPED;
-          case GAP -> Finding.Code.LINK_GAP;
+          case STOPPED, SITE_TWICE -> Finding.Code.LINK_BROKEN;
+          case GAP -> Finding.Code.MESSAGES_LOST;
           case SITE_RESET -> Finding.Code.LINK_SITE_RESET;
-          case SITE_TWICE -> Finding.Code.LINK_SITE_TWICE;
         };
     Long sinceMs =
         code == Finding.Code.LINK_SILENT && site.lastContactMs() > 0
@@ -46,7 +45,8 @@ record LinkInspection(BrokerServices broker, BrokerInspection inspection) {
         FindingDraft.of(
                 code, new DetailsLink("links?open=" + site.site(), "link show " + site.site()))
             .subject(site.site())
-            .count(code == Finding.Code.LINK_GAP && missed > 0 ? (Long) missed : null)
+            .idPrefix("LINK_" + problem.kind())
+            .count(code == Finding.Code.MESSAGES_LOST && missed > 0 ? (Long) missed : null)
             .since(sinceMs)
             .text(problem.text());
     inspection.add(

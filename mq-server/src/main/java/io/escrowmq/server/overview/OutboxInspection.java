@@ -21,18 +21,18 @@ public final class OutboxInspection {
   private OutboxInspection() {}
 
   static void run(BrokerServices broker, BrokerInspection inspection) {
-    Map<Finding.Code, Integer> counts = new EnumMap<>(Finding.Code.class);
+    Map<OutboxProblem, Integer> counts = new EnumMap<>(OutboxProblem.class);
     for (OutboxStatus status : broker.outboxes().admin().list()) {
       DetailsLink link =
           new DetailsLink(
               "outboxes?open=" + DetailsLink.urlEncode(status.lease().source()), "outbox list");
       problemsOf(status)
-          .forEach((code, text) -> {
-            if (counts.merge(code, 1, Integer::sum) <= BrokerInspection.MAX_FINDINGS_PER_CODE) {
-              boolean silent = code == Finding.Code.OUTBOX_SILENT;
+          .forEach((problem, text) -> {
+            if (counts.merge(problem, 1, Integer::sum) <= BrokerInspection.MAX_FINDINGS_PER_CODE) {
+              boolean silent = problem == OutboxProblem.OUTBOX_SILENT;
               // The relay of an application that has stopped cleanly is silent too.
               inspection.add(
-                  FindingDraft.of(code, link)
+                  FindingDraft.of(problem.code(), link)
                       .subject(nameOf(status))
                       .since(silent ? (Long) status.reportedAtMs() : null)
                       .urgentOnlyIf(!silent || status.report().waitingRows() > 0)
@@ -50,7 +50,7 @@ public final class OutboxInspection {
     relays.forEach((name, stall) ->
         describe("outbox " + name, stall)
             .ifPresent(text ->
-                inspection.add(Finding.Code.OUTBOX_STALLED, null, name, null, text, STATUS)));
+                inspection.add(Finding.Code.OUTBOX_NOT_SENDING, null, name, null, text, STATUS)));
     for (IntakeStatus intake : intakes) {
       problemsOfIntake(intake)
           .forEach((code, text) -> inspection.add(code, null, intake.label(), null, text, STATUS));
@@ -80,10 +80,10 @@ public final class OutboxInspection {
   static Map<Finding.Code, String> problemsOfIntake(IntakeStatus intake) {
     Map<Finding.Code, String> problems = new EnumMap<>(Finding.Code.class);
     describe("intake " + intake.name(), intake.stall())
-        .ifPresent(text -> problems.put(Finding.Code.OUTBOX_STALLED, text));
+        .ifPresent(text -> problems.put(Finding.Code.OUTBOX_NOT_SENDING, text));
     if (problems.isEmpty() && intake.figures().oldestMs() > MAX_ROW_AGE_MS) {
       problems.put(
-          Finding.Code.OUTBOX_BEHIND,
+          Finding.Code.OUTBOX_NOT_SENDING,
           "The oldest row of intake %s has waited for more than a minute; see the server's log"
               .formatted(intake.name()));
     }
@@ -97,18 +97,18 @@ public final class OutboxInspection {
   }
 
   /** Returns the description of each problem of an outbox. */
-  public static Map<Finding.Code, String> problemsOf(OutboxStatus status) {
+  public static Map<OutboxProblem, String> problemsOf(OutboxStatus status) {
     OutboxReport report = status.report();
     String name = nameOf(status);
-    Map<Finding.Code, String> problems = new EnumMap<>(Finding.Code.class);
+    Map<OutboxProblem, String> problems = new EnumMap<>(OutboxProblem.class);
     if (status.silent()) {
       problems.put(
-          Finding.Code.OUTBOX_SILENT,
+          OutboxProblem.OUTBOX_SILENT,
           "The relay of outbox %s has stopped reporting; committed rows wait until a relay runs, and reaches the database and this broker"
               .formatted(name));
     } else if (report.oldestAgeMs() > MAX_ROW_AGE_MS) {
       problems.put(
-          Finding.Code.OUTBOX_BEHIND,
+          OutboxProblem.OUTBOX_BEHIND,
           "The oldest row of outbox %s has waited for %s s%s"
               .formatted(
                   name,
@@ -117,13 +117,13 @@ public final class OutboxInspection {
     }
     if (report.rejectedRows() > 0) {
       problems.put(
-          Finding.Code.OUTBOX_REJECTED,
+          OutboxProblem.OUTBOX_REJECTED,
           "Outbox %s has rejected rows (%s), which wait until they are resent or discarded"
               .formatted(name, report.rejectedRows()));
     }
     if (status.keeping().stopped() && !status.silent()) {
       problems.put(
-          Finding.Code.OUTBOX_NOT_KEEPING,
+          OutboxProblem.OUTBOX_NOT_KEEPING,
           "The relay of outbox %s no longer keeps sent messages, so a restore of the broker would lose them. Upgrade the library of that relay, and run an instance with keep-sent. To keep nothing, run './mq table keep-sent off --url JDBC_URL'"
               .formatted(name));
     }

@@ -14,18 +14,13 @@ public final class PastInspection {
   /** The codes that an operator ends, by an acknowledgement or by closing a recovery event. */
   public static final Set<Code> CODES =
       Set.of(
-          Code.UNREAD_DELETED,
-          Code.DEVICE_MISSED_MESSAGES,
-          Code.LINK_GAP,
+          Code.MESSAGES_LOST,
           Code.LINK_SITE_RESET,
           Code.TRANSACTION_CONFLICTS,
           Code.GROUP_POSSIBLE_DROPS,
-          Code.GROUP_FILTERS_DIFFER,
+          Code.SUBSCRIPTIONS_DIFFER,
           Code.TIME_UNSEEN,
-          Code.STORE_REWOUND,
-          Code.RECEIVER_REWOUND,
-          Code.SENDER_REWOUND,
-          Code.COPY_REFUSED);
+          Code.RECOVERY_EVENT);
 
   private PastInspection() {}
 

@@ -27,7 +27,7 @@ final class PlacementInspection {
           .shards()
           .forEach(it -> findings.omit(Code::mayFollowFromOutage, "broker " + brokerOf.apply(it)));
       if (outage.remedy().equals(health.remedy())) {
-        findings.omit(it -> it == Code.NOT_ACCEPTING || it == Code.STORE_DEGRADED);
+        findings.omit(it -> it == Code.STORE_FAILING);
       }
     }
     problems.forEach(problem -> findings.add(findingOf(problem)));

@@ -25,7 +25,18 @@ public final class RecoveryInspection {
   /** How long an event that needs no person is reported. */
   private static final Duration REPORTED_FOR = Duration.ofDays(1);
 
+  private static final String STORE_REWIND =
+      " went back in time, and may have lost acknowledged writes";
+
   private RecoveryInspection() {}
+
+  /**
+   * Whether a finding reports the rewind of a store. Each broker then counts its own losses, while
+   * the count of any other event is that of the whole cluster.
+   */
+  static boolean isStoreRewind(String text) {
+    return text.contains(STORE_REWIND);
+  }
 
   /** Returns the events for which the broker has a finding, newest first. Blocks. */
   public static List<RecoveryEvent> openEvents(BrokerServices broker, long nowMs) {
@@ -44,7 +55,7 @@ public final class RecoveryInspection {
           .forEach(it ->
               inspection.add(
                   FindingDraft.of(
-                          codeOf(kind),
+                          Code.RECOVERY_EVENT,
                           new DetailsLink(PAGE_PREFIX + it.id(), "recovery show " + it.id()))
                       .subject(it.subjectName().isEmpty() ? null : it.subjectName())
                       .count(
@@ -93,20 +104,11 @@ public final class RecoveryInspection {
     };
   }
 
-  private static Code codeOf(RecoveryKind kind) {
-    return switch (kind) {
-      case BROKER_REWOUND -> Code.STORE_REWOUND;
-      case RECEIVER_REWOUND -> Code.RECEIVER_REWOUND;
-      case SENDER_REWOUND -> Code.SENDER_REWOUND;
-      case COPY_REFUSED -> Code.COPY_REFUSED;
-    };
-  }
-
   private static String causeOf(RecoveryEvent event) {
     return switch (event.kind()) {
       case BROKER_REWOUND ->
           (event.subject().isEmpty() ? "The store" : "The database " + event.subject())
-              + " went back in time, and may have lost acknowledged writes";
+              + STORE_REWIND;
       case RECEIVER_REWOUND ->
           "The database of the receiver " + event.subjectName() + " went back in time";
       case SENDER_REWOUND ->

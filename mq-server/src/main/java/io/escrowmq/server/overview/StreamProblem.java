@@ -69,7 +69,7 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
     if (usage.drop() != null) {
       found.add(
           new StreamProblem(
-              Code.STREAM_DROPPING, null, null, name + " loses late events: " + usage.drop()));
+              Code.LATE_EVENTS, null, null, name + " loses late events: " + usage.drop()));
     }
     if (usage.stall() != null) {
       found.add(
@@ -80,18 +80,18 @@ record StreamProblem(Code code, @Nullable Long count, @Nullable Long sinceMs, St
 
   private static void addLagProblems(StreamSummary it, long sinceMs, List<StreamProblem> found) {
     if (it.instances().isEmpty()) {
-      found.add(ofLag(Code.STREAM_WITHOUT_INSTANCE, it, sinceMs));
+      found.add(ofLag(CountedText.NO_STREAM_INSTANCE, it, sinceMs));
     }
     if (it.retentionUsedPercent() >= NEAR_RETENTION_PERCENT) {
-      found.add(ofLag(Code.STREAM_NEAR_RETENTION, it, sinceMs));
+      found.add(ofLag(CountedText.EXPIRING_EVENTS, it, sinceMs));
     }
     if (it.state() == StreamState.BEHIND) {
-      found.add(ofLag(Code.STREAM_BEHIND, it, sinceMs));
+      found.add(ofLag(CountedText.SLOW_STREAM, it, sinceMs));
     }
   }
 
-  private static StreamProblem ofLag(Code code, StreamSummary it, long sinceMs) {
-    String text = CountedFindingTexts.of(code, it.name(), null, it.lag()).orElseThrow();
-    return new StreamProblem(code, it.lag(), sinceMs, text);
+  private static StreamProblem ofLag(CountedText text, StreamSummary it, long sinceMs) {
+    return new StreamProblem(
+        text.code(), it.lag(), sinceMs, text.format(it.name(), null, it.lag()));
   }
 }

@@ -52,10 +52,11 @@ record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection
 
   private void reportFilters(GroupTopic it) {
     inspection.add(
-        FindingDraft.of(Finding.Code.GROUP_FILTERS_DIFFER, DetailsLink.group(it.group()))
+        FindingDraft.of(Finding.Code.SUBSCRIPTIONS_DIFFER, DetailsLink.group(it.group()))
             .subject(it.group())
             .topic(it.topic())
             .since(lags.status(it.group()).filterConflicts().get(it.topic()))
+            .idPrefix("GROUP_FILTERS_DIFFER")
             .past(FindingOccurrence.lastAt(lags.status(it.group()).lastLosses().filterConflictMs()))
             .text(
                 "Consumers of %s with different filters skipped each other's messages of %s in the last 24 hours: give them the same filter, then reset the group to receive the messages"
@@ -64,7 +65,7 @@ record SubscriptionInspection(BrokerServices broker, BrokerInspection inspection
 
   private void reportTopics(GroupTopic it) {
     inspection.add(
-        FindingDraft.of(Finding.Code.GROUP_TOPICS_DIFFER, DetailsLink.group(it.group()))
+        FindingDraft.of(Finding.Code.SUBSCRIPTIONS_DIFFER, DetailsLink.group(it.group()))
             .subject(it.group())
             .topic(it.topic())
             .text(

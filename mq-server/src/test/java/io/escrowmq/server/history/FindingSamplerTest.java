@@ -31,15 +31,14 @@ final class FindingSamplerTest {
     Finding parked =
         new Finding(
             "id",
-            Finding.Code.STREAM_PARKED,
-            "STREAM_PARKED",
+            Finding.Code.CONSUMERS_BEHIND,
             Finding.Severity.ACT,
             2L,
             "fraud",
             null,
             null,
             "failed at IBAN DE89",
-            "streams",
+            "streams/fraud",
             "",
             null,
             null);
@@ -72,8 +71,8 @@ final class FindingSamplerTest {
               it -> it.finding().usesTopics(),
               FindingEpisode::active)
           .containsExactlyInAnyOrder(
-              tuple("STREAM_PARKED", "", true, true),
-              tuple("NOT_ACCEPTING", "no database", false, false));
+              tuple("CONSUMERS_BEHIND", "", true, true),
+              tuple("STORE_FAILING", "no database", false, false));
     }
   }
 }

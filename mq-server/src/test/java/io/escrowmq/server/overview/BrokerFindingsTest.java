@@ -44,7 +44,7 @@ final class BrokerFindingsTest {
         new BrokerFindings("a", Optional.empty(), acknowledgements, INSPECTED_AT_MS);
     for (int i = 0; i < groups; i++) {
       findings.add(
-          FindingDraft.of(Code.UNREAD_DELETED, DetailsLink.CLUSTER)
+          FindingDraft.of(CountedText.LOSS_OF_GROUP, DetailsLink.CLUSTER)
               .subject("group-" + i)
               .topic("payments")
               .count(3L)
@@ -56,7 +56,7 @@ final class BrokerFindingsTest {
   /** Returns the findings of a stalled broker with a loss, beside an unavailable database. */
   private List<String> besideDatabase(List<Integer> shards, String healthRemedy) {
     BrokerFindings findings = new BrokerFindings("a", Optional.empty(), acknowledgements, 0);
-    for (Code code : List.of(Code.STORE_DEGRADED, Code.FORWARDS_STALLED, Code.UNREAD_DELETED)) {
+    for (Code code : List.of(Code.STORE_FAILING, Code.BROKER_STALLED, Code.MESSAGES_LOST)) {
       findings.add(FindingDraft.of(code, DetailsLink.CLUSTER).text("text"));
     }
     PlacementProblem problem =
@@ -72,10 +72,10 @@ final class BrokerFindingsTest {
   @Test
   void anUnavailableDatabaseReplacesOnlyTheFindingsThatItCauses() {
     assertThat(besideDatabase(List.of(1), "Start it."))
-        .containsExactly("ACT UNREAD_DELETED", "ACT DATABASE_UNAVAILABLE");
-    assertThat(besideDatabase(List.of(1), "Free disk space.")).contains("ACT STORE_DEGRADED");
+        .containsExactly("ACT MESSAGES_LOST", "ACT DATABASE_UNAVAILABLE");
+    assertThat(besideDatabase(List.of(1), "Free disk space.")).contains("ACT STORE_FAILING");
     assertThat(besideDatabase(List.of(), ""))
-        .contains("ACT FORWARDS_STALLED", "LOOK DATABASE_UNAVAILABLE");
+        .contains("ACT BROKER_STALLED", "LOOK DATABASE_UNAVAILABLE");
   }
 
   @Test
@@ -83,10 +83,9 @@ final class BrokerFindingsTest {
     List<String> others =
         List.of("broker b-10: no permission", "the table is missing", "database second-app", "");
     BrokerFindings findings = new BrokerFindings("a", Optional.empty(), acknowledgements, 0);
-    for (Code code : List.of(Code.OUTBOX_BEHIND, Code.OUTBOX_STALLED)) {
-      Stream.concat(others.stream(), Stream.of("broker b-1: refused", "database second is away"))
-          .forEach(it -> findings.add(FindingDraft.of(code, DetailsLink.CLUSTER).text(it)));
-    }
+    Stream.concat(others.stream(), Stream.of("broker b-1: refused", "database second is away"))
+        .forEach(it ->
+            findings.add(FindingDraft.of(Code.OUTBOX_NOT_SENDING, DetailsLink.CLUSTER).text(it)));
 
     PlacementInspection.run(
         List.of(new PlacementProblem(Kind.DATABASE_UNAVAILABLE, "second", List.of(1), "away", "")),
@@ -94,12 +93,10 @@ final class BrokerFindingsTest {
         new NodeHealth(true, "", "", StorageHealth.UP, Map.of()),
         findings);
 
-    for (Code code : List.of(Code.OUTBOX_BEHIND, Code.OUTBOX_STALLED)) {
-      assertThat(findings.list())
-          .filteredOn(it -> it.code() == code)
-          .map(Finding::text)
-          .isEqualTo(others);
-    }
+    assertThat(findings.list())
+        .filteredOn(it -> it.code() == Code.OUTBOX_NOT_SENDING)
+        .map(Finding::text)
+        .isEqualTo(others);
   }
 
   private static void acknowledgeAll(BrokerFindings findings) {
@@ -147,5 +144,18 @@ final class BrokerFindingsTest {
 
     assertThat(listed).hasSize(limit);
     assertThat(listed.getFirst().subject()).isEqualTo("group-" + limit);
+  }
+
+  @Test
+  void theLossesOfGroupsDisplaceNoLossOfALink() {
+    BrokerFindings findings =
+        inspect(FindingOccurrence.marked("3"), BrokerFindings.MAX_LOSSES_PER_CODE);
+    findings.add(
+        FindingDraft.of(CountedText.LOSS_OF_LINK, DetailsLink.CLUSTER)
+            .idPrefix("LINK_GAP")
+            .subject("shop")
+            .count(1L));
+
+    assertThat(findings.list()).map(Finding::subject).contains("shop");
   }
 }

@@ -9,6 +9,9 @@ import io.escrowmq.server.overview.Finding.Code;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.node.ObjectNode;
 
 final class ClusterFindingsTest {
@@ -22,23 +25,8 @@ final class ClusterFindingsTest {
             finding.build(broker, Optional.of(broker), _ -> Optional.empty())));
   }
 
-  /** Adds a finding as release 1.1.0 reports it. */
-  private void addEarlier(String code, String subject, long count, String text) {
-    cluster.add(
-        "earlier",
-        JsonRequests.MAPPER
-            .createObjectNode()
-            .put("code", code)
-            .put("severity", "ACT")
-            .put("count", count)
-            .put("subject", subject)
-            .put("text", text)
-            .put("page", "groups/" + subject)
-            .put("command", "./mq group show " + subject));
-  }
-
-  private static FindingDraft of(Code code, String topic, long count) {
-    return FindingDraft.of(code, DetailsLink.group("billing"))
+  private static FindingDraft of(CountedText text, String topic, long count) {
+    return FindingDraft.of(text, DetailsLink.group("billing"))
         .subject("billing")
         .topic(topic)
         .count(count);
@@ -50,9 +38,9 @@ final class ClusterFindingsTest {
 
   @Test
   void lossesAddUpForEachTopicWhetherTheirNumbersAreEqualOrNot() {
-    List.of("a", "b", "c").forEach(it -> add(it, of(Code.UNREAD_DELETED, "payments", 10)));
-    add("a", of(Code.UNREAD_DELETED, "refunds", 1).since(2_000L));
-    add("c", of(Code.UNREAD_DELETED, "refunds", 2).since(1_500L));
+    List.of("a", "b", "c").forEach(it -> add(it, of(CountedText.LOSS_OF_GROUP, "payments", 10)));
+    add("a", of(CountedText.LOSS_OF_GROUP, "refunds", 1).since(2_000L));
+    add("c", of(CountedText.LOSS_OF_GROUP, "refunds", 2).since(1_500L));
 
     assertThat(members("count")).containsExactly("30", "3");
     assertThat(members("text").getFirst()).startsWith("billing lost 30 messages of payments: ");
@@ -63,23 +51,15 @@ final class ClusterFindingsTest {
   }
 
   @Test
-  void everyTextThatIsWrittenFromACountBelongsToASummedCode() {
-    for (Code code : Code.values()) {
-      Optional<String> text = CountedFindingTexts.of(code, "billing", "payments", 30);
-      if (text.isPresent()) {
-        add("a", of(code, "payments", 15));
-        add("b", of(code, "payments", 15));
-        assertThat(members("text")).as(code.name()).contains(text.get());
-      }
-    }
-    assertThat(members("count")).hasSizeGreaterThan(20).containsOnly("30");
-  }
-
-  @Test
   void aSharedConditionIsOneFindingAlthoughItsTextsDiffer() {
-    add("a", of(Code.JOB_DELIVERY_FAILING, "t", 7).text("for 61 s").urgentOnlyIf(false));
+    add(
+        "a",
+        FindingDraft.of(Code.JOB_UNHEALTHY, DetailsLink.job("j"))
+            .count(7L)
+            .text("for 61 s")
+            .urgentOnlyIf(false));
     assertThat(cluster.isWell()).isTrue();
-    add("b", of(Code.JOB_DELIVERY_FAILING, "t", 6).text("for 62 s"));
+    add("b", FindingDraft.of(Code.JOB_UNHEALTHY, DetailsLink.job("j")).count(6L).text("for 62 s"));
 
     assertThat(members("count")).containsExactly("7");
     assertThat(members("text")).containsExactly("for 62 s");
@@ -108,35 +88,56 @@ final class ClusterFindingsTest {
     assertThat(members("text")).containsExactly("a", "b");
   }
 
-  @Test
-  void theFindingsOfTheEarlierReleaseJoinTheSums() {
-    addEarlier(
-        "UNREAD_DELETED",
-        "billing",
-        1,
-        "billing lost 1 message of payments: deleted by retention before the group had read them");
-    addEarlier(
-        "UNREAD_EXPIRING",
-        "billing",
-        5,
-        "billing has not read 5 messages of payments that retention will delete soon: start its consumers, or increase the retention");
-    add("a", of(Code.UNREAD_DELETED, "payments", 10));
-    add("a", of(Code.UNREAD_EXPIRING, "payments", 5));
+  @ParameterizedTest
+  @EnumSource
+  void aCountedTextHasTheSum(CountedText text) {
+    List.of("a", "b", "c").forEach(it -> add(it, of(text, "payments", 1)));
 
-    assertThat(members("count")).containsExactly("11", "10");
+    assertThat(members("count")).containsExactly("3");
+    assertThat(members("text")).containsExactly(text.format("billing", "payments", 3));
   }
 
   @Test
-  void theEarlierReleaseRaisesNoAlarmThatThisOneWouldNot() {
-    addEarlier(
-        "GROUP_WITHOUT_MEMBER", "billing", 2, "billing has 2 messages to consume and no consumer");
-    addEarlier(
-        "UNREAD_DELETED",
-        "clicks",
-        2,
-        "2 messages of clicks were deleted by retention before any consumer group had read them");
+  void theGapsOfALinkAreSummarized() {
+    add("a", of(CountedText.LOSS_OF_LINK, "", 2).text("queue 0 has missed 2"));
+    add("b", of(CountedText.LOSS_OF_LINK, "", 3).text("queue 1 has missed 3"));
 
-    assertThat(members("severity")).containsExactly("LOOK", "LOOK");
+    assertThat(members("text").getFirst()).contains("has missed 5 messages in total");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'The store went back in time, and may have lost acknowledged writes. Close it', 8",
+    "The database of the sender bank went back in time. Close it, 4"
+  })
+  void ofTheRecoveryEventsOnlyTheLossesOfAStoreAddUp(String text, String count) {
+    for (String broker : List.of("a", "b")) {
+      add(
+          broker,
+          FindingDraft.of(Code.RECOVERY_EVENT, new DetailsLink("recovery/1", ""))
+              .count(4L)
+              .text(text));
+    }
+
+    assertThat(members("count")).containsExactly(count);
+  }
+
+  @Test
+  void aLossThatRelease120ReportsJoinsTheSum() {
+    cluster.add(
+        "earlier",
+        (ObjectNode)
+            JsonRequests.MAPPER.readTree(
+                """
+                {"id":"594a1c9f6b46","code":"UNREAD_DELETED","kind":"MESSAGES_LOST","severity":"ACT","count":1,
+                 "subject":"billing","topic":"payments","page":"groups/billing","command":"./mq group show billing",
+                 "text":"billing lost 1 message of payments: deleted by retention before the group had read them"}
+                """));
+    add("a", of(CountedText.LOSS_OF_GROUP, "payments", 10).idPrefix("UNREAD_DELETED"));
+
+    assertThat(members("code")).containsExactly("MESSAGES_LOST");
+    assertThat(members("text").getFirst()).startsWith("billing lost 11 messages of payments");
+    assertThat(cluster.list().getFirst().has("kind")).isFalse();
   }
 
   @Test

@@ -18,9 +18,9 @@ final class OutboxInspectionTest {
   void anIntakeHasTheFindingsOfAnOutbox() {
     assertThat(problems(60_000, 0, 9_999)).isEmpty();
     assertThat(problems(0, 1, 0)).containsOnlyKeys(Code.OUTBOX_REJECTED);
-    assertThat(problems(60_001, 0, 0)).containsOnlyKeys(Code.OUTBOX_BEHIND);
+    assertThat(problems(60_001, 0, 0)).containsOnlyKeys(Code.OUTBOX_NOT_SENDING);
     assertThat(problems(60_001, 1, 10_000))
-        .containsOnlyKeys(Code.OUTBOX_STALLED, Code.OUTBOX_REJECTED)
+        .containsOnlyKeys(Code.OUTBOX_NOT_SENDING, Code.OUTBOX_REJECTED)
         .containsValue("The server cannot send the rows of intake bank: locked out");
   }
 
@@ -31,11 +31,11 @@ final class OutboxInspectionTest {
     assertThat(
             OutboxInspection.problemsOf(
                 new OutboxStatus(lease, OutboxReport.NONE, 0, false, stopped)))
-        .containsOnlyKeys(Code.OUTBOX_NOT_KEEPING);
+        .containsOnlyKeys(OutboxProblem.OUTBOX_NOT_KEEPING);
     assertThat(
             OutboxInspection.problemsOf(
                 new OutboxStatus(lease, OutboxReport.NONE, 0, true, stopped)))
-        .containsOnlyKeys(Code.OUTBOX_SILENT);
+        .containsOnlyKeys(OutboxProblem.OUTBOX_SILENT);
   }
 
   private static Map<Code, String> problems(long oldestMs, long rejectedRows, long stalledMs) {

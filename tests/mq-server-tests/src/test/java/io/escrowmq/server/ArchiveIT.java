@@ -67,7 +67,7 @@ final class ArchiveIT {
     try (RunningServer server = start("new")) {
       assertThat(server.get("/api/v1/overview").body())
           .contains("ARCHIVE_NOT_TAKEN")
-          .doesNotContain("STORE_DEGRADED");
+          .doesNotContain("STORE_FAILING");
       destructiveRequestsAreRefused(server);
       assertThat(mq(server, "backup --to-archive")).contains("archive take");
       assertThat(mq(server, "archive take --yes")).startsWith("0");
@@ -247,7 +247,7 @@ final class ArchiveIT {
 
     assertThat(server.get("/api/v1/overview").body())
         .contains("ARCHIVE_DAMAGED")
-        .doesNotContain("UNREAD_DELETED");
+        .doesNotContain("MESSAGES_LOST");
     assertThat(server.json("/api/v1/dead-letters").at("/groups/0/messages").asLong()).isEqualTo(1);
     assertThat(server.get("/api/v1/groups/billing").body()).containsPattern("\"lagMs\":[1-9]");
     assertThat(server.get("/actuator/prometheus").body())

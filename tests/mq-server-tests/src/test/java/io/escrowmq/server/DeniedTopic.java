@@ -206,7 +206,7 @@ final class DeniedTopic {
         .isEqualTo(TransactionEntry.State.HELD);
     assertThat(get("/api/v1/groups?limit=50")).as("others are still shown").contains(GROUP);
     assertThat(get("/api/v1/topics?limit=50&system=true")).contains(LETTERS);
-    assertThat(get("/api/v1/overview")).contains("DEAD_LETTERS");
+    assertThat(get("/api/v1/overview")).contains("DEAD_LETTERS_OPEN");
     assertThat(get("/api/v1/dead-letters/" + GROUP)).contains("\"leftOut\":\"", "Topic:payroll*");
     assertThat(get("/api/v1/messages/" + encoded(LETTERS) + "/0/0")).contains("Topic:payroll*");
   }

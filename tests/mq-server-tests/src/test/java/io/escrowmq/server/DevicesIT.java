@@ -81,7 +81,7 @@ final class DevicesIT {
         }
       }
       assertThat(server.get("/api/v1/overview").body())
-          .contains("DEVICE_ID_SHARED", "device show 'Bob'\\\\''s'");
+          .contains("ID_SHARED", "device show 'Bob'\\\\''s'");
       String metrics = server.get("/actuator/prometheus").body();
       assertThat(metrics).contains("escrowmq_mqtt_messages_stored_total 1.0");
       assertThat(metrics.lines().filter(line -> line.matches("# TYPE escrowmq_(mqtt|coap)_.*")))

@@ -39,7 +39,7 @@ final class HistoryIT {
       assertThat(mq("history", "group", "billing", "--step", "1m")).contains("PEAK LAG");
       assertThat(mq("history", "totals", "--json")).contains("acknowledgeP99Ms");
       assertThat(mq("history", "totals", "--to", "2d")).contains("No samples");
-      assertThat(mq("history", "findings")).containsPattern("GROUP_WITHOUT_MEMBER +1 +billing");
+      assertThat(mq("history", "findings")).containsPattern("CONSUMERS_ABSENT +1 +billing");
       assertThat(mq("topic", "list", "--sort", "size"))
           .containsPattern("(?s)orders.* [1-9]\\d+ B.*empty")
           .doesNotContain("%RETRY%");

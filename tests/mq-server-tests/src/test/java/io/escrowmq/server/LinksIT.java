@@ -163,8 +163,8 @@ final class LinksIT {
         .pollInterval(Duration.ofMillis(500))
         .untilAsserted(() ->
             assertThat(edge.get("/api/v1/overview").body())
-                .contains("LINK_STOPPED")
-                .doesNotContain("GROUP_WITHOUT_MEMBER"));
+                .contains("LINK_BROKEN")
+                .doesNotContain("CONSUMERS_ABSENT"));
     assertThat(DevicesIT.mq(edge, "link", "skip", "centre", "sales", "0", "--yes"))
         .contains("Run the command at that site");
     assertThat(mq("link show shop-17"))

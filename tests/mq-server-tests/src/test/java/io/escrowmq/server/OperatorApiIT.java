@@ -103,7 +103,7 @@ final class OperatorApiIT {
     giveBack("see-failing", "seen", 1, -1);
     try (SampleClient _ = SampleClient.consuming(broker, "see-1", "see-failing", "seen")) {
       JsonNode overview = server.json("/api/v1/overview");
-      assertThat(finding(overview, "GROUP_WITHOUT_MEMBER", "see-deserted").toString())
+      assertThat(finding(overview, "CONSUMERS_ABSENT", "see-deserted").toString())
           .contains(
               "\"severity\":\"LOOK\"",
               "\"count\":2",
@@ -118,7 +118,7 @@ final class OperatorApiIT {
           .contains("Warning on ", "see-deserted has 2 messages", "./mq group show see-deserted");
       assertThat(finding(overview, "GROUP_FAILING", "see-failing").path("count").asInt())
           .isEqualTo(1);
-      assertThat(finding(overview, "DEAD_LETTERS", "see-failing").path("count").asInt())
+      assertThat(finding(overview, "DEAD_LETTERS_OPEN", "see-failing").path("count").asInt())
           .isEqualTo(1);
       assertThat(overview.at("/counts/groups").asInt()).isGreaterThanOrEqualTo(2);
       assertThat(overview.at("/counts/deadLetters").asInt()).isGreaterThanOrEqualTo(1);
@@ -171,7 +171,7 @@ final class OperatorApiIT {
 
   private static int lettersOfMenders() throws Exception {
     JsonNode overview = server.json("/api/v1/overview");
-    return finding(overview, "DEAD_LETTERS", "menders").path("count").asInt();
+    return finding(overview, "DEAD_LETTERS_OPEN", "menders").path("count").asInt();
   }
 
   @Test
@@ -179,10 +179,13 @@ final class OperatorApiIT {
     send("left-behind", 3);
     group("leavers", "left-behind", 1);
     assertThat(inDays(1).findings())
-        .anyMatch(it -> it.code() == Code.GROUP_WITHOUT_MEMBER && "leavers".equals(it.subject()));
+        .anyMatch(it ->
+            it.code() == Code.CONSUMERS_ABSENT
+                && it.text().equals("leavers has 2 messages to consume and no consumer"));
     assertThat(inDays(8).findings())
         .anyMatch(it ->
-            it.code() == Code.GROUP_ABANDONED
+            it.code() == Code.CONSUMERS_ABSENT
+                && it.text().contains("no consumer for days")
                 && "leavers".equals(it.subject())
                 && it.command().equals("./mq group delete leavers --broker b"));
   }
@@ -192,19 +195,19 @@ final class OperatorApiIT {
     send("unfinished", 3);
     group("keepers", "unfinished", 1);
     server.request("PUT", "/api/v1/groups/keepers", "{\"keepUnfinished\":true}");
-    assertThat(inDays(0).findings()).noneMatch(it -> it.code() == Code.GROUP_KEEPS_BACKLOG);
+    assertThat(inDays(0).findings()).noneMatch(it -> it.text().contains("keeps an old backlog"));
     assertThat(inDays(2).findings())
-        .filteredOn(it -> it.code() == Code.GROUP_KEEPS_BACKLOG)
+        .filteredOn(it -> it.text().contains("keeps an old backlog"))
         .singleElement()
         .satisfies(it -> assertThat(it.subject()).isEqualTo("keepers"));
     giveBack("keepers", "unfinished", 0, -1);
-    assertThat(inDays(0).findings()).noneMatch(it -> it.code() == Code.GROUP_KEEPS_DEAD_LETTERS);
+    assertThat(inDays(0).findings()).noneMatch(it -> it.text().contains("open dead letter"));
     assertThat(inDays(2).findings())
-        .noneMatch(it -> it.code() == Code.GROUP_KEEPS_UNSUBSCRIBED)
+        .noneMatch(it -> it.code() == Code.CONSUMERS_ABSENT && it.topic() != null)
         .anyMatch(it -> it.text().startsWith("keepers has kept 1 open dead letter "));
     try (SampleClient _ = SampleClient.consuming(broker, "keeper-1", "keepers", "successor")) {
       assertThat(inDays(2).findings())
-          .filteredOn(it -> it.code() == Code.GROUP_KEEPS_UNSUBSCRIBED)
+          .filteredOn(it -> it.code() == Code.CONSUMERS_ABSENT && it.topic() != null)
           .map(Finding::command)
           .containsExactly("./mq group reset keepers unfinished --delete-offsets");
       server.request(
@@ -212,7 +215,7 @@ final class OperatorApiIT {
           "/api/v1/groups/keepers/offset-resets",
           "{\"topic\":\"unfinished\",\"to\":\"NONE\"}");
       send("unfinished", 1);
-      assertThat(inDays(2).findings()).noneMatch(it -> it.code() == Code.GROUP_KEEPS_BACKLOG);
+      assertThat(inDays(2).findings()).noneMatch(it -> it.text().contains("keeps an old backlog"));
     }
     server.request("DELETE", "/api/v1/groups/keepers", "");
   }
@@ -223,13 +226,14 @@ final class OperatorApiIT {
     group("latecomers", "expired", 0);
     expire("expired", 3);
     String id = lossOf("latecomers").path("id").asString();
+    assertThat(id).as("the id in an acknowledgement of release 1.2.0").isEqualTo("4455fff5d0cc");
     assertThat(urgentLosses()).isEqualTo(1);
 
     CliRun run = CliRun.of("finding", "acknowledge", id, "--note=resent", "--data=" + directory);
     assertThat(run.out()).contains("acknowledged: latecomers lost 3 messages");
     assertThat(urgentLosses()).isZero();
     assertThat(CliRun.of("finding", "list", "--data=" + directory).out())
-        .containsPattern(id + " +LOOK +acknowledged +UNREAD_DELETED +3 +latecomers +expired");
+        .containsPattern(id + " +LOOK +acknowledged +MESSAGES_LOST +3 +latecomers +expired");
     assertThat(server.get("/api/v1/audit?action=finding.acknowledge").body())
         .contains("latecomers", "resent");
 
@@ -237,8 +241,7 @@ final class OperatorApiIT {
     assertThat(lossOf("latecomers").toString()).contains("\"ACT\"", "\"OPEN\"", "lost 4 messages");
     assertThat(urgentLosses()).isEqualTo(1);
 
-    JsonNode present =
-        finding(server.json("/api/v1/overview"), "GROUP_WITHOUT_MEMBER", "latecomers");
+    JsonNode present = finding(server.json("/api/v1/overview"), "CONSUMERS_ABSENT", "latecomers");
     String path = "/api/v1/findings/" + present.path("id").asString() + "/acknowledge";
     assertThat(server.request("POST", path, "{\"note\":\"later\"}").body())
         .contains("FINDING_NOT_ACKNOWLEDGEABLE");
@@ -263,12 +266,11 @@ final class OperatorApiIT {
   }
 
   private static JsonNode lossOf(String subject) throws Exception {
-    return finding(server.json("/api/v1/overview"), "UNREAD_DELETED", subject);
+    return finding(server.json("/api/v1/overview"), "MESSAGES_LOST", subject);
   }
 
   private static double urgentLosses() throws Exception {
-    String series =
-        "escrowmq_findings_open{code=\"UNREAD_DELETED\",kind=\"MESSAGES_LOST\",urgent=\"true\"} ";
+    String series = "escrowmq_findings_open{code=\"MESSAGES_LOST\",urgent=\"true\"} ";
     return server
         .get("/actuator/prometheus")
         .body()
@@ -315,11 +317,12 @@ final class OperatorApiIT {
       formerOwner.pull("halves", new QueueId("halved", 0), 1);
       try (SampleClient _ = SampleClient.consuming(broker, "half-3", "halves", "successor")) {
         assertThat(inDays(1).findings())
-            .filteredOn(it -> it.code() == Code.GROUP_TOPICS_DIFFER)
+            .filteredOn(it -> it.code() == Code.SUBSCRIPTIONS_DIFFER && it.state() == null)
             .map(Finding::subject)
             .containsExactly("halves");
       }
-      assertThat(inDays(1).findings()).noneMatch(it -> it.code() == Code.GROUP_TOPICS_DIFFER);
+      assertThat(inDays(1).findings())
+          .noneMatch(it -> it.code() == Code.SUBSCRIPTIONS_DIFFER && it.state() == null);
     }
     server.request("DELETE", "/api/v1/groups/halves", "");
   }

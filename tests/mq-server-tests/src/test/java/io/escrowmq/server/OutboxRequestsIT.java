@@ -248,7 +248,7 @@ final class OutboxRequestsIT {
         .containsPattern(
             "bank +payments +12 .* 3 .*host-1 +OUTBOX_BEHIND,OUTBOX_REJECTED no route");
     assertThat(server.get("/api/v1/overview?broker=" + brokers.brokers().get().getFirst()).body())
-        .contains("OUTBOX_BEHIND", "OUTBOX_REJECTED");
+        .contains("OUTBOX_NOT_SENDING", "OUTBOX_REJECTED");
     assertThat(server.get("/actuator/prometheus").body())
         .contains("escrowmq_relay_waiting_rows{name=\"payments\",source=\"bank\"} 12.0");
 

@@ -82,7 +82,7 @@ final class ScaleOutCommandsIT {
         .untilAsserted(() ->
             assertThat(mq(3, "finding list --json").out())
                 .containsOnlyOnce("Zone east has the majority of the replicas of shards 0, 1, 2")
-                .doesNotContain("STORE_DEGRADED"));
+                .doesNotContain("STORE_FAILING"));
     CliRun status = mq(3, "cluster status");
     assertThat(status.out()).contains("Warning: zone east", "Any one server may be stopped.");
     assertThat(status.code()).isZero();

@@ -136,7 +136,7 @@ final class SqlBoundsIT {
       pauses.add(pause);
     }
     server.awaitJob(fault, "FAILED", workerError);
-    assertThat(server.get("/api/v1/overview")).contains("JOB_FAILED", "Job " + fault);
+    assertThat(server.get("/api/v1/overview")).contains("JOB_UNHEALTHY", "Job " + fault);
     assertThat(pauses).allSatisfy(it -> assertThat(it).isLessThan(MAX_PAUSE));
   }
 }

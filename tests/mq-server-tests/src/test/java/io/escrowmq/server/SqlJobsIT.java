@@ -418,8 +418,9 @@ final class SqlJobsIT {
     server.admin("sql apply risk -e", script);
     server.awaitJob("risk", "RETRYING", "status 422");
     assertThat(server.bodies("scores")).containsExactly("{'id':'1','score':7}");
-    SqlTestServer.eventually(
-        () -> assertThat(server.get("/api/v1/overview")).contains("JOB_DELIVERY_FAILING"));
+    SqlTestServer.eventually(() ->
+        assertThat(server.get("/api/v1/overview"))
+            .contains("JOB_UNHEALTHY", "cannot deliver table"));
     assertThat(server.get("/actuator/prometheus"))
         .contains("escrowmq_job_unhealthy{name=\"risk\"} 1.0");
 
@@ -592,7 +593,7 @@ final class SqlJobsIT {
         .contains("failed rows", "meter-late", "idle-after")
         .doesNotContain("missing topics");
     SqlTestServer.eventually(
-        () -> assertThat(server.get("/api/v1/overview")).contains("JOB_LATE_ROWS"));
+        () -> assertThat(server.get("/api/v1/overview")).contains("LATE_EVENTS", "lack late rows"));
     server.admin("sql stop meter");
   }
 

@@ -242,10 +242,9 @@ final class StreamOperationsIT {
     reaches("sums", "STOPPED", 0, 0);
     sendToBoth("sums-in", "later");
     reaches("sums", "NO_INSTANCE", 0, 2);
-    assertThat(findings(FIRST, "sums", Duration.ofHours(35)))
-        .containsExactly("STREAM_WITHOUT_INSTANCE");
+    assertThat(findings(FIRST, "sums", Duration.ofHours(35))).containsExactly("CONSUMERS_ABSENT");
     assertThat(findings(FIRST, "sums", Duration.ofDays(8)))
-        .containsExactly("STREAM_WITHOUT_INSTANCE", "STREAM_NEAR_RETENTION");
+        .containsExactly("CONSUMERS_ABSENT", "MESSAGES_EXPIRING");
     itsGroupHasOnlyTopicsAndStaysAsItIs();
 
     refused("streams reset sums", ExitCode.FAILED, "sums was not reset", "--yes");
@@ -307,7 +306,7 @@ final class StreamOperationsIT {
       assertThat(
               Stream.of(FIRST, SECOND)
                   .flatMap(it -> findings(it, "meters", Duration.ZERO).stream()))
-          .containsExactly("STREAM_DROPPING");
+          .containsExactly("LATE_EVENTS");
       soon(() ->
           assertThat(streams.lastError()).get().asString().contains("offset 2 of topic meters-in"));
     }

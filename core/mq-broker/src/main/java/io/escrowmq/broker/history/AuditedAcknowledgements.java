@@ -19,7 +19,7 @@ import java.util.TreeMap;
  */
 public final class AuditedAcknowledgements implements FindingAcknowledgements {
 
-  static final String ACTION = "finding.acknowledge";
+  public static final String ACTION = "finding.acknowledge";
 
   /** A loss is reported for seven days after its last occurrence. */
   private static final long VALID_FOR_MS = Duration.ofDays(8).toMillis();

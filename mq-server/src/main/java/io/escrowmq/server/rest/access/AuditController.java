@@ -1,7 +1,9 @@
 package io.escrowmq.server.rest.access;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.broker.history.AuditedAcknowledgements;
 import io.escrowmq.server.overview.FieldChange;
+import io.escrowmq.server.overview.StoredFindingCodes;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.CsvFormat;
 import io.escrowmq.server.rest.JsonFigures;
@@ -31,6 +33,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** The audit log of operators' changes, newest first. */
 @RestController
@@ -108,6 +111,10 @@ record AuditController(BrokerResolver brokers, RestCaller caller, TimeSource tim
 
     static EntryView of(AuditEntry entry) {
       JsonNode json = JSON.readTree(entry.json());
+      if (entry.action().equals(AuditedAcknowledgements.ACTION)
+          && json.path("after") instanceof ObjectNode after) {
+        after.put("code", StoredFindingCodes.translate(after.path("code").asString("")));
+      }
       return new EntryView(
           Instant.ofEpochMilli(entry.atMs()),
           text(json, "user"),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.history.FindingEpisode;
 import io.escrowmq.broker.history.ObservedFinding;
 import io.escrowmq.server.overview.Finding;
+import io.escrowmq.server.overview.StoredFindingCodes;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -44,6 +45,10 @@ record PastFindings(List<PastFinding> findings, List<String> missingBrokers) {
       Instant lastSeen,
       boolean active,
       String broker) {
+
+    PastFinding {
+      code = StoredFindingCodes.translate(code);
+    }
 
     static PastFinding of(FindingEpisode episode, String broker) {
       ObservedFinding finding = episode.finding();

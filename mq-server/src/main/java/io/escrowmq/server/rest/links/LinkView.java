@@ -41,7 +41,7 @@ record LinkView(
   /**
    * A condition that needs attention.
    *
-   * @param code the code of the finding, such as {@code LINK_STOPPED}
+   * @param code the kind of problem, such as {@code LINK_STOPPED}
    */
   record LinkProblem(String code, String text) {}
 

@@ -1,7 +1,7 @@
 package io.escrowmq.server.rest.outboxes;
 
-import io.escrowmq.server.overview.Finding;
 import io.escrowmq.server.overview.OutboxInspection;
+import io.escrowmq.server.overview.OutboxProblem;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;
@@ -23,7 +23,8 @@ import java.util.List;
  * @param error the reason why rows are not being sent; empty if there is none
  * @param keepSentMs the time for which the relay keeps sent messages; 0 if it keeps none, or has
  *     not reported since the broker's start
- * @param problems the codes of the outbox's findings
+ * @param problems any of {@code OUTBOX_SILENT}, {@code OUTBOX_BEHIND}, {@code OUTBOX_REJECTED} and
+ *     {@code OUTBOX_NOT_KEEPING}
  */
 record OutboxView(
     String source,
@@ -54,6 +55,6 @@ record OutboxView(
         report.error(),
         Instant.ofEpochMilli(status.reportedAtMs()),
         status.keeping().timeMs(),
-        OutboxInspection.problemsOf(status).keySet().stream().map(Finding.Code::name).toList());
+        OutboxInspection.problemsOf(status).keySet().stream().map(OutboxProblem::name).toList());
   }
 }

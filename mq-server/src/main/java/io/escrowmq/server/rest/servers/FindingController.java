@@ -89,7 +89,7 @@ record FindingController(BrokerResolver brokers, OverviewService overviews, Rest
   private static ApiException notAcknowledgeable(Finding finding) {
     return ApiException.conflict(
         "FINDING_NOT_ACKNOWLEDGEABLE",
-        "A finding " + finding.code() + " cannot be acknowledged",
+        "This finding " + finding.code() + " cannot be acknowledged",
         finding.page().startsWith(RecoveryInspection.PAGE_PREFIX)
             ? "Reconcile the event, and close it with './mq recovery close'."
             : "Remove the cause, and the finding ends by itself.");

@@ -4,6 +4,7 @@ import io.escrowmq.node.ClusterServer;
 import io.escrowmq.node.placement.PlacementProblem;
 import io.escrowmq.server.NodeLifecycle;
 import io.escrowmq.server.overview.ClusterFindings;
+import io.escrowmq.server.overview.Finding;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.BrokerResponses;
@@ -32,13 +33,7 @@ record OverviewMerge(NodeLifecycle lifecycle, BrokerResolver brokers) implements
 
   private static final Set<String> LAG_CODES =
       Set.of(
-          "GROUP_WITHOUT_MEMBER",
-          "GROUP_ABANDONED",
-          "GROUP_FAILING",
-          "GROUP_BLOCKED",
-          "GROUP_PAUSED",
-          "GROUP_AWAITS_RESIZE",
-          "GROUP_SLOW");
+          "CONSUMERS_ABSENT", "CONSUMERS_BEHIND", "GROUP_FAILING", "GROUP_BLOCKED", "GROUP_PAUSED");
 
   @Override
   public BrokerResponse merge(ScatterGather request) {
@@ -69,8 +64,8 @@ record OverviewMerge(NodeLifecycle lifecycle, BrokerResolver brokers) implements
             .putObject("counts")
             .put("transactions", 0L)
             .put("deadLetters", 0L)
-            .put("groups", subjects(findings, LAG_CODES::contains))
-            .put("streams", subjects(findings, it -> it.startsWith("STREAM_")));
+            .put("groups", subjects(findings, OverviewMerge::isLagOfGroup))
+            .put("streams", subjects(findings, OverviewMerge::isOfStream));
     for (JsonNode part : parts) {
       JsonFigures.add(counts, part.path("counts"), "transactions", "deadLetters");
       JsonFigures.max(counts, part.path("counts"), "groups", "streams");
@@ -88,12 +83,19 @@ record OverviewMerge(NodeLifecycle lifecycle, BrokerResolver brokers) implements
     return outages;
   }
 
-  private static long subjects(Collection<ObjectNode> findings, Predicate<String> code) {
-    return findings.stream()
-        .filter(it -> code.test(text(it, "code")))
-        .map(it -> text(it, "subject"))
-        .distinct()
-        .count();
+  private static boolean isLagOfGroup(JsonNode finding) {
+    // A finding with a topic reports messages to which the group does not subscribe.
+    return LAG_CODES.contains(text(finding, "code"))
+        && !isOfStream(finding)
+        && !finding.has("topic");
+  }
+
+  private static boolean isOfStream(JsonNode finding) {
+    return Finding.isOfStream(text(finding, "page"));
+  }
+
+  private static long subjects(Collection<ObjectNode> findings, Predicate<JsonNode> counted) {
+    return findings.stream().filter(counted).map(it -> text(it, "subject")).distinct().count();
   }
 
   private static String text(JsonNode finding, String member) {

@@ -51,8 +51,8 @@ record FindingScenarios(ComparedSite site) {
   private JsonNode loss() {
     RecordedResult overview =
         site.rest("GET overview")
-            .select(it -> TransactionScenarios.findings(it, "UNREAD_DELETED"))
+            .select(it -> TransactionScenarios.findings(it, "MESSAGES_LOST"))
             .without("command");
-    return TransactionScenarios.findings(overview.json(), "UNREAD_DELETED").getFirst();
+    return TransactionScenarios.findings(overview.json(), "MESSAGES_LOST").getFirst();
   }
 }

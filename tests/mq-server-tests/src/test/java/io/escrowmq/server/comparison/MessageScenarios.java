@@ -197,7 +197,7 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
     }
     site.http(receive + "red'}");
     site.http(receive + "green'}");
-    String code = "GROUP_FILTERS_DIFFER";
+    String code = "SUBSCRIPTIONS_DIFFER";
     site.await("GET overview", it -> TransactionScenarios.findings(it, code).size() == 1)
         .select(it -> TransactionScenarios.findings(it, code))
         .without("command");
@@ -234,7 +234,8 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
     site.rest("GET overview")
         .select(it ->
             List.of(
-                it.at("/counts/deadLetters"), TransactionScenarios.findings(it, "DEAD_LETTERS")))
+                it.at("/counts/deadLetters"),
+                TransactionScenarios.findings(it, "DEAD_LETTERS_OPEN")))
         .without("command");
     List<ObjectNode> positions =
         site.pages("dead-letters/billing", "deadLetters", limit())

@@ -135,7 +135,7 @@ record RecoveryScenarios(ComparedSite site, int size) {
         .json()
         .findValuesAsString("code")
         .stream()
-        .filter("SENDER_REWOUND"::equals)
+        .filter("RECOVERY_EVENT"::equals)
         .count();
   }
 }

@@ -32,9 +32,9 @@ final class HistoryTaskIT {
           assertThat(values(rest, "/history/groups/night-failing", "deadLetters").sum())
               .isEqualTo(12);
           assertThat(rest.get(200, "/history/findings?subject=night-idle"))
-              .contains("GROUP_WITHOUT_MEMBER");
+              .contains("CONSUMERS_ABSENT");
           assertThat(rest.get(200, "/history/findings?subject=night-failing"))
-              .contains("DEAD_LETTERS");
+              .contains("DEAD_LETTERS_OPEN");
         });
     for (String member : List.of("in", "out", "deadLetters")) {
       await()
