@@ -341,7 +341,6 @@ tests:
     input_series:
       - {series: 'escrowmq_broker_link_sites_silent{job="escrowmq",instance="a"}', values: '0x10 2x10'}
       - {series: 'escrowmq_broker_link_sites_stopped{job="escrowmq",instance="a"}', values: '0x10 2x10'}
-      - {series: 'escrowmq_broker_link_sites_with_gap{job="escrowmq",instance="a"}', values: '0x10 2x10'}
       - {series: 'escrowmq_broker_link_sites_reset{job="escrowmq",instance="a"}', values: '0x10 2x10'}
       - {series: 'escrowmq_broker_link_sites_duplicated{job="escrowmq",instance="a"}', values: '0x10 2x10'}
     alert_rule_test:
@@ -361,14 +360,6 @@ tests:
             exp_annotations:
               summary: 2 linked sites have a queue or topic that is not being copied
               runbook: docs/operating/alerts.md#escrowmqlinkstopped
-      - {eval_time: 10m, alertname: EscrowMQLinkGap, exp_alerts: []}
-      - eval_time: 15m
-        alertname: EscrowMQLinkGap
-        exp_alerts:
-          - exp_labels: {severity: page, job: escrowmq}
-            exp_annotations:
-              summary: 2 linked sites have missed messages during the last day
-              runbook: docs/operating/alerts.md#escrowmqlinkgap
       - {eval_time: 10m, alertname: EscrowMQLinkSiteReset, exp_alerts: []}
       - eval_time: 15m
         alertname: EscrowMQLinkSiteReset
@@ -388,12 +379,10 @@ tests:
   - name: troubles of devices are alarms, but not a client id that was shared for a moment
     interval: 1m
     input_series:
-      - {series: 'escrowmq_mqtt_messages_missed_total{job="escrowmq",instance="a"}', values: '7x40 9x20'}
       - {series: 'escrowmq_mqtt_shared_client_ids{job="escrowmq",instance="a"}', values: '1x11 0x10 2x40'}
       - {series: 'escrowmq_mqtt_topics_elsewhere{job="escrowmq",instance="a"}', values: '0x30 2x30'}
       - {series: 'escrowmq_broker_device_limits_near{job="escrowmq",instance="a"}', values: '0x30 1x30'}
     alert_rule_test:
-      - {eval_time: 30m, alertname: EscrowMQDevicesMissedMessages, exp_alerts: []}
       - {eval_time: 11m, alertname: EscrowMQDevicesShareClientIds, exp_alerts: []}
       - {eval_time: 30m, alertname: EscrowMQDeviceTopicsElsewhere, exp_alerts: []}
       - {eval_time: 30m, alertname: EscrowMQDeviceLimitsNear, exp_alerts: []}
@@ -404,13 +393,6 @@ tests:
             exp_annotations:
               summary: devices use at least 80 % of a limit on filters, sessions, retained messages or observations
               runbook: docs/operating/alerts.md#escrowmqdevicelimitsnear
-      - eval_time: 45m
-        alertname: EscrowMQDevicesMissedMessages
-        exp_alerts:
-          - exp_labels: {severity: page, job: escrowmq}
-            exp_annotations:
-              summary: messages were deleted before the sessions of devices had read them
-              runbook: docs/operating/alerts.md#escrowmqdevicesmissedmessages
       - eval_time: 45m
         alertname: EscrowMQDevicesShareClientIds
         exp_alerts:
@@ -450,53 +432,34 @@ tests:
   - name: a loss alerts until it is acknowledged, also after its shard has moved
     interval: 1m
     input_series:
-      - {series: 'escrowmq_broker_unread_deleted_messages_total{job="escrowmq",instance="a"}', values: '0 30x23 40x15'}
-      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="UNREAD_DELETED",kind="MESSAGES_LOST",urgent="true"}', values: '0 1x9 0x30'}
-      - {series: 'escrowmq_findings_open{job="escrowmq",instance="b",code="UNREAD_DELETED",kind="MESSAGES_LOST",urgent="true"}', values: '0x10 1x14 0x15'}
-      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="UNREAD_DELETED",kind="MESSAGES_LOST",urgent="false"}', values: '1x40'}
-      - {series: 'escrowmq_broker_unread_deleted_messages_total{job="escrowmq",instance="earlier"}', values: '0x32 5x7'}
+      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="MESSAGES_LOST",urgent="true"}', values: '0 1x9 0x30'}
+      - {series: 'escrowmq_findings_open{job="escrowmq",instance="b",code="MESSAGES_LOST",urgent="true"}', values: '0x10 1x14 0x15'}
+      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="MESSAGES_LOST",urgent="false"}', values: '1x40'}
     alert_rule_test:
       - eval_time: 20m
-        alertname: EscrowMQUnreadDeleted
+        alertname: EscrowMQMessagesLost
         exp_alerts:
           - exp_labels: {severity: page, job: escrowmq}
             exp_annotations:
-              summary: retention deleted messages before they were read
-              runbook: docs/operating/alerts.md#escrowmqunreaddeleted
-      - {eval_time: 30m, alertname: EscrowMQUnreadDeleted, exp_alerts: []}
-      - eval_time: 35m
-        alertname: EscrowMQUnreadDeleted
-        exp_alerts:
-          - exp_labels: {severity: page, job: escrowmq, instance: earlier}
-            exp_annotations:
-              summary: earlier deleted messages before they were read
-              runbook: docs/operating/alerts.md#escrowmqunreaddeleted
+              summary: messages were deleted before a group, a device or a link had read them
+              runbook: docs/operating/alerts.md#escrowmqmessageslost
+      - {eval_time: 30m, alertname: EscrowMQMessagesLost, exp_alerts: []}
       - eval_time: 30m
         alertname: EscrowMQFindingToReview
         exp_alerts:
-          - exp_labels: {severity: ticket, job: escrowmq, code: UNREAD_DELETED}
+          - exp_labels: {severity: ticket, job: escrowmq, code: MESSAGES_LOST}
             exp_annotations:
-              summary: a finding UNREAD_DELETED waits for a review
+              summary: a finding MESSAGES_LOST waits for a review
               runbook: docs/operating/alerts.md#escrowmqfindingtoreview
-  - name: a repaired restore and an acknowledged gap page nobody
+  - name: a repaired restore pages nobody
     interval: 1m
     input_series:
       - {series: 'escrowmq_broker_store_rewinds{job="escrowmq",instance="a"}', values: '1x10'}
       - {series: 'escrowmq_recovery_event_open{job="escrowmq",instance="a",event="e1",kind="RECEIVER_REWOUND"}', values: '1x10'}
-      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="STORE_REWOUND",kind="RECOVERY_EVENT",urgent="true"}', values: '0x10'}
-      - {series: 'escrowmq_broker_link_sites_with_gap{job="escrowmq",instance="a"}', values: '1x10'}
-      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="LINK_GAP",kind="MESSAGES_LOST",urgent="true"}', values: '1x5 0x4'}
+      - {series: 'escrowmq_findings_open{job="escrowmq",instance="a",code="RECOVERY_EVENT",urgent="true"}', values: '0x10'}
     alert_rule_test:
       - {eval_time: 5m, alertname: EscrowMQStoreRewound, exp_alerts: []}
       - {eval_time: 5m, alertname: EscrowMQRecoveryEvent, exp_alerts: []}
-      - eval_time: 5m
-        alertname: EscrowMQLinkGap
-        exp_alerts:
-          - exp_labels: {severity: page, job: escrowmq}
-            exp_annotations:
-              summary: 1 linked sites have missed messages during the last day
-              runbook: docs/operating/alerts.md#escrowmqlinkgap
-      - {eval_time: 9m, alertname: EscrowMQLinkGap, exp_alerts: []}
   - name: outboxes
     interval: 1m
     input_series:

@@ -62,7 +62,7 @@ groups:
           runbook: docs/operating/alerts.md#escrowmqmoretransactionsparked
       - alert: EscrowMQTransactionConflicts
         expr: >-
-          sum without (instance, code, kind, urgent) (escrowmq_findings_open{code="TRANSACTION_CONFLICTS"}) > 0
+          sum without (instance, code, urgent) (escrowmq_findings_open{code="TRANSACTION_CONFLICTS"}) > 0
           or (increase(escrowmq_broker_transactions_conflicts_total[15m]) > 0 unless on (job, instance) escrowmq_findings_open)
         for: 0m
         labels:
@@ -245,7 +245,7 @@ groups:
           summary: "the database of {{ $labels.instance }} needs new indexes"
           runbook: docs/operating/alerts.md#escrowmqstoreindexesoutdated
       - alert: EscrowMQStoreRewound
-        expr: escrowmq_broker_store_rewinds > 0 unless on (job, instance) escrowmq_findings_open{code="STORE_REWOUND",urgent="true"} == 0
+        expr: escrowmq_broker_store_rewinds > 0 unless on (job, instance) escrowmq_findings_open{code="RECOVERY_EVENT",urgent="true"} == 0
         for: 0m
         labels:
           severity: page
@@ -256,7 +256,7 @@ groups:
         expr: >-
           max by (job, event, kind) (
           (escrowmq_recovery_event_open{kind!="BROKER_REWOUND"} or (escrowmq_recovery_event_open unless on (job) escrowmq_broker_store_rewinds > 0))
-          unless on (job, instance) sum by (job, instance) (escrowmq_findings_open{kind="RECOVERY_EVENT",urgent="true"}) == 0)
+          unless on (job, instance) sum by (job, instance) (escrowmq_findings_open{code="RECOVERY_EVENT",urgent="true"}) == 0)
         for: 1m
         labels:
           severity: page
@@ -273,7 +273,7 @@ groups:
           runbook: docs/operating/alerts.md#escrowmqkeptbacklog
       - alert: EscrowMQPossibleDrops
         expr: >-
-          sum without (instance, code, kind, urgent) (escrowmq_findings_open{code="GROUP_POSSIBLE_DROPS"}) > 0
+          sum without (instance, code, urgent) (escrowmq_findings_open{code="GROUP_POSSIBLE_DROPS"}) > 0
           or (increase(escrowmq_broker_pop_possible_drops_total[15m]) > 0 unless on (job, instance) escrowmq_findings_open)
         for: 0m
         labels:
@@ -281,18 +281,16 @@ groups:
         annotations:
           summary: "POP consumers{{ with $labels.instance }} of {{ . }}{{ end }} may have dropped failed messages"
           runbook: docs/operating/alerts.md#escrowmqpossibledrops
-      - alert: EscrowMQUnreadDeleted
-        expr: >-
-          sum without (instance, code, kind, urgent) (escrowmq_findings_open{code="UNREAD_DELETED",urgent="true"}) > 0
-          or (increase(escrowmq_broker_unread_deleted_messages_total[15m]) > 0 unless on (job, instance) escrowmq_findings_open)
+      - alert: EscrowMQMessagesLost
+        expr: sum without (instance, code, urgent) (escrowmq_findings_open{code="MESSAGES_LOST",urgent="true"}) > 0
         for: 0m
         labels:
           severity: page
         annotations:
-          summary: "{{ or $labels.instance \"retention\" }} deleted messages before they were read"
-          runbook: docs/operating/alerts.md#escrowmqunreaddeleted
+          summary: "messages were deleted before a group, a device or a link had read them"
+          runbook: docs/operating/alerts.md#escrowmqmessageslost
       - alert: EscrowMQFindingToReview
-        expr: sum without (instance, kind, urgent) (escrowmq_findings_open{kind=~"MESSAGES_LOST|RECOVERY_EVENT",urgent="false"}) > 0
+        expr: sum without (instance, urgent) (escrowmq_findings_open{code=~"MESSAGES_LOST|RECOVERY_EVENT",urgent="false"}) > 0
         for: 15m
         labels:
           severity: ticket
@@ -317,16 +315,6 @@ groups:
         annotations:
           summary: "clients of {{ or $labels.consumer_group $labels.instance }} share an id and get messages twice"
           runbook: docs/operating/alerts.md#escrowmqsharedclientids
-      - alert: EscrowMQDevicesMissedMessages
-        expr: >-
-          sum without (instance, code, kind, urgent) (escrowmq_findings_open{code="DEVICE_MISSED_MESSAGES"}) > 0
-          or sum without (instance) (increase(escrowmq_mqtt_messages_missed_total[15m]) unless on (job, instance) escrowmq_findings_open) > 0
-        for: 0m
-        labels:
-          severity: page
-        annotations:
-          summary: "messages were deleted before the sessions of devices had read them"
-          runbook: docs/operating/alerts.md#escrowmqdevicesmissedmessages
       - alert: EscrowMQDevicesShareClientIds
         expr: sum without (instance) (escrowmq_mqtt_shared_client_ids) > 0
         for: 15m
@@ -399,16 +387,6 @@ groups:
         annotations:
           summary: "{{ $value }} linked sites have a queue or topic that is not being copied"
           runbook: docs/operating/alerts.md#escrowmqlinkstopped
-      - alert: EscrowMQLinkGap
-        expr: >-
-          max without (instance) (escrowmq_broker_link_sites_with_gap
-          unless on (job, instance) sum by (job, instance) (escrowmq_findings_open{code="LINK_GAP"}) == 0) > 0
-        for: 2m
-        labels:
-          severity: page
-        annotations:
-          summary: "{{ $value }} linked sites have missed messages during the last day"
-          runbook: docs/operating/alerts.md#escrowmqlinkgap
       - alert: EscrowMQLinkSiteReset
         expr: >-
           max without (instance) (escrowmq_broker_link_sites_reset

@@ -50,7 +50,7 @@ public final class HistoryBenchmark {
   private static final SortedMap<String, String> REQUESTS =
       new TreeMap<>(
           Map.of(
-              "overview", "GROUP_WITHOUT_MEMBER",
+              "overview", "CONSUMERS_ABSENT",
               "topics?limit=50", "sizeBytes",
               "topics?limit=50&sort=size", "sizeBytes",
               "topics/payments-7", "service-7",
@@ -59,7 +59,7 @@ public final class HistoryBenchmark {
               "history?from=7d", "acknowledgeP99Ms",
               "history/topics/payments-7?from=7d", "peakInPerSecond",
               "history/groups/service-7?from=24h", "peakInPerSecond",
-              "history/findings?from=7d", "GROUP_WITHOUT_MEMBER"));
+              "history/findings?from=7d", "CONSUMERS_ABSENT"));
 
   private final BenchmarkSetup setup;
   private final List<String> missed = new ArrayList<>();

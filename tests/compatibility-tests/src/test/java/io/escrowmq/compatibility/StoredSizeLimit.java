@@ -44,7 +44,7 @@ record StoredSizeLimit(ServerClients clients) implements StoredFeature {
     long deleted = Long.parseLong(remembered.getProperty("size-limit.deleted"));
     assertThat(minOffset()).isEqualTo(deleted);
     assertThat(clients.get("/api/v1/overview").path("findings"))
-        .filteredOn(it -> it.path("code").asString().equals("UNREAD_DELETED"))
+        .filteredOn(it -> it.path("code").asString().equals("MESSAGES_LOST"))
         .map(it -> it.path("count").asLong())
         .containsExactly(deleted);
   }

@@ -64,7 +64,6 @@ final class AlertsIT {
         metric -> metric.startsWith("escrowmq_storage_archive_")); // only with an archive
     found.remove("escrowmq_storage_pending_schema_statements"); // only on a database
     // Where MQTT has its port.
-    found.remove("escrowmq_mqtt_messages_missed_total");
     found.remove("escrowmq_mqtt_shared_client_ids");
     found.remove("escrowmq_mqtt_topics_elsewhere");
     return found;

@@ -44,8 +44,8 @@ final class StoppedConsumerDrill implements Drill {
         () ->
             site.servers()
                 .get(site.servers().first(), "overview")
-                .findValuesAsString("code")
-                .contains("GROUP_KEEPS_BACKLOG"));
+                .toString()
+                .contains("keeps an old backlog"));
 
     banks.credit().renameColumn("transfer", "holder", "owner");
     banks.start(BankService.CREDIT_BANK);
