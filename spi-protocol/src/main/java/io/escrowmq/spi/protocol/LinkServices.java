@@ -9,7 +9,7 @@ import io.escrowmq.spi.storage.Internal;
  * The broker's services for links, which copy messages between sites. Protocols pass request and
  * response bodies on without decoding them. Thread-safe; blocks.
  */
-@Internal(stable = true)
+@Internal
 public interface LinkServices {
 
   /**

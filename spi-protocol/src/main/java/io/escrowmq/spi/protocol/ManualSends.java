@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 
 /** Sends of many messages by an operator, such as the records of a file. Blocking. */
 @FunctionalInterface
-@Internal(stable = true)
+@Internal
 public interface ManualSends {
 
   /**

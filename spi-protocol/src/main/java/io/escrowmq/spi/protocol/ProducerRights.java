@@ -18,7 +18,7 @@ import java.util.Optional;
  * deciding it. Every protocol uses these rules, so that a user has the same permissions in all
  * protocols.
  */
-@Internal(stable = true)
+@Internal
 public final class ProducerRights {
 
   private ProducerRights() {}

@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  * Describes the messages that a store keeps in object storage, beyond its engine's retention.
  * {@link MessageLog} includes these messages. Engines do not implement this interface. Thread-safe.
  */
-@Internal(stable = true)
+@Internal
 public interface ArchiveTier {
 
   /**

@@ -8,16 +8,10 @@ import java.lang.annotation.Target;
 
 /**
  * Marks a type of an SPI that is public only because the server's modules share it. A plug-in does
- * not need such a type, its nested types, or a method that takes or returns them.
+ * not need such a type, its nested types, or a method that takes or returns them. An internal type
+ * may change or move in any release.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
-public @interface Internal {
-
-  /**
-   * Whether the type stays compatible, because a release has included it in the API. Any other
-   * internal type may change or move in any release.
-   */
-  boolean stable() default false;
-}
+public @interface Internal {}

@@ -22,7 +22,7 @@ import io.escrowmq.spi.storage.Internal;
  * A broker's services with permission checks for one caller. The broker's identity and principal
  * lookups are unchecked, because authentication depends on them. Thread-safe.
  */
-@Internal(stable = true)
+@Internal
 public final class CheckedBroker implements BrokerServices {
 
   private final BrokerServices unmetered;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Checks the current permissions of a linked site's user on the topics and messages that the link
  * copies. Thread-safe; served from memory.
  */
-@Internal(stable = true)
+@Internal
 public final class LinkPermissions {
 
   /** Allows everything. For a link that this server's own settings declare. */

@@ -11,5 +11,5 @@ import io.escrowmq.spi.storage.Internal;
  * @param subject the name of the affected resource
  * @param json the complete record, as described in {@code docs/internals/formats/audit-log.md}
  */
-@Internal(stable = true)
+@Internal
 public record AuditEntry(long atMs, String user, String action, String subject, String json) {}

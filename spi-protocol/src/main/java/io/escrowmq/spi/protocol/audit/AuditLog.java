@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The log of changes made by operators. Blocking and thread-safe. */
-@Internal(stable = true)
+@Internal
 public interface AuditLog {
 
   /** The maximum number of entries per page. */

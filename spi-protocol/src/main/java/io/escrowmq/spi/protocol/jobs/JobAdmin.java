@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
  * The stored SQL jobs of one broker. Thread-safe. Reads are served from memory; changes block, and
  * write an audit record in the same batch.
  */
-@Internal(stable = true)
+@Internal
 public interface JobAdmin {
   /** The maximum number of jobs of a broker. */
   int MAX_JOBS = 50;

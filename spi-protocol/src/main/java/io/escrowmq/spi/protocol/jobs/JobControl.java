@@ -10,7 +10,7 @@ import io.escrowmq.spi.storage.Internal;
  *     unfinished
  * @param failure why the server has stopped the job; otherwise empty
  */
-@Internal(stable = true)
+@Internal
 public record JobControl(boolean stopped, boolean paused, String failure) {
   /** The value for a job that may run. */
   public static final JobControl ACTIVE = new JobControl(false, false, "");

@@ -14,7 +14,7 @@ import io.escrowmq.spi.storage.Internal;
  * @param declarations the table's current and former declarations, which only the worker
  *     interprets; empty if a release without them has stored the job
  */
-@Internal(stable = true)
+@Internal
 public record JobDelivery(
     String table,
     String topic,

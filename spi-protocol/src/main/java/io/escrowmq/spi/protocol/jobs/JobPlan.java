@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param stateSignatures for each state store, a description of its format; a new script can reuse
  *     the state only if this text is unchanged
  */
-@Internal(stable = true)
+@Internal
 public record JobPlan(
     List<String> inputs,
     List<String> outputs,

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param formerOutputs the output topics of the job's previous topology, at the time when this
  *     version was applied
  */
-@Internal(stable = true)
+@Internal
 public record StoredJob(
     String name,
     long version,

@@ -8,7 +8,7 @@ import java.util.Optional;
  * The reason why a message became a dead letter, as far as the server knows. Stored as a property
  * of the dead letter; dead letters written by earlier versions have none.
  */
-@Internal(stable = true)
+@Internal
 public enum DeathReason {
   /** The group used up all attempts. */
   ATTEMPTS_USED_UP,

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Shows and repairs the links of one broker. Changes are audited. Thread-safe; blocks. */
-@Internal(stable = true)
+@Internal
 public interface LinkAdmin {
 
   /** Returns all linked sites, in name order. */

@@ -6,7 +6,7 @@ import io.escrowmq.spi.storage.Internal;
  * The requests that one site sends to another; {@code docs/internals/formats/links.md} has their
  * bodies.
  */
-@Internal(stable = true)
+@Internal
 public enum LinkCall {
   DESCRIBE(30_010),
   OPEN(30_011),

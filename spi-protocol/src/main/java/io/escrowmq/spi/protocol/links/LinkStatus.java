@@ -13,7 +13,7 @@ import java.util.List;
  * @param error the reason why this server cannot reach the site; otherwise empty
  * @param server the site's last report about itself
  */
-@Internal(stable = true)
+@Internal
 public record LinkStatus(
     String site,
     boolean declaredHere,

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * other topics, and each message names its origin. In any other topic, the origin properties are
  * ignored. Stateless.
  */
-@Internal(stable = true)
+@Internal
 public final class MessageOrigin {
 
   /**

@@ -15,7 +15,7 @@ import java.util.Optional;
  * permission to read. The placeholder keeps only the message's position and time, plus the reason,
  * so that a caller browsing a queue can move past the message. Stateless.
  */
-@Internal(stable = true)
+@Internal
 public final class Withheld {
 
   private static final String REASON = "EMQ_WITHHELD";

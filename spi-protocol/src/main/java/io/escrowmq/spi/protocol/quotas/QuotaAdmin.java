@@ -8,7 +8,7 @@ import java.util.Map;
  * The quotas of one broker. A change is durable, audited and in force on return. Blocking and
  * thread-safe.
  */
-@Internal(stable = true)
+@Internal
 public interface QuotaAdmin {
 
   /**

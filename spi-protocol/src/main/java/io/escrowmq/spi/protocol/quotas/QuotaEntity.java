@@ -8,7 +8,7 @@ import java.util.Locale;
  *
  * @param name empty for the default, which applies to each user or topic separately
  */
-@Internal(stable = true)
+@Internal
 public record QuotaEntity(Type type, String name) implements Comparable<QuotaEntity> {
 
   /** The type of an entity. */

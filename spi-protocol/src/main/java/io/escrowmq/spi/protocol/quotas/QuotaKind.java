@@ -4,7 +4,7 @@ import io.escrowmq.spi.storage.Internal;
 import java.util.Locale;
 
 /** A quantity that a quota limits. "In" is sent to the broker; "out" is delivered to consumers. */
-@Internal(stable = true)
+@Internal
 public enum QuotaKind {
   MESSAGES_IN("messages per second in"),
   BYTES_IN("bytes per second in"),

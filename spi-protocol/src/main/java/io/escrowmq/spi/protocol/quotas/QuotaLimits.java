@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param values each from 1 to {@link #MAX_VALUE}, or {@link #UNLIMITED}
  */
-@Internal(stable = true)
+@Internal
 public record QuotaLimits(Map<QuotaKind, Long> values) {
 
   /** Exempts an entity from the default's limit. */

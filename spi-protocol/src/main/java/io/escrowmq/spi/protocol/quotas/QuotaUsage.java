@@ -12,7 +12,7 @@ import io.escrowmq.spi.storage.Internal;
  * @param delayed the number of times that this limit delayed a request or a delivery
  * @param refused the number of requests that this limit refused
  */
-@Internal(stable = true)
+@Internal
 public record QuotaUsage(
     QuotaEntity entity,
     QuotaKind kind,

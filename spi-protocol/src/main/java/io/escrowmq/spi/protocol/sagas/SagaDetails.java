@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param payloads the payloads of each step, in step order
  * @param notes the last 50 history entries, oldest first
  */
-@Internal(stable = true)
+@Internal
 public record SagaDetails(
     SagaEntry entry, List<Payloads> payloads, List<Note> notes, Optional<Proposal> proposal) {
   /** The maximum number of characters shown of a command or a reply. */

@@ -9,7 +9,7 @@ import io.escrowmq.spi.storage.Internal;
  * @param step the step that is answered manually; empty for other actions
  * @param answer the JSON reply for {@link Kind#DONE}; otherwise empty
  */
-@Internal(stable = true)
+@Internal
 public record SagaWish(Kind kind, String step, String answer) {
   /** The kind of action. The names are stored. */
   public enum Kind {

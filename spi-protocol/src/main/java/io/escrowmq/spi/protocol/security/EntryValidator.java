@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * Detects ACL entries that are well-formed but would not match as intended, such as one with a
  * misplaced wildcard. Stateless.
  */
-@Internal(stable = true)
+@Internal
 public final class EntryValidator {
 
   private static final Set<Action> DEVICE_ACTIONS = Set.of(Action.PUB, Action.SUB, Action.ALL);

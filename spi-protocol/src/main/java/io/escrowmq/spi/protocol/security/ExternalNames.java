@@ -12,7 +12,7 @@ import javax.naming.ldap.LdapName;
  * Builds the names of operators who log in through LDAP or OpenID Connect: {@code sso/} followed by
  * the account's name in lower case. Audit records and the four-eyes rule use these names.
  */
-@Internal(stable = true)
+@Internal
 public final class ExternalNames {
 
   /**

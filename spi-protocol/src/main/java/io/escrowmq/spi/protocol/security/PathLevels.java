@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /** Splits device paths into levels, and encodes a level as a topic or group name. Stateless. */
-@Internal(stable = true)
+@Internal
 public final class PathLevels {
 
   /** The wildcard for a single level. */

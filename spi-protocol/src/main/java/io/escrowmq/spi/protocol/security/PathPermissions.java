@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * sample is built by replacing the filter's wildcards with the levels of an ACL entry. A {@code +}
  * that remains in a sample stands for any level that no entry names.
  */
-@Internal(stable = true)
+@Internal
 public final class PathPermissions {
 
   private final Principal user;

@@ -22,7 +22,7 @@ import java.util.Map;
  * @param stall the reason and remedy if an instance reports that the watermark does not advance;
  *     otherwise empty
  */
-@Internal(stable = true)
+@Internal
 public record StreamApplication(
     ApplicationRow row,
     List<String> instances,

@@ -10,7 +10,7 @@ import java.util.Optional;
  * The admin service for one broker's stream applications: status, resuming failed tasks, and reset.
  * Thread-safe and blocking.
  */
-@Internal(stable = true)
+@Internal
 public interface StreamDesk {
   /** Lists the applications in name order. */
   List<StreamApplication> list();

@@ -11,7 +11,7 @@ import java.util.Optional;
  * the cluster's. Blocking and thread-safe. A value out of range causes a {@link
  * io.escrowmq.spi.protocol.BrokerException} with {@code INVALID_PARAMETER}.
  */
-@Internal(stable = true)
+@Internal
 public interface CheckRulesDesk {
 
   /** Returns the overrides of all groups and topics. */

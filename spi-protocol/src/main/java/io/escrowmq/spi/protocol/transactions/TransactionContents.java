@@ -10,7 +10,7 @@ import java.util.Optional;
  * Shows the messages of undecided transactions to the operators that decide them. Blocking and
  * thread-safe.
  */
-@Internal(stable = true)
+@Internal
 public interface TransactionContents {
 
   /**

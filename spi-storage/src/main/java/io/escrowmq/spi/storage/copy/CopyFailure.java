@@ -4,7 +4,7 @@ import io.escrowmq.spi.storage.Internal;
 import io.escrowmq.spi.storage.OwnCommand;
 
 /** Thrown when a copy fails or differs from its source. The target is then unusable. */
-@Internal(stable = true)
+@Internal
 public final class CopyFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1L;

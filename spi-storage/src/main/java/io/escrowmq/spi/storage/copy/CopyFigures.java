@@ -12,6 +12,6 @@ import io.escrowmq.spi.storage.Internal;
  * @param decisions the retained decisions about holds
  * @param rows the table rows
  */
-@Internal(stable = true)
+@Internal
 public record CopyFigures(
     long queues, long messages, long messageBytes, long holds, long decisions, long rows) {}

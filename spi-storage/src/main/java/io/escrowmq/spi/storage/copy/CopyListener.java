@@ -7,7 +7,7 @@ import io.escrowmq.spi.storage.Internal;
  * should be cheap.
  */
 @FunctionalInterface
-@Internal(stable = true)
+@Internal
 public interface CopyListener {
 
   /** Total of a step whose size is known only at its end. */

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionException;
  * after all other data is durable and has been compared. A store that has the row must not be
  * served.
  */
-@Internal(stable = true)
+@Internal
 public final class CopyMark {
 
   /** The table that holds the mark. A store copy skips this table. */

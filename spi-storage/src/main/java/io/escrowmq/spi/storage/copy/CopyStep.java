@@ -3,7 +3,7 @@ package io.escrowmq.spi.storage.copy;
 import io.escrowmq.spi.storage.Internal;
 
 /** The steps of a copy, in order. */
-@Internal(stable = true)
+@Internal
 public enum CopyStep {
   MESSAGES,
   HOLDS,

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * Reads two stores completely and finds the first difference, ignoring positions and row versions.
  * Neither store may be written during the comparison. Single-use, blocking and not thread-safe.
  */
-@Internal(stable = true)
+@Internal
 public final class StoreComparison {
 
   private static final ReadLimits PAGE = new ReadLimits(1024, 1 << 20);

@@ -29,7 +29,7 @@ import java.util.PriorityQueue;
  * oldest first. The merge buffers {@link #READ_AHEAD_BYTES} for all queues together, but at least
  * one message per queue.
  */
-@Internal(stable = true)
+@Internal
 public final class StoreCopy {
 
   /** The total read-ahead of all queues. */

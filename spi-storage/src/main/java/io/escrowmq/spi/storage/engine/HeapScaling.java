@@ -1,12 +1,9 @@
 package io.escrowmq.spi.storage.engine;
 
-import io.escrowmq.spi.storage.Internal;
-
 /**
  * Shrinks buffers and caches in proportion to a small heap, so that a small server needs only a
  * lower heap size and no other settings.
  */
-@Internal(stable = true)
 public final class HeapScaling {
   /** From this heap size on, buffers and caches have their full size. */
   private static final long FULL_SIZE_HEAP_BYTES = 512L << 20;

@@ -16,7 +16,7 @@ import java.util.Optional;
  * A log that serves old messages from a second tier, such as an archive, and newer messages from
  * the engine's log. Queues and appends are the same as in the engine's log.
  */
-@Internal(stable = true)
+@Internal
 public interface TieredLog extends MessageLog {
 
   /** Returns the engine's log. */
