@@ -1,9 +1,7 @@
 package io.escrowmq.tx;
 
-import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.protocol.tracing.MessageSpan;
 import io.escrowmq.spi.protocol.tracing.TracedMessage;
-import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
 import io.escrowmq.spi.storage.HeldMessage;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldKind;
@@ -18,8 +16,6 @@ import io.escrowmq.tx.TransactionStateMachine.CheckStep;
 import io.escrowmq.tx.requests.CheckChannel;
 import io.escrowmq.tx.requests.CheckChannel.CheckRequest;
 import io.escrowmq.tx.requests.CheckChannel.CheckSendResult;
-import io.escrowmq.tx.requests.DecisionMaker;
-import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.RecentHandleCache;
 import io.escrowmq.tx.requests.TxHandle;
 import java.time.Duration;
@@ -33,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +50,6 @@ final class CheckBackSender {
   private final TransactionEventReporter events;
   private final GroupCheckSchedule schedule;
   private final Consumer<TxHandle> onAttributesChanged;
-  private final Function<DecisionRequest, CompletionStage<Ended>> decider;
   private final GroupCheckRateLimiters rateLimiters;
   private final Map<TxHandle, Ticket> inFlight = new ConcurrentHashMap<>();
   private final RecentHandleCache<Boolean> answered =
@@ -68,7 +62,6 @@ final class CheckBackSender {
   /**
    * @param onAttributesChanged called with the handle of each transaction whose stored {@code
    *     HoldAttributes} may have changed
-   * @param decider rolls back the transactions for which the check-back rules require a rollback
    */
   CheckBackSender(
       Storage storage,
@@ -78,9 +71,7 @@ final class CheckBackSender {
       TransactionEventReporter events,
       GroupCheckSchedule schedule,
       GroupCheckRateLimiters rateLimiters,
-      Consumer<TxHandle> onAttributesChanged,
-      Function<DecisionRequest, CompletionStage<Ended>> decider) {
-    this.decider = decider;
+      Consumer<TxHandle> onAttributesChanged) {
     this.storage = storage;
     this.time = time;
     this.stateMachine = stateMachine;
@@ -229,8 +220,6 @@ final class CheckBackSender {
       return switch (stateMachine.check(entry, nowMs)) {
         case CheckStep.Park park ->
             runExclusively(park.handle(), entry, writeTicket(nowMs), (_, _) -> park(park, nowMs));
-        case CheckStep.GiveUp giveUp ->
-            runExclusively(giveUp.handle(), entry, writeTicket(nowMs), (_, _) -> rollBack(giveUp));
         case CheckStep.SendCheckBack due -> checkIfAllowed(entry, due, nowMs);
       };
     } catch (StorageException.Corrupt | IllegalArgumentException | IllegalStateException e) {
@@ -264,8 +253,8 @@ final class CheckBackSender {
   }
 
   /**
-   * A check-back, parking or rollback of one transaction. At most one such action is in flight for
-   * each transaction.
+   * A check-back or the parking of one transaction. At most one such action is in flight for each
+   * transaction.
    */
   private interface Action {
     CompletionStage<Void> begin(HeldMessage held, Ticket ticket);
@@ -330,16 +319,6 @@ final class CheckBackSender {
               }
             })
         .thenAccept(_ -> {});
-  }
-
-  private CompletionStage<Void> rollBack(CheckStep.GiveUp giveUp) {
-    DecisionMaker rule =
-        new DecisionMaker(DecisionMaker.Kind.POLICY, "check-policy", giveUp.reason().name());
-    return decider
-        .apply(
-            new DecisionRequest(
-                giveUp.handle(), giveUp.attributes().producerGroup(), Decision.ROLLBACK, rule))
-        .thenAccept(_ -> onAttributesChanged.accept(giveUp.handle()));
   }
 
   private CompletionStage<Void> send(

@@ -1,6 +1,5 @@
 package io.escrowmq.tx;
 
-import io.escrowmq.spi.protocol.TransactionServices.Ended;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.HoldEntry;
 import io.escrowmq.spi.storage.HoldId;
@@ -10,7 +9,6 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.tx.moves.MovedTransactionCleaner;
 import io.escrowmq.tx.requests.CheckChannel;
-import io.escrowmq.tx.requests.DecisionRequest;
 import io.escrowmq.tx.requests.TxHandle;
 import io.escrowmq.tx.rules.CheckPolicy;
 import java.time.Duration;
@@ -19,11 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -85,7 +81,6 @@ final class CheckScheduler implements AutoCloseable {
   /**
    * @param onAttributesChanged called with the handle of each transaction whose stored {@code
    *     HoldAttributes} may have changed
-   * @param decider rolls back the transactions for which the check-back rules require a rollback
    * @param resumeReleases called in each run, to release ordered messages after a restart or a
    *     failure
    */
@@ -98,7 +93,6 @@ final class CheckScheduler implements AutoCloseable {
       TransactionEventReporter events,
       GroupCheckSchedule schedule,
       Consumer<TxHandle> onAttributesChanged,
-      Function<DecisionRequest, CompletionStage<Ended>> decider,
       Supplier<CompletableFuture<?>> resumeReleases) {
     this.resumeReleases = resumeReleases;
     this.storage = storage;
@@ -115,8 +109,7 @@ final class CheckScheduler implements AutoCloseable {
             events,
             schedule,
             rateLimiters,
-            onAttributesChanged,
-            decider);
+            onAttributesChanged);
     this.commitMarkerCleaner = new CommitMarkerCleaner(storage, time, events);
     this.movedCleaner = new MovedTransactionCleaner(storage);
   }

@@ -35,7 +35,7 @@ public final class RestoredTransactions {
     rewoundAtMs = atMs;
   }
 
-  boolean contains(HoldAttributes attributes) {
+  private boolean contains(HoldAttributes attributes) {
     return rewoundAtMs != 0 && attributes.agesFromMs() <= rewoundAtMs;
   }
 

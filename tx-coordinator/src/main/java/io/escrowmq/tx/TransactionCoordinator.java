@@ -109,7 +109,6 @@ public final class TransactionCoordinator implements AutoCloseable {
             events,
             schedule,
             this::evict,
-            this::end,
             multiMessage::resumeReleases);
   }
 

@@ -80,10 +80,6 @@ record TransactionStateMachine(
     record SendCheckBack(HoldAttributes attributes, TxHandle handle, CheckRules rules)
         implements CheckStep {}
 
-    /** Rolls the transaction back, as the group's rules require. */
-    record GiveUp(HoldAttributes attributes, TxHandle handle, ParkReason reason)
-        implements CheckStep {}
-
     /** Parks the transaction, which stops its check-backs. */
     record Park(WriteBatch batch, HoldAttributes attributes, TxHandle handle, ParkReason reason)
         implements CheckStep {}
@@ -165,10 +161,10 @@ record TransactionStateMachine(
       return park(entry, attributes, handle, ParkReason.TOO_OLD, nowMs);
     }
     if (resolved.limit() > 0 && attributes.attempts() >= resolved.limit()) {
-      return giveUp(resolved, entry, attributes, handle, ParkReason.CHECKS_USED_UP, nowMs);
+      return park(entry, attributes, handle, ParkReason.CHECKS_USED_UP, nowMs);
     }
     if (hasReachedMaxAge(attributes.agesFromMs(), resolved.maxAge(), nowMs)) {
-      return giveUp(resolved, entry, attributes, handle, ParkReason.TOO_OLD, nowMs);
+      return park(entry, attributes, handle, ParkReason.TOO_OLD, nowMs);
     }
     return new CheckStep.SendCheckBack(attributes, handle, resolved);
   }
@@ -186,20 +182,6 @@ record TransactionStateMachine(
   private boolean hasReachedMaxAge(long fromMs, Duration maxAge, long nowMs) {
     return nowMs - fromMs >= maxAge.toMillis()
         && retentionClock.map(clock -> fromMs <= clock.storedBefore(maxAge)).orElse(true);
-  }
-
-  private CheckStep giveUp(
-      CheckRules resolved,
-      HoldEntry entry,
-      HoldAttributes attributes,
-      TxHandle handle,
-      ParkReason reason,
-      long nowMs) {
-    // A restored transaction may have been committed, and is old only because the store went back.
-    return switch ((restored.contains(attributes) ? resolved.parking() : resolved).onGiveUp()) {
-      case PARK -> park(entry, attributes, handle, reason, nowMs);
-      case ROLLBACK -> new CheckStep.GiveUp(attributes, handle, reason);
-    };
   }
 
   private CheckRules rulesOf(HoldEntry entry, HoldAttributes attributes) {

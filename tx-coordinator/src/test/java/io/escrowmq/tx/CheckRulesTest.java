@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.protocol.transactions.AuditEvent;
-import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Rules;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Scope;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk.TrailQuery;
-import io.escrowmq.spi.protocol.transactions.TransactionEntry.Decision;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.tx.requests.HalfOutcome;
 import io.escrowmq.tx.requests.ParkReason;
 import io.escrowmq.tx.requests.TxHandle;
@@ -161,7 +160,6 @@ final class CheckRulesTest {
                 Optional.empty(),
                 Optional.of(20),
                 Optional.empty(),
-                Optional.empty(),
                 Optional.empty()));
     Set<Long> delays = new HashSet<>();
     for (long seed = 0; seed < 1000; seed++) {
@@ -175,39 +173,18 @@ final class CheckRulesTest {
   }
 
   @Test
-  void onlyAGroupMayWantARollBackAndThenItIsOneDecisionLikeAnyOther() {
-    CheckRuleRegistry book = scene.coordinator().rules();
-    Rules unsafe = changes().limit(2).onGiveUp(OnGiveUp.ROLLBACK).build();
-    assertThatThrownBy(() -> book.put(Scope.TOPIC, Scene.QUEUE.topic(), unsafe, "ann", ALONE))
-        .hasMessageContaining("producer group");
-    book.put(Scope.GROUP, Scene.GROUP, unsafe, "ann", ALONE);
-    TxHandle asked = scene.prepared("asked");
-    scene.prepare(scene.half("shop", "s1", Scene.QUEUE, "safe", 0));
+  void aStoredRuleToRollBackParksInstead() {
+    Bytes stored = Bytes.utf8("{\"limit\":2,\"onGiveUp\":\"ROLLBACK\"}");
+    scene.coordinator().rules().apply(Scope.GROUP, Scene.GROUP, Optional.of(stored));
+    TxHandle handle = scene.prepared("k");
     scene.producers.join(Scene.GROUP, "sender");
-    scene.producers.join("shop", "s1");
 
-    assertThat(times(asked, 600)).hasSize(2);
-    assertThat(scene.audits("DECIDED"))
-        .singleElement()
-        .asString()
-        .contains("\"by\":\"POLICY\"", "ROLLBACK", "CHECKS_USED_UP");
-    assertThat(scene.end(asked, Decision.COMMIT)).isEqualTo(Scene.conflict(Decision.ROLLBACK));
-    scene.pass(Duration.ofDays(4));
-    assertThat(scene.audits("PARKED")).singleElement().asString().contains("shop");
-  }
-
-  @Test
-  void whereDecisionsTakeTwoOperatorsNoRuleRollsBack() {
-    Rules unsafe = changes().limit(2).onGiveUp(OnGiveUp.ROLLBACK).build();
-    scene.coordinator().rules().put(Scope.GROUP, Scene.GROUP, unsafe, "ann", ALONE);
-    CheckRuleRegistry later =
-        CheckRuleRegistry.open(scene.storage(), scene.time, CheckPolicy.DEFAULT.parkingOnly());
-
-    assertThat(later.of(Scene.GROUP, "any").onGiveUp()).isEqualTo(OnGiveUp.PARK);
-    assertThat(later.of(Scene.GROUP, "any").limit()).isEqualTo(2);
-    assertThatThrownBy(() -> later.put(Scope.GROUP, Scene.GROUP, unsafe, "ann", ALONE))
-        .hasMessageContaining("four-eyes");
-    later.put(Scope.GROUP, Scene.GROUP, changes().limit(3).build(), "ann", ALONE);
+    assertThat(times(handle, 600)).hasSize(2);
+    assertThat(scene.audits("PARKED")).hasSize(1);
+    assertThat(scene.audits("DECIDED")).isEmpty();
+    CheckRuleRegistry reopened =
+        CheckRuleRegistry.open(scene.storage(), scene.time, CheckPolicy.DEFAULT);
+    assertThat(reopened.of(Scene.GROUP, "any").limit()).isEqualTo(2);
   }
 
   @Test
@@ -284,21 +261,7 @@ final class CheckRulesTest {
               build.maxInterval(),
               build.jitterPercent(),
               Optional.of(questions),
-              build.maxAge(),
-              build.onGiveUp()));
-    }
-
-    Wanted onGiveUp(OnGiveUp wanted) {
-      return new Wanted(
-          new Rules(
-              build.first(),
-              build.interval(),
-              build.backoffPercent(),
-              build.maxInterval(),
-              build.jitterPercent(),
-              build.limit(),
-              build.maxAge(),
-              Optional.of(wanted)));
+              build.maxAge()));
     }
 
     private Wanted with(
@@ -314,8 +277,7 @@ final class CheckRulesTest {
               maxInterval.map(Duration::ofSeconds).or(build::maxInterval),
               build.jitterPercent(),
               build.limit(),
-              build.maxAge(),
-              build.onGiveUp()));
+              build.maxAge()));
     }
   }
 }

@@ -259,8 +259,7 @@ final class CheckSchedulerTest {
             events,
             new GroupCheckSchedule(),
             new GroupCheckRateLimiters(CheckPolicy.DEFAULT, scene.producers),
-            _ -> {},
-            scene.coordinator()::end);
+            _ -> {});
     HoldEntry stale = scene.hold(handle);
     checkBackSender.visit(stale, scene.time.nowMs());
     Scene.await(checkBackSender.takeRunning());

@@ -225,7 +225,7 @@ public record BrokerCore(
       ExternalCheckChannel checks,
       Consumer<TransactionEvent> events) {
     var coordinator =
-        TransactionCoordinator.open(storage, time, random, rules.policy(), checks, events);
+        TransactionCoordinator.open(storage, time, random, rules.checks(), checks, events);
     checks.decideWith(coordinator::end);
     return coordinator;
   }

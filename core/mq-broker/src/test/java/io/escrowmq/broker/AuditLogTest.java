@@ -150,15 +150,7 @@ final class AuditLogTest {
 
   private static Rules limit() {
     Optional<Duration> none = Optional.empty();
-    return new Rules(
-        none,
-        none,
-        Optional.empty(),
-        none,
-        Optional.empty(),
-        Optional.of(7),
-        none,
-        Optional.empty());
+    return new Rules(none, none, Optional.empty(), none, Optional.empty(), Optional.of(7), none);
   }
 
   private static Acl rights() {

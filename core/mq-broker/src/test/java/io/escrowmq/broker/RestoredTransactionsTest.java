@@ -12,7 +12,6 @@ import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices.Decision;
 import io.escrowmq.spi.protocol.TransactionServices.EndRequest;
 import io.escrowmq.spi.protocol.TransactionServices.Ended;
-import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionDesk;
 import io.escrowmq.spi.protocol.transactions.TransactionEntry;
 import io.escrowmq.spi.storage.MessageFormat;
@@ -30,15 +29,7 @@ final class RestoredTransactionsTest {
   private static final Duration INTERVAL = Duration.ofSeconds(30);
   private static final Duration MAX_AGE = Duration.ofHours(1);
   private static final CheckRules RULES =
-      new CheckRules(
-          INTERVAL,
-          INTERVAL,
-          CheckRules.NO_BACKOFF,
-          INTERVAL,
-          0,
-          3,
-          MAX_AGE,
-          CheckRulesDesk.OnGiveUp.ROLLBACK);
+      new CheckRules(INTERVAL, INTERVAL, CheckRules.NO_BACKOFF, INTERVAL, 0, 3, MAX_AGE);
 
   private final RestorableBroker site =
       new RestorableBroker(
@@ -133,7 +124,7 @@ final class RestoredTransactionsTest {
   }
 
   @Test
-  void aTimeoutAfterTheRestoreParksInsteadOfRollingBack() {
+  void aTimeoutAfterTheRestoreParks() {
     lose(TransactionEntry.Decision.COMMIT, Duration.ZERO);
     site.time.advance(MAX_AGE);
     runCheckBacks();

@@ -340,16 +340,6 @@ final class SecuredServerIT {
   }
 
   @Test
-  void oneOperatorDoesNotDecideByARuleInstead() throws Exception {
-    String rules = "/api/v1/transactions/rules/groups/billing";
-    HttpResponse<String> refused =
-        send("PUT", rules, ADMIN, "{\"onGiveUp\":\"rollback\",\"maxAge\":\"1s\"}");
-    assertThat(refused.statusCode()).isEqualTo(400);
-    assertThat(refused.body()).contains("four-eyes", "Keep onGiveUp=park");
-    assertThat(send("PUT", rules, ADMIN, "{\"maxAge\":\"96h\"}").statusCode()).isEqualTo(200);
-  }
-
-  @Test
   void anApplicationNeedsTheRightsOfAProducerAndNoMore() throws Exception {
     producer("teller", "Group:transfers", "Topic:debits");
     String api = "/api/v1/transactions";

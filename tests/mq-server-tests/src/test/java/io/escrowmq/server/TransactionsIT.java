@@ -289,31 +289,29 @@ final class TransactionsIT {
         server.request(
             "PUT",
             rules + "/groups/ruled",
-            "{\"first\":\"20s\",\"limit\":3,\"onGiveUp\":\"rollback\",\"operator\":\"ann@desk\"}");
+            "{\"first\":\"20s\",\"limit\":3,\"operator\":\"ann@desk\"}");
     assertThat(put.statusCode()).as(put.body()).isEqualTo(200);
     JsonNode effective = server.json(rules + "/effective?group=ruled&topic=any");
     assertThat(effective.path("first").asString()).isEqualTo("20s");
     assertThat(effective.path("interval").asString()).isEqualTo("30s");
-    assertThat(effective.path("onGiveUp").asString()).isEqualTo("rollback");
     assertThat(server.json(rules).at("/entries/0/name").asString()).isEqualTo("ruled");
     for (String wrong :
         List.of(
             "{\"first\":\"soon\",\"operator\":\"ann@desk\"}",
             "{\"first\":\"30\",\"operator\":\"ann@desk\"}",
             "{\"backoffPercent\":5,\"operator\":\"ann@desk\"}",
-            "{\"onGiveUp\":\"drop\",\"operator\":\"ann@desk\"}",
             "{\"limit\":3}")) {
       assertThat(code(server.request("PUT", rules + "/groups/ruled", wrong)))
           .as(wrong)
           .isEqualTo("INVALID_PARAMETER");
     }
-    assertThat(
-            code(
-                server.request(
-                    "PUT",
-                    rules + "/topics/ruled",
-                    "{\"onGiveUp\":\"rollback\",\"operator\":\"ann@desk\"}")))
-        .isEqualTo("INVALID_PARAMETER");
+    HttpResponse<String> removed =
+        server.request(
+            "PUT",
+            rules + "/groups/ruled",
+            "{\"onGiveUp\":\"rollback\",\"operator\":\"ann@desk\"}");
+    assertThat(removed.statusCode()).isEqualTo(400);
+    assertThat(removed.body()).contains("onGiveUp");
 
     String data = "--data=" + directory;
     CliRun set =

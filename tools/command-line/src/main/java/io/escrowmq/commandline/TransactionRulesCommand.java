@@ -93,14 +93,6 @@ final class TransactionRulesCommand extends ParentCommand {
         description = "Transaction age at which check-backs stop")
     @Nullable String maxAge;
 
-    @Option(
-        names = "--on-give-up",
-        paramLabel = "park|rollback",
-        description =
-            "Action when --limit or --max-age is reached. rollback is UNSAFE and for"
-                + " groups only: it can lose a committed message")
-    @Nullable String onGiveUp;
-
     Map<String, Object> rules() {
       return RestFields.of(
           "first", first,
@@ -109,8 +101,7 @@ final class TransactionRulesCommand extends ParentCommand {
           "maxInterval", maxInterval,
           "jitterPercent", jitter,
           "limit", limit,
-          "maxAge", maxAge,
-          "onGiveUp", onGiveUp);
+          "maxAge", maxAge);
     }
   }
 

@@ -22,7 +22,7 @@ public record DecisionMaker(Kind kind, String identity, String reason) {
     PULL_CHECK,
     /** An operator, or a tool on an operator's behalf. */
     OPERATOR,
-    /** The coordinator, following a configured rule. */
+    /** The coordinator, which parks transactions. Releases before 2.0 could also roll them back. */
     POLICY
   }
 

@@ -10,20 +10,12 @@ import java.time.Duration;
  * @param groupRatePerSecond the maximum check-backs per second to one producer group
  * @param groupBurst the maximum burst of check-backs to one producer group
  * @param ramp the time in which a reconnected group reaches its full rate
- * @param parksOnly true if no rule ever rolls a transaction back, whatever a group configures.
- *     Otherwise a single operator could bypass the four-eyes rule by setting such a rule
  */
-public record CheckPolicy(
-    CheckRules rules, int groupRatePerSecond, int groupBurst, Duration ramp, boolean parksOnly) {
+public record CheckPolicy(CheckRules rules, int groupRatePerSecond, int groupBurst, Duration ramp) {
 
   /** The default rules, with 500 check-backs per second and group. */
   public static final CheckPolicy DEFAULT =
       new CheckPolicy(CheckRules.DEFAULT, 500, 100, Duration.ofSeconds(10));
-
-  /** Creates a policy under which groups may configure rollbacks. */
-  public CheckPolicy(CheckRules rules, int groupRatePerSecond, int groupBurst, Duration ramp) {
-    this(rules, groupRatePerSecond, groupBurst, ramp, false);
-  }
 
   public CheckPolicy {
     if (ramp.isNegative()) {
@@ -32,10 +24,5 @@ public record CheckPolicy(
     if (groupRatePerSecond < 1 || groupBurst < 1) {
       throw new IllegalArgumentException("groupRatePerSecond and groupBurst must be at least 1");
     }
-  }
-
-  /** Returns a copy under which no rule rolls a transaction back. */
-  public CheckPolicy parkingOnly() {
-    return new CheckPolicy(rules, groupRatePerSecond, groupBurst, ramp, true);
   }
 }

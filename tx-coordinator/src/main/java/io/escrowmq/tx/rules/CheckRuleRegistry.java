@@ -1,7 +1,6 @@
 package io.escrowmq.tx.rules;
 
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Entry;
-import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Rules;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Scope;
 import io.escrowmq.spi.storage.Bytes;
@@ -44,9 +43,6 @@ public final class CheckRuleRegistry {
   private final TimeSource time;
   private final CheckRules cluster;
 
-  /** See {@link CheckPolicy#parksOnly}. */
-  private final boolean parksOnly;
-
   private final Map<Key, Rules> changes = new ConcurrentHashMap<>();
 
   /** Serializes changes, so that each audit record has the correct previous state. */
@@ -55,8 +51,7 @@ public final class CheckRuleRegistry {
   private CheckRuleRegistry(Storage storage, TimeSource time, CheckPolicy policy) {
     this.storage = storage;
     this.time = time;
-    this.parksOnly = policy.parksOnly();
-    this.cluster = parksOnly ? policy.rules().parking() : policy.rules();
+    this.cluster = policy.rules();
   }
 
   /**
@@ -89,10 +84,7 @@ public final class CheckRuleRegistry {
     while (true) {
       List<TableRow> page = storage.tables().scan(TABLE, Bytes.EMPTY, after, PAGE_SIZE);
       for (TableRow row : page) {
-        Key key = Key.of(row.key());
-        Rules changes = CheckRulesCodec.decode(row.value());
-        registry.changes.put(key, changes);
-        registry.warnIfUnsafe(key, changes);
+        registry.changes.put(Key.of(row.key()), CheckRulesCodec.decode(row.value()));
       }
       if (page.size() < PAGE_SIZE) {
         return registry;
@@ -108,8 +100,7 @@ public final class CheckRuleRegistry {
     }
     Rules group = changes.getOrDefault(new Key(Scope.GROUP, producerGroup), CheckRulesCodec.NONE);
     Rules ofTopic = changes.getOrDefault(new Key(Scope.TOPIC, topic), CheckRulesCodec.NONE);
-    CheckRules rules = cluster.changedBy(group).changedBy(ofTopic);
-    return parksOnly ? rules.parking() : rules;
+    return cluster.changedBy(group).changedBy(ofTopic);
   }
 
   /** Returns all overrides from memory, groups first, sorted by name. */
@@ -124,9 +115,7 @@ public final class CheckRuleRegistry {
    * Replaces the overrides of a group or topic. The new rules apply from each transaction's next
    * check-back on. Blocks.
    *
-   * @throws IllegalArgumentException if a value is out of its range, a topic sets the action on
-   *     giving up, a group requests rollbacks although the policy only parks, or there are too many
-   *     entries
+   * @throws IllegalArgumentException if a value is out of its range, or there are too many entries
    */
   public void put(
       Scope scope, String name, Rules overrides, String operator, ExtraMutations extra) {
@@ -139,7 +128,6 @@ public final class CheckRuleRegistry {
         name,
         operator,
         CheckRulesCodec.encode(overrides).asUtf8());
-    warnIfUnsafe(key, overrides);
   }
 
   /**
@@ -160,7 +148,7 @@ public final class CheckRuleRegistry {
       Key key, Optional<Rules> overrides, String operator, ExtraMutations extra) {
     return write(
         key,
-        overrides,
+        overrides.map(CheckRulesCodec::encode),
         (before, after) -> {
           List<Mutation> records = new ArrayList<>();
           records.add(
@@ -179,17 +167,6 @@ public final class CheckRuleRegistry {
       throw new IllegalArgumentException(
           "the name must have 1 to " + MAX_NAME_LENGTH + " characters: " + name);
     }
-    if (scope == Scope.TOPIC && overrides.onGiveUp().isPresent()) {
-      throw new IllegalArgumentException(
-          "onGiveUp can be set only for a producer group, not for topic " + name);
-    }
-    if (parksOnly && wantsRollBacks(overrides)) {
-      throw new IllegalArgumentException(
-          "rules cannot roll transactions back while the four-eyes rule"
-              + " (escrowmq.transactions.four-eyes) is enabled, because the operator who sets"
-              + " such a rule would decide alone. Keep onGiveUp=park, and have two operators"
-              + " decide the parked transactions");
-    }
     if (changes.size() >= MAX_ENTRIES && !changes.containsKey(key)) {
       throw new IllegalArgumentException(
           "at most " + MAX_ENTRIES + " groups and topics can have their own rules");
@@ -197,14 +174,13 @@ public final class CheckRuleRegistry {
     CheckRules _ = cluster.changedBy(overrides);
   }
 
-  /** Stores a change that the caller has validated and audited. Blocks. */
-  public void apply(Scope scope, String name, Optional<Rules> overrides) {
-    Key key = new Key(scope, name);
-    write(key, overrides, (_, _) -> List.of());
-    overrides.ifPresent(it -> warnIfUnsafe(key, it));
+  /** Stores a row that the caller has validated and audited, unchanged. Blocks. */
+  public void apply(Scope scope, String name, Optional<Bytes> row) {
+    write(new Key(scope, name), row, (_, _) -> List.of());
   }
 
-  private boolean write(Key key, Optional<Rules> overrides, ExtraMutations extra) {
+  private boolean write(Key key, Optional<Bytes> value, ExtraMutations extra) {
+    Optional<Rules> overrides = value.map(CheckRulesCodec::decode);
     changing.lock();
     try {
       Optional<Rules> before = Optional.ofNullable(changes.get(key));
@@ -212,8 +188,8 @@ public final class CheckRuleRegistry {
         return false;
       }
       Mutation row =
-          overrides.isPresent()
-              ? new Mutation.Put(TABLE, key.bytes(), CheckRulesCodec.encode(overrides.get()))
+          value.isPresent()
+              ? new Mutation.Put(TABLE, key.bytes(), value.get())
               : new Mutation.Delete(TABLE, key.bytes());
 
       WriteBatch batch =
@@ -235,25 +211,5 @@ public final class CheckRuleRegistry {
 
   private static String json(Optional<Rules> changes) {
     return CheckRulesCodec.encode(changes.orElse(CheckRulesCodec.NONE)).asUtf8();
-  }
-
-  private static boolean wantsRollBacks(Rules changes) {
-    return changes.onGiveUp().filter(it -> it == OnGiveUp.ROLLBACK).isPresent();
-  }
-
-  private void warnIfUnsafe(Key key, Rules changes) {
-    if (parksOnly && wantsRollBacks(changes)) {
-      log.warn(
-          "Producer group {} has the rule onGiveUp=rollback, which was set before the"
-              + " four-eyes rule was enabled. It is ignored while the four-eyes rule is on: the"
-              + " group's transactions are parked instead.",
-          key.name());
-    } else if (wantsRollBacks(changes)) {
-      log.warn(
-          "UNSAFE: undecided transactions of producer group {} are rolled back when their"
-              + " check-backs are used up. If a local transaction was committed and no response"
-              + " arrived, its message is lost. Parking (onGiveUp=park) loses nothing.",
-          key.name());
-    }
   }
 }

@@ -1,12 +1,11 @@
 package io.escrowmq.tx.rules;
 
-import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Rules;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The check-back schedule of one transaction, and the action if it is never decided.
+ * The check-back schedule of one transaction, which is parked when the schedule ends.
  *
  * @param first the delay from the half message to the first check-back, unless the message
  *     overrides it
@@ -16,10 +15,9 @@ import java.util.Optional;
  * @param maxInterval the upper bound of an interval, unless {@code interval} is longer
  * @param jitterPercent the maximum percentage by which each interval is lengthened or shortened, 0
  *     to 50
- * @param limit the number of check-backs that reach a producer before the transaction is given up;
- *     0 for no limit
- * @param maxAge the age at which the transaction is given up
- * @param onGiveUp the action on giving up
+ * @param limit the number of check-backs that reach a producer before the transaction is parked; 0
+ *     for no limit
+ * @param maxAge the age at which the transaction is parked
  */
 public record CheckRules(
     Duration first,
@@ -28,8 +26,7 @@ public record CheckRules(
     Duration maxInterval,
     int jitterPercent,
     int limit,
-    Duration maxAge,
-    OnGiveUp onGiveUp) {
+    Duration maxAge) {
 
   /** Every interval is as long as the first. */
   public static final int NO_BACKOFF = 100;
@@ -51,27 +48,11 @@ public record CheckRules(
           Duration.ofMinutes(5),
           0,
           15,
-          Duration.ofDays(3),
-          OnGiveUp.PARK);
+          Duration.ofDays(3));
 
-  /** Returns rules without backoff and jitter, which park a transaction on giving up. */
+  /** Returns rules without backoff and jitter. */
   public static CheckRules regular(Duration first, Duration interval, int limit, Duration maxAge) {
-    return new CheckRules(first, interval, NO_BACKOFF, interval, 0, limit, maxAge, OnGiveUp.PARK);
-  }
-
-  /** Returns a copy that parks a transaction on giving up. */
-  public CheckRules parking() {
-    return onGiveUp == OnGiveUp.PARK
-        ? this
-        : new CheckRules(
-            first,
-            interval,
-            backoffPercent,
-            maxInterval,
-            jitterPercent,
-            limit,
-            maxAge,
-            OnGiveUp.PARK);
+    return new CheckRules(first, interval, NO_BACKOFF, interval, 0, limit, maxAge);
   }
 
   /**
@@ -87,8 +68,7 @@ public record CheckRules(
         overrides.maxInterval().orElse(maxInterval),
         overrides.jitterPercent().orElse(jitterPercent),
         overrides.limit().orElse(limit),
-        overrides.maxAge().orElse(maxAge),
-        overrides.onGiveUp().orElse(onGiveUp));
+        overrides.maxAge().orElse(maxAge));
   }
 
   /** Converts these rules to the type of the admin API, with every optional field set. */
@@ -100,15 +80,14 @@ public record CheckRules(
         Optional.of(maxInterval),
         Optional.of(jitterPercent),
         Optional.of(limit),
-        Optional.of(maxAge),
-        Optional.of(onGiveUp));
+        Optional.of(maxAge));
   }
 
   public CheckRules {
     requireDuration("first", first, true);
     requireDuration("interval", interval, false);
     requireDuration("maxInterval", maxInterval, false);
-    // Zero is allowed here for tests: the transaction is given up as soon as it is first due.
+    // Zero is allowed here for tests: the transaction is parked as soon as it is first due.
     requireDuration("maxAge", maxAge, true);
     requireRange("backoffPercent", backoffPercent, NO_BACKOFF, MAX_BACKOFF);
     requireRange("jitterPercent", jitterPercent, 0, MAX_JITTER);

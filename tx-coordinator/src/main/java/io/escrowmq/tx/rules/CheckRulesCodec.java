@@ -1,6 +1,5 @@
 package io.escrowmq.tx.rules;
 
-import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Rules;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.tx.audit.AuditJson;
@@ -21,7 +20,6 @@ public final class CheckRulesCodec {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          Optional.empty(),
           Optional.empty());
 
   private CheckRulesCodec() {}
@@ -35,10 +33,10 @@ public final class CheckRulesCodec {
     rules.jitterPercent().ifPresent(it -> fields.put("jitterPercent", it));
     rules.limit().ifPresent(it -> fields.put("limit", it));
     rules.maxAge().ifPresent(it -> fields.put("maxAgeMs", it.toMillis()));
-    rules.onGiveUp().ifPresent(it -> fields.put("onGiveUp", it));
     return Bytes.utf8(AuditTrail.json(fields));
   }
 
+  /** Ignores the field {@code onGiveUp}, which releases before 2.0 stored. */
   public static Rules decode(Bytes value) {
     Map<String, Object> fields = AuditJson.read(value.asUtf8());
     return new Rules(
@@ -48,8 +46,7 @@ public final class CheckRulesCodec {
         duration(fields, "maxIntervalMs"),
         number(fields, "jitterPercent").map(Long::intValue),
         number(fields, "limit").map(Long::intValue),
-        duration(fields, "maxAgeMs"),
-        Optional.ofNullable(fields.get("onGiveUp")).map(it -> OnGiveUp.valueOf(it.toString())));
+        duration(fields, "maxAgeMs"));
   }
 
   private static Optional<Duration> duration(Map<String, Object> fields, String name) {

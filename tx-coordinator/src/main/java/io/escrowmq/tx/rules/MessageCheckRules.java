@@ -54,8 +54,7 @@ public record MessageCheckRules(int intervalSeconds, int limit, int maxAgeSecond
             Optional.empty(),
             Optional.empty(),
             limit < 0 ? Optional.empty() : Optional.of(limit),
-            seconds(maxAgeSeconds),
-            Optional.empty()));
+            seconds(maxAgeSeconds)));
   }
 
   private static Optional<Duration> seconds(int value) {

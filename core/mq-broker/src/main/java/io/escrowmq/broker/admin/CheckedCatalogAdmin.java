@@ -11,7 +11,6 @@ import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.User;
-import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -201,10 +200,7 @@ final class CheckedCatalogAdmin implements CatalogAdmin {
     } else if (kind.equals(CatalogKind.PAUSE)) {
       checker.requireGroup(name, PermissionChecker.UPDATE);
     } else if (kind.equals(CatalogKind.CHECK_RULES)) {
-      checker.requireToChangeRules(
-          CatalogKind.scopeOf(name),
-          CatalogKind.subjectOf(name),
-          value.map(CheckRulesDesk.Rules.class::cast));
+      checker.requireToChangeRules(CatalogKind.scopeOf(name), CatalogKind.subjectOf(name));
     } else {
       checker.requireRole(Role.ADMIN, "change the " + kind.label() + " " + name);
     }

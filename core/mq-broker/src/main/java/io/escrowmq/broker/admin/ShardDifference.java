@@ -84,9 +84,7 @@ public record ShardDifference(CatalogKind<?> kind, String name, List<Variant> va
                 "limit",
                 rules.limit(),
                 "maxAge",
-                rules.maxAge(),
-                "onGiveUp",
-                rules.onGiveUp()))
+                rules.maxAge()))
         .forEach((name, value) -> value.ifPresent(it -> settings.put(name, it)));
   }
 }

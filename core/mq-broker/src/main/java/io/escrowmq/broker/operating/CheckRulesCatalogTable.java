@@ -78,8 +78,7 @@ public final class CheckRulesCatalogTable implements CatalogTable<Rules> {
 
   @Override
   public void apply(String name, Optional<Bytes> row) {
-    registry.apply(
-        CatalogKind.scopeOf(name), CatalogKind.subjectOf(name), row.map(CheckRulesCodec::decode));
+    registry.apply(CatalogKind.scopeOf(name), CatalogKind.subjectOf(name), row);
   }
 
   private String json(Optional<Rules> rules) {

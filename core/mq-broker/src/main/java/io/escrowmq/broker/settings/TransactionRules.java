@@ -29,14 +29,6 @@ public record TransactionRules(
   public static final TransactionRules DEFAULT =
       new TransactionRules(CheckPolicy.DEFAULT, 200, FourEyes.OFF, Map::of, Set.of());
 
-  /**
-   * Returns the effective check-back policy. If decisions require two operators, rules may only
-   * park transactions and never decide them.
-   */
-  public CheckPolicy policy() {
-    return fourEyes.required() ? checks.parkingOnly() : checks;
-  }
-
   public TransactionRules withChecks(CheckPolicy changed) {
     return new TransactionRules(
         changed, checkBacksPerConnection, fourEyes, external, oneServicePerUser);

@@ -9,7 +9,6 @@ import io.escrowmq.node.NodeSettings;
 import io.escrowmq.server.checks.ChecksFile;
 import io.escrowmq.spi.protocol.ListenerPlace;
 import io.escrowmq.spi.protocol.ServerPlan;
-import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.OptionReader;
 import io.escrowmq.spi.storage.RetentionPolicy;
@@ -264,8 +263,7 @@ public final class NodeSettingsFactory {
                 wanted.checkMaxInterval(),
                 wanted.checkJitterPercent(),
                 wanted.checkMax(),
-                wanted.maxAge(),
-                OnGiveUp.PARK),
+                wanted.maxAge()),
             wanted.checkRate(),
             defaults.groupBurst(),
             defaults.ramp()),

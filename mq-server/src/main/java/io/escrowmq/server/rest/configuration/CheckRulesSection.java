@@ -9,7 +9,6 @@ import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.retention.RetentionView;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.security.Role;
-import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Rules;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Scope;
 import java.time.Duration;
@@ -34,8 +33,7 @@ final class CheckRulesSection implements ConfigurationSection<Rules> {
           "max-interval",
           "jitter-percent",
           "limit",
-          "max-age",
-          "on-give-up");
+          "max-age");
 
   private final ConfigurationScope scope;
 
@@ -91,9 +89,6 @@ final class CheckRulesSection implements ConfigurationSection<Rules> {
     rules.jitterPercent().ifPresent(it -> description.put("jitter-percent", it));
     rules.limit().ifPresent(it -> description.put("limit", it));
     rules.maxAge().ifPresent(it -> description.put("max-age", RetentionView.format(it)));
-    rules
-        .onGiveUp()
-        .ifPresent(it -> description.put("on-give-up", it.name().toLowerCase(Locale.ROOT)));
     return description;
   }
 
@@ -107,8 +102,7 @@ final class CheckRulesSection implements ConfigurationSection<Rules> {
         duration(value, "max-interval"),
         number(value, "jitter-percent"),
         number(value, "limit"),
-        duration(value, "max-age"),
-        value.find("on-give-up").map(it -> it.constantOf(OnGiveUp.class)));
+        duration(value, "max-age"));
   }
 
   private static Optional<Duration> duration(YamlValue rules, String key) {
@@ -129,9 +123,8 @@ final class CheckRulesSection implements ConfigurationSection<Rules> {
         .transactionAdmin()
         .rules()
         .validate(CatalogKind.scopeOf(name), CatalogKind.subjectOf(name), rules);
-    boolean discardsMessages = rules.onGiveUp().equals(Optional.of(OnGiveUp.ROLLBACK));
     return Operation.update(
-        wanted, discardsMessages, ConfigurationEdit.put(CatalogKind.CHECK_RULES, name, rules));
+        wanted, false, ConfigurationEdit.put(CatalogKind.CHECK_RULES, name, rules));
   }
 
   @Override

@@ -11,7 +11,6 @@ import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
-import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.OnGiveUp;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Rules;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk.Scope;
 import java.time.Duration;
@@ -51,7 +50,6 @@ record CheckRulesController(ScopeResolver scopes, RestCaller caller) {
       @Nullable Integer jitterPercent,
       @Nullable Integer limit,
       @Nullable String maxAge,
-      @Nullable String onGiveUp,
       @Nullable String operator) {
 
     static RulesView of(Rules it) {
@@ -63,7 +61,6 @@ record CheckRulesController(ScopeResolver scopes, RestCaller caller) {
           it.jitterPercent().orElse(null),
           it.limit().orElse(null),
           it.maxAge().map(RulesView::text).orElse(null),
-          it.onGiveUp().map(requested -> requested.name().toLowerCase(Locale.ROOT)).orElse(null),
           null);
     }
 
@@ -75,8 +72,7 @@ record CheckRulesController(ScopeResolver scopes, RestCaller caller) {
           duration("maxInterval", maxInterval),
           Optional.ofNullable(jitterPercent),
           Optional.ofNullable(limit),
-          duration("maxAge", maxAge),
-          Optional.ofNullable(onGiveUp).map(RulesView::giveUp));
+          duration("maxAge", maxAge));
     }
 
     private static String text(Duration duration) {
@@ -90,14 +86,6 @@ record CheckRulesController(ScopeResolver scopes, RestCaller caller) {
         return Optional.ofNullable(text).map(DurationParser::parse);
       } catch (IllegalArgumentException | ArithmeticException e) {
         throw invalid("'" + name + "' is not a duration: " + e.getMessage());
-      }
-    }
-
-    private static OnGiveUp giveUp(String text) {
-      try {
-        return OnGiveUp.valueOf(text.toUpperCase(Locale.ROOT));
-      } catch (IllegalArgumentException e) {
-        throw invalid("'onGiveUp' must be park or rollback, not " + text);
       }
     }
   }

@@ -205,16 +205,13 @@ final class ConfigurationPlannerTest {
             jitter-percent: 5
             limit: 20
             max-age: 2d
-            on-give-up: park
         """;
     apply(rules);
 
     assertThat(export()).contains(rules);
     assertThat(plan(rules, true).preview().changes()).isEmpty();
-    assertThatThrownBy(() -> plan("check-rules: {Topic:t: {on-give-up: park}}", false))
-        .hasMessageContaining("only for a producer group");
-    assertThatThrownBy(() -> apply(rules.replace("park", "rollback")))
-        .hasMessageContaining("not confirmed");
+    assertThatThrownBy(() -> plan("check-rules: {Group:g: {on-give-up: rollback}}", false))
+        .hasMessageContaining("on-give-up");
   }
 
   @Test

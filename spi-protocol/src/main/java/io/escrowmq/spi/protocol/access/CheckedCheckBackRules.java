@@ -3,7 +3,6 @@ package io.escrowmq.spi.protocol.access;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.transactions.CheckRulesDesk;
 import java.util.List;
-import java.util.Optional;
 
 /** Checks one caller's permissions on check-back rules, which require an operator role. */
 record CheckedCheckBackRules(CheckRulesDesk rules, PermissionChecker permissionChecker)
@@ -27,19 +26,19 @@ record CheckedCheckBackRules(CheckRulesDesk rules, PermissionChecker permissionC
 
   @Override
   public void validate(Scope scope, String name, Rules wanted) {
-    permissionChecker.requireToChangeRules(scope, name, Optional.of(wanted));
+    permissionChecker.requireToChangeRules(scope, name);
     rules.validate(scope, name, wanted);
   }
 
   @Override
   public void put(Scope scope, String name, Rules wanted, String operator) {
-    permissionChecker.requireToChangeRules(scope, name, Optional.of(wanted));
+    permissionChecker.requireToChangeRules(scope, name);
     rules.put(scope, name, wanted, operator);
   }
 
   @Override
   public boolean remove(Scope scope, String name, String operator) {
-    permissionChecker.requireToChangeRules(scope, name, Optional.empty());
+    permissionChecker.requireToChangeRules(scope, name);
     return rules.remove(scope, name, operator);
   }
 }

@@ -463,22 +463,11 @@ public record PermissionChecker(Authority authority, Caller caller, Resource clu
     new RetryAndDeadLetterGuard(unchecked, this).require(topic, DELETE);
   }
 
-  /** Throws unless the caller may set these check-back rules, or remove the rules if empty. */
-  public void requireToChangeRules(
-      CheckRulesDesk.Scope scope, String name, Optional<CheckRulesDesk.Rules> wanted) {
+  /** Throws unless the caller may set or remove the check-back rules of a group or topic. */
+  public void requireToChangeRules(CheckRulesDesk.Scope scope, String name) {
     requireRole(Role.SETTLE, "change check-back rules");
     if (scope == CheckRulesDesk.Scope.TOPIC) {
       requireNotDenied(Resource.topic(name), PUB);
-    }
-    if (wanted
-            .flatMap(CheckRulesDesk.Rules::onGiveUp)
-            .filter(CheckRulesDesk.OnGiveUp.ROLLBACK::equals)
-            .isPresent()
-        && hasDeniedTopics()) {
-      throw rejection(
-          ("user %s may not enable automatic rollback for the transactions of group %s: they"
-                  + " may involve a topic to which an ACL entry denies the user access")
-              .formatted(user().name(), name));
     }
   }
 

@@ -41,16 +41,6 @@ public interface CheckRulesDesk {
     TOPIC
   }
 
-  /** The action for a transaction that is still undecided when check-backs end. */
-  enum OnGiveUp {
-    PARK,
-    /**
-     * Rolls the transaction back. This is unsafe, because the producer's local transaction may have
-     * committed. Only the rules of a group may choose this action.
-     */
-    ROLLBACK
-  }
-
   /** The rules of a group or topic. */
   record Entry(Scope scope, String name, Rules rules) {}
 
@@ -63,9 +53,9 @@ public interface CheckRulesDesk {
    * @param backoffPercent each further interval as a percentage of the previous one, 100 to 1000
    * @param maxInterval the maximum interval
    * @param jitterPercent the maximum random deviation of each interval, 0 to 50
-   * @param limit the number of check-backs that must reach a producer before the server gives up; 0
-   *     for no limit
-   * @param maxAge the age at which the server gives up
+   * @param limit the number of check-backs that must reach a producer before the transaction is
+   *     parked; 0 for no limit
+   * @param maxAge the age at which the transaction is parked
    */
   record Rules(
       Optional<Duration> first,
@@ -74,6 +64,5 @@ public interface CheckRulesDesk {
       Optional<Duration> maxInterval,
       Optional<Integer> jitterPercent,
       Optional<Integer> limit,
-      Optional<Duration> maxAge,
-      Optional<OnGiveUp> onGiveUp) {}
+      Optional<Duration> maxAge) {}
 }

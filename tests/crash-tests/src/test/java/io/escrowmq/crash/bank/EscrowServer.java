@@ -7,6 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,11 +18,13 @@ import java.util.stream.Stream;
 final class EscrowServer implements TestedServer {
 
   private static final Pattern KEY = Pattern.compile("\"key\":\"([^\"]*)\"");
+  private static final Pattern HANDLE = Pattern.compile("\"handle\":\"([^\"]*)\"");
   private static final Pattern UNDECIDED = Pattern.compile("\"state\":\"(HELD|PARKED)\"");
 
   private final String title;
   private final ServerProcess process;
   private final Optional<FaultInjectingProxy> network;
+  private final ScheduledExecutorService operator = Executors.newSingleThreadScheduledExecutor();
 
   /**
    * Starts a server.
@@ -57,8 +62,8 @@ final class EscrowServer implements TestedServer {
   }
 
   /**
-   * Makes the server unsafe, with a rule that rolls a transaction back after two unanswered
-   * check-backs.
+   * Makes the server unsafe: a transaction is parked after one check-back, and a careless operator
+   * rolls back every parked transaction.
    */
   void guess() {
     for (Side side : Side.values()) {
@@ -67,12 +72,26 @@ final class EscrowServer implements TestedServer {
               "PUT",
               "/api/v1/transactions/rules/groups/" + side.senders(),
               """
-              {"limit":1,"onGiveUp":"rollback","operator":"saboteur@campaign"}\
+              {"limit":1,"operator":"saboteur@campaign"}\
               """);
-      if (!answer.contains("rollback")) {
+      if (!answer.contains("\"limit\":1")) {
         throw new IllegalStateException("the server does not let itself be broken: " + answer);
       }
     }
+    var _ = operator.scheduleWithFixedDelay(this::rollBackParked, 0, 50, TimeUnit.MILLISECONDS);
+  }
+
+  private void rollBackParked() {
+    HANDLE
+        .matcher(process.get("/api/v1/transactions?state=PARKED"))
+        .results()
+        .forEach(it ->
+            process.request(
+                "POST",
+                "/api/v1/transactions/" + it.group(1) + "/decision",
+                """
+                {"decision":"ROLLBACK","reason":"a guess","operator":"saboteur@campaign"}\
+                """));
   }
 
   @Override
@@ -161,6 +180,7 @@ final class EscrowServer implements TestedServer {
 
   @Override
   public void close() {
+    operator.close();
     network.ifPresent(FaultInjectingProxy::close);
     process.close();
   }
