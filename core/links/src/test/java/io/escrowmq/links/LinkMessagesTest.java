@@ -72,7 +72,7 @@ final class LinkMessagesTest {
       new LinkSiteFixture(
           "centre",
           BrokerSettings.DEFAULT.withSecurity(
-              new SecuritySettings(true, Optional.of(user("admin", User.Type.SUPER)), false)),
+              new SecuritySettings(true, Optional.of(user("admin", User.Type.SUPER)))),
           SALES,
           SENSORS);
 

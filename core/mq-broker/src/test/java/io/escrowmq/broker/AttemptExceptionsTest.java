@@ -51,7 +51,6 @@ final class AttemptExceptionsTest {
                   Optional.of(
                       new User(
                           "admin", new Secret("secret"), User.Type.SUPER, User.Status.ENABLED)),
-                  false,
                   Duration.ofDays(1),
                   KeyRingSource.NONE,
                   MaskedFields.parse("cards:pin"))));

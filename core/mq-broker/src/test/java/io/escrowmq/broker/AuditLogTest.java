@@ -50,7 +50,7 @@ final class AuditLogTest {
   private final BrokerFixture fixture =
       BrokerFixture.start(
           BrokerSettings.DEFAULT.withSecurity(
-              new SecuritySettings(false, Optional.empty(), false, Duration.ofDays(30))));
+              new SecuritySettings(false, Optional.empty(), Duration.ofDays(30))));
 
   @AfterEach
   void close() {

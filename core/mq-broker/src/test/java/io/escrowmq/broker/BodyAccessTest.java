@@ -78,7 +78,6 @@ final class BodyAccessTest {
                   Optional.of(
                       new User(
                           "admin", new Secret("secret"), User.Type.SUPER, User.Status.ENABLED)),
-                  false,
                   Duration.ofDays(1),
                   KeyRingSource.NONE,
                   MaskedFields.parse("pay*: IBAN; cards:pin"))));

@@ -62,7 +62,7 @@ final class ContentPermissionsTest {
   private final BrokerFixture fixture =
       BrokerFixture.start(
           BrokerSettings.DEFAULT.withSecurity(
-              new SecuritySettings(true, Optional.of(user("admin", User.Type.SUPER)), false)));
+              new SecuritySettings(true, Optional.of(user("admin", User.Type.SUPER)))));
 
   private Caller bank;
   private Caller hotel;

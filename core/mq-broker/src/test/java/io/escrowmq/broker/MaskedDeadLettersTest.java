@@ -47,7 +47,6 @@ final class MaskedDeadLettersTest {
                           new Secret("admin-secret"),
                           User.Type.SUPER,
                           User.Status.ENABLED)),
-                  false,
                   SecuritySettings.AUDIT_RETENTION,
                   KeyRingSource.NONE,
                   MaskedFields.parse("cards*:iban"))));

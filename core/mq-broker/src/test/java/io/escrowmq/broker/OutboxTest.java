@@ -74,7 +74,6 @@ final class OutboxTest {
                           new Secret("secret-of-root"),
                           User.Type.SUPER,
                           User.Status.ENABLED)),
-                  false,
                   Duration.ofDays(30))));
 
   @AfterEach

@@ -153,8 +153,7 @@ final class PopLeasesTest {
   void whatAPopTakesForAUserWhoHasJustLostItsRightGoesBackAtOnce() {
     User admin =
         new User("admin", new Secret("secret-of-admin"), User.Type.SUPER, User.Status.ENABLED);
-    SecuritySettings users =
-        new SecuritySettings(true, Optional.of(admin), false, Duration.ofDays(30));
+    SecuritySettings users = new SecuritySettings(true, Optional.of(admin), Duration.ofDays(30));
     try (BrokerFixture secured = BrokerFixture.start(BrokerSettings.DEFAULT.withSecurity(users))) {
       secured.topic("work", 1);
       User ann =

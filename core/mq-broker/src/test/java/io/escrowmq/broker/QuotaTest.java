@@ -70,7 +70,6 @@ final class QuotaTest {
                           new Secret("secret-of-root"),
                           User.Type.SUPER,
                           User.Status.ENABLED)),
-                  false,
                   Duration.ofDays(30))));
 
   @BeforeEach

@@ -53,7 +53,6 @@ final class SecretEncryptionTest {
               new SecuritySettings(
                   false,
                   Optional.empty(),
-                  false,
                   Duration.ofDays(1),
                   () -> file.read(),
                   MaskedFields.NONE)));

@@ -36,8 +36,7 @@ final class StoredAuthorityTest {
 
   private final BrokerFixture fixture =
       BrokerFixture.start(
-          BrokerSettings.DEFAULT.withSecurity(
-              new SecuritySettings(true, Optional.of(ADMIN), false)));
+          BrokerSettings.DEFAULT.withSecurity(new SecuritySettings(true, Optional.of(ADMIN))));
 
   @AfterEach
   void close() {

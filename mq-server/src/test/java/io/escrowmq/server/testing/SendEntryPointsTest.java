@@ -58,7 +58,7 @@ final class SendEntryPointsTest {
   private final MessageBroker broker =
       MessageBroker.start(
           BrokerSettings.DEFAULT.withSecurity(
-              new SecuritySettings(true, Optional.of(ROOT), false, Duration.ofDays(1))),
+              new SecuritySettings(true, Optional.of(ROOT), Duration.ofDays(1))),
           storage,
           TimeSource.system());
   private final EventTimeline timeline = new EventTimeline(TimeSource.system());

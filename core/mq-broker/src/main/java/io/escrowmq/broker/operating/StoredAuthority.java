@@ -272,11 +272,6 @@ public final class StoredAuthority implements Authority, BrokerFeature {
       }
     }
 
-    @Override
-    public boolean secretsReadable() {
-      return settings.secretsReadable();
-    }
-
     private Mutation deletion(String name) {
       Map<String, Object> before = AuditDescriptions.of(users.get(name));
       before.putAll(AuditDescriptions.of(acls.get(name)));
@@ -436,9 +431,7 @@ public final class StoredAuthority implements Authority, BrokerFeature {
           length == 0
               ? "the password of user " + user.name() + " is missing"
               : "the password of user " + user.name() + " is too long",
-          ("Use a password of 1 to %s characters. (mqadmin copyUser can read passwords only"
-                  + " from a server with escrowmq.security.secrets-readable=true, and only for a"
-                  + " super user.)")
+          "Use a password of 1 to %s characters. (mqadmin copyUser cannot read passwords from EscrowMQ: use createUser.)"
               .formatted(User.MAX_SECRET_LENGTH));
     }
   }

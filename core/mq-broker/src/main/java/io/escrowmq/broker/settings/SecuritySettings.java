@@ -11,7 +11,6 @@ import java.util.Optional;
  * @param enforced whether clients must authenticate; if false, every client may do everything
  * @param administrator a super user that always exists and is not stored; required if security is
  *     enforced
- * @param secretsReadable whether super users may read users' secrets
  * @param auditRetention how long audit log entries are retained
  * @param keys the keys with which users' secrets are encrypted in the store
  * @param maskedFields the JSON fields that operators do not see; applies only if security is
@@ -20,7 +19,6 @@ import java.util.Optional;
 public record SecuritySettings(
     boolean enforced,
     Optional<User> administrator,
-    boolean secretsReadable,
     Duration auditRetention,
     KeyRingSource keys,
     MaskedFields maskedFields) {
@@ -32,26 +30,16 @@ public record SecuritySettings(
   public static final Duration AUDIT_RETENTION = Duration.ofDays(400);
 
   /** No authentication. */
-  public static final SecuritySettings OPEN = new SecuritySettings(false, Optional.empty(), false);
+  public static final SecuritySettings OPEN = new SecuritySettings(false, Optional.empty());
 
   /** Creates settings with the default audit retention. */
-  public SecuritySettings(boolean enforced, Optional<User> administrator, boolean secretsReadable) {
-    this(enforced, administrator, secretsReadable, AUDIT_RETENTION);
+  public SecuritySettings(boolean enforced, Optional<User> administrator) {
+    this(enforced, administrator, AUDIT_RETENTION);
   }
 
   /** Creates settings without encryption and without masked fields. */
-  public SecuritySettings(
-      boolean enforced,
-      Optional<User> administrator,
-      boolean secretsReadable,
-      Duration auditRetention) {
-    this(
-        enforced,
-        administrator,
-        secretsReadable,
-        auditRetention,
-        KeyRingSource.NONE,
-        MaskedFields.NONE);
+  public SecuritySettings(boolean enforced, Optional<User> administrator, Duration auditRetention) {
+    this(enforced, administrator, auditRetention, KeyRingSource.NONE, MaskedFields.NONE);
   }
 
   public SecuritySettings {

@@ -39,7 +39,7 @@ final class CheckedCatalogAdminTest {
   private final CatalogCluster cluster =
       new CatalogCluster(
           2,
-          BrokerSettings.DEFAULT.withSecurity(new SecuritySettings(true, Optional.of(ROOT), false)),
+          BrokerSettings.DEFAULT.withSecurity(new SecuritySettings(true, Optional.of(ROOT))),
           false);
 
   @AfterEach

@@ -46,7 +46,6 @@ final class DeniedTopicTest {
           "GroupServices.unregister",
           "Users.find",
           "Users.list",
-          "Users.secretsReadable",
           // Names and figures, which stay visible.
           "BrokerServices.identity",
           "BrokerServices.isNameServer",

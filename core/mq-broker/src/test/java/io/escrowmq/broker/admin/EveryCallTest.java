@@ -33,7 +33,6 @@ final class EveryCallTest {
           // Says whether there is something to hide, and nothing about it.
           "SendPipeline.flush",
           "TransactionServices.hasOwnCheck",
-          "Users.secretsReadable",
           // The protocol's own word, whoever the client was.
           "GroupServices.connectionClosed",
           // Takes away only what the connection itself announced.

@@ -12,7 +12,6 @@ public record AccessSettings(
     @Nullable String adminUser,
     @Nullable String adminSecret,
     @Nullable Path adminSecretFile,
-    @DefaultValue("false") boolean secretsReadable,
     @Nullable Path encryptionKeyFile,
     @DefaultValue("30m") Duration sessionIdle,
     @DefaultValue("400d") Duration auditRetention,

@@ -46,7 +46,6 @@ final class SecuritySettingsFactory {
     return new SecuritySettings(
         security.enabled(),
         administrator(security),
-        security.secretsReadable(),
         security.auditRetention(),
         keys(security),
         maskedFields(security));

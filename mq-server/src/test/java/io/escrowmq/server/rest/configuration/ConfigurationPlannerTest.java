@@ -95,8 +95,10 @@ final class ConfigurationPlannerTest {
                   true,
                   Optional.of(
                       new User(
-                          "root", new Secret("root-secret"), User.Type.SUPER, User.Status.ENABLED)),
-                  false)),
+                          "root",
+                          new Secret("root-secret"),
+                          User.Type.SUPER,
+                          User.Status.ENABLED)))),
           storage,
           time);
   private BrokerServices caller = broker;

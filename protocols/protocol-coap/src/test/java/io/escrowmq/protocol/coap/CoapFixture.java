@@ -67,8 +67,7 @@ final class CoapFixture implements AutoCloseable {
     User ann = new User(ANN.user(), new Secret(ANN.secret()), User.Type.SUPER, User.Status.ENABLED);
     BrokerSettings settings =
         users
-            ? BrokerSettings.DEFAULT.withSecurity(
-                new SecuritySettings(true, Optional.of(ann), false))
+            ? BrokerSettings.DEFAULT.withSecurity(new SecuritySettings(true, Optional.of(ann)))
             : BrokerSettings.DEFAULT;
     storage =
         InMemoryStorage.openInline(

@@ -40,7 +40,7 @@ final class SecuredBroker {
     fixture =
         new GrpcFixture(
             settings.withSecurity(
-                new SecuritySettings(true, Optional.of(named("admin", User.Type.SUPER)), false)),
+                new SecuritySettings(true, Optional.of(named("admin", User.Type.SUPER)))),
             Map.of(),
             routes);
   }

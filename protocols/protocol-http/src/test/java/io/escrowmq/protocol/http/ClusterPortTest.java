@@ -645,8 +645,7 @@ final class ClusterPortTest {
                                 "ann",
                                 new Secret("secret-of-ann"),
                                 User.Type.SUPER,
-                                User.Status.ENABLED)),
-                        false)),
+                                User.Status.ENABLED)))),
                 Map.of(
                     "tls-certificate",
                     bundle.toTempCertChainPem().toString(),

@@ -96,7 +96,7 @@ final class HttpFixture implements AutoCloseable {
   static HttpFixture withUsers(TimeSource time) {
     User ann = named("ann", User.Type.SUPER);
     return new HttpFixture(
-        BrokerSettings.DEFAULT.withSecurity(new SecuritySettings(true, Optional.of(ann), false)),
+        BrokerSettings.DEFAULT.withSecurity(new SecuritySettings(true, Optional.of(ann))),
         Map.of(),
         time);
   }

@@ -82,7 +82,7 @@ final class ClientAccessTest {
     User ann = new User("ann", new Secret("secret-of-ann"), User.Type.SUPER, User.Status.ENABLED);
     server =
         new MqttFixture(
-            MqttFixture.queues(1).withSecurity(new SecuritySettings(true, Optional.of(ann), false)),
+            MqttFixture.queues(1).withSecurity(new SecuritySettings(true, Optional.of(ann))),
             options,
             Optional.empty());
     allow(Acl.ALL_DEVICES, "Path:dev/%u/%c/#");

@@ -136,7 +136,7 @@ final class MqttFixture implements AutoCloseable {
   static MqttFixture withUsers(BrokerSettings settings, Map<String, String> options) {
     User ann = new User("ann", new Secret("secret-of-ann"), User.Type.SUPER, User.Status.ENABLED);
     return new MqttFixture(
-        settings.withSecurity(new SecuritySettings(true, Optional.of(ann), false)),
+        settings.withSecurity(new SecuritySettings(true, Optional.of(ann))),
         options,
         Optional.empty());
   }

@@ -154,15 +154,13 @@ final class AclAdminHandlerTest {
           .isZero();
       assertThat(broker.authority.author).isEqualTo("admin remoting@127.0.0.1");
       assertThat(text(ADMIN.call(client, 3004, who))).doesNotContain("admin-secret");
-      broker.authority.secretsReadable = true;
-      assertThat(text(ADMIN.call(client, 3004, who))).contains("\"password\":\"admin-secret\"");
+      assertThat(text(ADMIN.call(client, 3005, Map.of()))).doesNotContain("admin-secret");
       Signed looker = new Signed("looker", "l");
       assertThat(text(looker.call(client, 3004, who))).doesNotContain("admin-secret");
       assertThat(text(looker.call(client, 3005, Map.of())))
           .contains("admin")
           .doesNotContain("admin-secret");
     }
-    fixture.broker.authority.secretsReadable = true;
     assertThat(text(call(3004, Map.of("username", "admin")))).doesNotContain("admin-secret");
   }
 

@@ -25,7 +25,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class FakeAuthority implements Authority {
   volatile boolean enforced;
   volatile boolean fourEyes;
-  volatile boolean secretsReadable;
 
   /** Who made the last user. */
   volatile String author = "";
@@ -111,11 +110,6 @@ final class FakeAuthority implements Authority {
         users.remove(name);
         acls.remove(name);
         derive(name);
-      }
-
-      @Override
-      public boolean secretsReadable() {
-        return secretsReadable;
       }
     };
   }

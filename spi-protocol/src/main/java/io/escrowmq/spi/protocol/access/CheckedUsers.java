@@ -52,9 +52,4 @@ record CheckedUsers(Users users, PermissionChecker permissionChecker) implements
     requireAdministrator();
     users.delete(name);
   }
-
-  @Override
-  public boolean secretsReadable() {
-    return users.secretsReadable() && permissionChecker.user().superUser();
-  }
 }

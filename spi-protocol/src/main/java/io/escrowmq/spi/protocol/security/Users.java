@@ -50,7 +50,4 @@ public interface Users {
    * Rejected as an illegal operation if the user is defined in the server's settings.
    */
   void delete(String name);
-
-  /** Whether a super user may be shown the secrets of users. */
-  boolean secretsReadable();
 }

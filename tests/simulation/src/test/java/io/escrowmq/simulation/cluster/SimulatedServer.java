@@ -144,7 +144,7 @@ final class SimulatedServer implements BackgroundWork {
         SharedDatabase.SETTINGS,
         BrokerSettings.DEFAULT
             .withName(broker)
-            .withSecurity(new SecuritySettings(true, Optional.of(administrator), false)),
+            .withSecurity(new SecuritySettings(true, Optional.of(administrator))),
         List.of(),
         Map.of(),
         NodeSettings.DEFAULT_SHUTDOWN_GRACE,

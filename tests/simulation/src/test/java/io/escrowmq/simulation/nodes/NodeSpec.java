@@ -69,9 +69,7 @@ public record NodeSpec(
                 true, DEFAULT_QUEUES, topics.maxReconsumeTimes(), topics.delayLevels(), true))
         .withRetention(new RetentionRules(retention, false))
         .withSecurity(
-            users
-                ? new SecuritySettings(true, Optional.of(administrator), false)
-                : SecuritySettings.OPEN);
+            users ? new SecuritySettings(true, Optional.of(administrator)) : SecuritySettings.OPEN);
   }
 
   private static ArchiveOptions archiveOptions(Bucket bucket) {

@@ -70,9 +70,7 @@ public final class KitNodes implements ServerUnderTest.Source {
       settings = settings.withProtocol(provider.id(), Map.of(NodeSettings.ENABLED, "false"));
     }
     return settings.withBroker(
-        settings
-            .broker()
-            .withSecurity(new SecuritySettings(true, Optional.of(administrator), false)));
+        settings.broker().withSecurity(new SecuritySettings(true, Optional.of(administrator))));
   }
 
   static User user(Login login, User.Type type) {

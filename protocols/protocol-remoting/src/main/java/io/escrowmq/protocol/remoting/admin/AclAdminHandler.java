@@ -73,25 +73,18 @@ final class AclAdminHandler {
     return services.authority().acls();
   }
 
-  /** Whether responses include secrets. Always false if authentication is disabled. */
-  private boolean showsSecrets() {
-    return services.authority().enforced() && users().secretsReadable();
-  }
-
   private RemotingResponse user(String name) {
-    boolean secrets = showsSecrets();
     return users()
         .find(name)
-        .map(user -> RemotingResponse.json(AclJsonCodec.json(user, secrets)))
+        .map(user -> RemotingResponse.json(AclJsonCodec.json(user)))
         .orElseGet(RemotingResponse::success);
   }
 
   private RemotingResponse users(String filter) {
-    boolean secrets = showsSecrets();
     return RemotingResponse.json(
         users().list().stream()
             .filter(user -> user.name().contains(filter))
-            .map(user -> AclJsonCodec.json(user, secrets))
+            .map(AclJsonCodec::json)
             .toList());
   }
 

@@ -159,10 +159,10 @@ final class AclJsonCodec {
         Fault.BAD_FIELD, "the " + fieldName + " is '" + text + "'; it must be " + expected);
   }
 
-  static Object json(User user, boolean secret) {
+  /** Omits the password, which RocketMQ shows to super users. */
+  static Object json(User user) {
     return object(
         "username", user.name(),
-        "password", secret && !user.secret().isHashed() ? user.secret().reveal() : null,
         "userType", user.type().label(),
         "userStatus", user.status().label());
   }
