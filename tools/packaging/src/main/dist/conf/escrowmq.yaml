@@ -610,8 +610,6 @@
 #escrowmq.security.admin-secret:
 # File whose first line is its secret; only the server should be able to read it. Default: none.
 #escrowmq.security.admin-secret-file:
-# Shows super users the secrets of users: mqadmin copyUser needs it on the server that it copies from.
-#escrowmq.security.secrets-readable: false
 # File with the keys that encrypt users' secrets in the store, one on each line, as openssl rand -base64 32 prints them. The first key encrypts. The server reads the file every 10 s. Default: none: secrets are not encrypted.
 #escrowmq.security.encryption-key-file:
 # How long a log-in at the console lasts without activity. Automatic refreshes do not count. After 12 h it ends in any case.

@@ -445,7 +445,7 @@ final class ClusterCatalogTest {
             2,
             BrokerSettings.DEFAULT.withSecurity(
                 new SecuritySettings(
-                    false, Optional.empty(), false, Duration.ofDays(1), file, MaskedFields.NONE)),
+                    false, Optional.empty(), Duration.ofDays(1), file, MaskedFields.NONE)),
             true);
     change(it -> it.put(USER, "ann", ANN));
     for (String key : List.of("11", "22")) {

@@ -72,7 +72,7 @@ record ClusterAuthority(
 
   @Override
   public Users users() {
-    return rejector.refusing(Users.class, "secretsReadable", _ -> false);
+    return rejector.refusing(Users.class);
   }
 
   @Override

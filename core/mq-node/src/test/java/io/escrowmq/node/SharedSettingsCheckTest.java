@@ -36,8 +36,7 @@ final class SharedSettingsCheckTest {
     User root =
         new User("root", new Secret("a secret of sixteen"), User.Type.SUPER, User.Status.ENABLED);
     secured =
-        open.withBroker(
-            open.broker().withSecurity(new SecuritySettings(true, Optional.of(root), false)));
+        open.withBroker(open.broker().withSecurity(new SecuritySettings(true, Optional.of(root))));
   }
 
   @AfterEach

@@ -132,7 +132,7 @@ final class MqAdminAccessIT {
   void usersAreNotCopiedWithoutTheirSecrets() {
     admin.run("createUser", "-b", broker, "-u", "dora", "-p", "dora-pw");
     assertThat(admin.run("copyUser", "-f", broker, "-t", otherBroker, "-u", "dora"))
-        .contains("the password of user dora is missing", "secrets-readable");
+        .contains("the password of user dora is missing", "use createUser");
   }
 
   @Test
