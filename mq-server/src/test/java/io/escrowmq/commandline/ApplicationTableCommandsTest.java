@@ -22,11 +22,12 @@ final class ApplicationTableCommandsTest {
   @Test
   void printsTheTablesForADatabase() {
     assertThat(CliRun.of("ddl", "inbox", "--vendor", "PostgreSQL").out())
-        .contains("create table escrow_inbox (", "message_key     varchar(255) not null");
+        .contains(
+            "create table if not exists escrow_inbox (", "message_key     varchar(255) not null");
     assertThat(CliRun.of("ddl", "inbox", "--vendor", "mysql").out())
         .contains("message_key     varbinary(1020) not null");
     assertThat(CliRun.of("ddl", "journal", "--vendor", "h2").out())
-        .contains("create table escrow_tx (");
+        .contains("create table if not exists escrow_tx (");
   }
 
   @Test
