@@ -50,7 +50,7 @@ final class AuditLogTest {
   private final BrokerFixture fixture =
       BrokerFixture.start(
           BrokerSettings.DEFAULT.withSecurity(
-              new SecuritySettings(false, Optional.empty(), false, Duration.ofDays(30))));
+              new SecuritySettings(false, Optional.empty(), Duration.ofDays(30))));
 
   @AfterEach
   void close() {
@@ -150,15 +150,7 @@ final class AuditLogTest {
 
   private static Rules limit() {
     Optional<Duration> none = Optional.empty();
-    return new Rules(
-        none,
-        none,
-        Optional.empty(),
-        none,
-        Optional.empty(),
-        Optional.of(7),
-        none,
-        Optional.empty());
+    return new Rules(none, none, Optional.empty(), none, Optional.empty(), Optional.of(7), none);
   }
 
   private static Acl rights() {

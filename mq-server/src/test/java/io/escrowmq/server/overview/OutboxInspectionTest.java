@@ -17,10 +17,10 @@ final class OutboxInspectionTest {
     assertThat(
             OutboxInspection.problemsOf(
                 new OutboxStatus(lease, OutboxReport.NONE, 0, false, stopped)))
-        .containsOnlyKeys(Code.OUTBOX_NOT_KEEPING);
+        .containsOnlyKeys(OutboxProblem.OUTBOX_NOT_KEEPING);
     assertThat(
             OutboxInspection.problemsOf(
                 new OutboxStatus(lease, OutboxReport.NONE, 0, true, stopped)))
-        .containsOnlyKeys(Code.OUTBOX_SILENT);
+        .containsOnlyKeys(OutboxProblem.OUTBOX_SILENT);
   }
 }

@@ -2,8 +2,6 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.ScriptPrinter;
-import io.escrowmq.inbox.Inbox;
-import io.escrowmq.journal.Journal;
 import io.escrowmq.storage.jdbc.placement.ShardGrants;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
@@ -24,9 +22,6 @@ import picocli.CommandLine.Parameters;
  * databases.
  */
 final class ApplicationTableCommands {
-
-  private static final List<String> VENDORS = List.of("postgresql", "mariadb", "mysql", "h2");
-  static final String VENDOR = "postgresql, mariadb, mysql or h2.";
 
   private ApplicationTableCommands() {}
 
@@ -191,51 +186,5 @@ final class ApplicationTableCommands {
               new IllegalArgumentException(
                   "--vendor must be " + ALL_VENDORS + " Got: '" + vendor + "'."));
     }
-  }
-
-  @Command(
-      name = "inbox",
-      hidden = true,
-      description = "Prepares the inbox table, which deduplicates the messages of a consumer.")
-  static final class InboxCommand extends ParentCommand {
-
-    @Command(name = "ddl", description = "Prints the script that creates the table escrow_inbox.")
-    int ddl(
-        @Mixin ScriptPrinter scriptPrinter,
-        @Option(names = "--vendor", required = true, description = VENDOR) String name) {
-      return scriptPrinter.print(() -> Inbox.ddl(vendor(this, name)));
-    }
-  }
-
-  @Command(
-      name = "journal",
-      hidden = true,
-      description =
-          "Prepares the journal table, which records whether an application's"
-              + " transaction committed.")
-  static final class JournalCommand extends ParentCommand {
-
-    @Command(name = "ddl", description = "Prints the script that creates the table escrow_tx.")
-    int ddl(
-        @Mixin ScriptPrinter scriptPrinter,
-        @Option(names = "--vendor", required = true, description = VENDOR) String name) {
-      return scriptPrinter.print(() -> {
-        String _ = vendor(this, name);
-        return Journal.ddl();
-      });
-    }
-  }
-
-  static String vendor(ParentCommand parentCommand, String name) {
-    String vendor = name.strip().toLowerCase(Locale.ROOT);
-    if (!VENDORS.contains(vendor)) {
-      throw parentCommand.usageError(
-          "--vendor must be "
-              + VENDOR
-              + " Got: '"
-              + name
-              + "'. For Oracle and SQL Server, use 'mq ddl'.");
-    }
-    return vendor;
   }
 }

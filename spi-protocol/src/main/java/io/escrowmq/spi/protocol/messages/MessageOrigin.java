@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * other topics, and each message names its origin. In any other topic, the origin properties are
  * ignored. Stateless.
  */
-@Internal(stable = true)
+@Internal
 public final class MessageOrigin {
 
   /**
@@ -34,14 +34,6 @@ public final class MessageOrigin {
   /** Whether the topic is a retry or dead-letter topic. */
   public static boolean isRetryOrDeadLetter(String topic) {
     return isRetry(topic) || topic.startsWith(DEAD_LETTERS);
-  }
-
-  /**
-   * @deprecated Use {@link #isRetryOrDeadLetter}.
-   */
-  @Deprecated
-  public static boolean holdsFailed(String topic) {
-    return isRetryOrDeadLetter(topic);
   }
 
   /** Returns the name of a group's retry topic. */

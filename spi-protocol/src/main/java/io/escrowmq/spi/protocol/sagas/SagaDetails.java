@@ -10,16 +10,11 @@ import java.util.Optional;
  * @param payloads the payloads of each step, in step order
  * @param notes the last 50 history entries, oldest first
  */
-@Internal(stable = true)
+@Internal
 public record SagaDetails(
     SagaEntry entry, List<Payloads> payloads, List<Note> notes, Optional<Proposal> proposal) {
   /** The maximum number of characters shown of a command or a reply. */
   public static final int MAX_PAYLOAD_CHARACTERS = 8_192;
-
-  /**
-   * @deprecated Use {@link #MAX_PAYLOAD_CHARACTERS}.
-   */
-  @Deprecated public static final int MOST_CHARACTERS = MAX_PAYLOAD_CHARACTERS;
 
   /**
    * A step's command and reply as JSON, possibly truncated; empty if absent.
