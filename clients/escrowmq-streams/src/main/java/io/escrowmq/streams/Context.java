@@ -42,15 +42,7 @@ public interface Context<S, R> {
    * the same key and millisecond cause only one call. A timer callback may only schedule a later
    * timer.
    */
-  default void scheduleTimer(Instant due) {
-    wake(due);
-  }
-
-  /**
-   * @deprecated Call {@link #scheduleTimer}, which delegates to this method by default.
-   */
-  @Deprecated
-  void wake(Instant due);
+  void scheduleTimer(Instant due);
 
   void emit(R result);
 

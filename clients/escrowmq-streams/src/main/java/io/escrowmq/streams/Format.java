@@ -41,31 +41,19 @@ public interface Format<V> {
   }
 
   /**
-   * Returns a JSON format that uses Jackson. Unknown properties are ignored. A primitive that is
-   * null, or missing in a record, is rejected, as is a fraction for an integer. For a class, only
-   * public fields and properties with getters are written: a value that would lose all its fields
-   * is rejected, and the loss of some fields is logged once. Times use ISO 8601.
+   * Returns a JSON format that uses Jackson. Writing rejects a value that would lose a field; for a
+   * class, Jackson writes only public fields and properties with getters. Reading rejects a
+   * primitive that is null or missing, and a fraction for an integer, and ignores unknown
+   * properties. In stored state, a field that was added to a class other than a record keeps its
+   * initial value, unless the state also has a field that the class has lost. Times use ISO 8601.
    */
   static <V> Format<V> json(Class<V> type) {
-    return JsonFormat.of(type, false);
+    return JsonFormat.of(type);
   }
 
   /** Returns the format for a JSON array of one type, with the rules of {@link #json}. */
   static <V> Format<List<V>> jsonList(Class<V> elements) {
-    return JsonFormat.ofList(elements, false);
-  }
-
-  /**
-   * Returns a format with the bytes of {@link #json} that also rejects a value that would lose some
-   * of its fields, and JSON without a member for a primitive field of any class.
-   */
-  static <V> Format<V> strictJson(Class<V> type) {
-    return JsonFormat.of(type, true);
-  }
-
-  /** Returns the format for a JSON array of one type, with the rules of {@link #strictJson}. */
-  static <V> Format<List<V>> strictJsonList(Class<V> elements) {
-    return JsonFormat.ofList(elements, true);
+    return JsonFormat.ofList(elements);
   }
 
   /**

@@ -3,14 +3,17 @@ package io.escrowmq.streams;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.escrowmq.light.internal.JsonElement;
 import io.escrowmq.light.internal.payload.JsonLibrary;
 import io.escrowmq.light.internal.payload.LossHandler;
 import io.escrowmq.light.internal.payload.PayloadWriter;
 import io.escrowmq.light.internal.payload.RequiredPrimitives;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -23,9 +26,8 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The JSON format of one type. Two formats for the same type and strictness are equal. Uses Jackson
- * 3, or Jackson 2 if the application has only that version or its Jackson annotations are too old
- * for Jackson 3.
+ * The JSON format of one type. Two formats for the same type are equal. Uses Jackson 3, or Jackson
+ * 2 if the application has only that version or its Jackson annotations are too old for Jackson 3.
  */
 final class JsonFormat<V> implements Format<V> {
   /**
@@ -50,25 +52,30 @@ final class JsonFormat<V> implements Format<V> {
       };
 
   private final Type type;
-  private final Format<V> jackson;
+  private final Binding<V> jackson;
+  private final Format<V> forState = Format.of(this::encode, this::decodeState);
 
   /** A class, or a list of its instances. */
-  private record Type(Class<?> element, boolean isList, boolean strict) {}
+  private record Type(Class<?> element, boolean isList) {}
+
+  /** Jackson's writer and reader of one type. */
+  private record Binding<V>(
+      Library library, Function<V, byte[]> writer, Function<byte[], V> reader) {}
 
   private JsonFormat(Type type) {
     this.type = type;
     this.jackson = jackson(type);
   }
 
-  static <V> Format<V> of(Class<V> type, boolean strict) {
-    return new JsonFormat<>(new Type(type, false, strict));
+  static <V> Format<V> of(Class<V> type) {
+    return new JsonFormat<>(new Type(type, false));
   }
 
-  static <V> Format<List<V>> ofList(Class<V> elements, boolean strict) {
-    return new JsonFormat<>(new Type(elements, true, strict));
+  static <V> Format<List<V>> ofList(Class<V> elements) {
+    return new JsonFormat<>(new Type(elements, true));
   }
 
-  private static <V> Format<V> jackson(Type type) {
+  private static <V> Binding<V> jackson(Type type) {
     try {
       return Jackson3.of(type);
     } catch (LinkageError without3) {
@@ -88,6 +95,7 @@ final class JsonFormat<V> implements Format<V> {
   private record Library(
       Function<Object, String> writer,
       BiFunction<String, Class<?>, Object> reader,
+      Function<byte[], Object> treeReader,
       PayloadWriter classes)
       implements JsonLibrary {
 
@@ -101,28 +109,10 @@ final class JsonFormat<V> implements Format<V> {
       return reader.apply(json, type);
     }
 
-    /** Adds no type ids: the writer knows the declared type, and keys must keep their bytes. */
-    <V> Function<V, byte[]> checking(Type type, Function<V, byte[]> encode) {
-      return value -> {
-        byte[] bytes = encode.apply(value);
-        classes.check(value, type.element(), this, type.strict() ? REFUSING : LossHandler.LOGGING);
-        return bytes;
-      };
-    }
-
-    <V> Function<byte[], V> requiringPrimitives(Type type, Function<byte[], V> decode) {
-      if (!type.strict()) {
-        return decode;
-      }
-      return bytes -> {
-        V value = decode.apply(bytes);
-        RequiredPrimitives.missing(new String(bytes, UTF_8), value, write(value))
-            .ifPresent(problem -> {
-              throw new IllegalArgumentException(
-                  "the JSON is not a valid " + type.element().getName() + ": " + problem);
-            });
-        return value;
-      };
+    /** Returns valid JSON as text. Only Jackson decodes a byte-order mark or UTF-16. */
+    String text(byte[] json) {
+      boolean plain = json[0] > 0 && (json.length == 1 || json[1] != 0);
+      return plain ? new String(json, UTF_8) : write(treeReader.apply(json));
     }
   }
 
@@ -139,9 +129,10 @@ final class JsonFormat<V> implements Format<V> {
         new Library(
             MAPPER::writeValueAsString,
             (json, type) -> MAPPER.readValue(json, type),
+            json -> MAPPER.readTree(json),
             new PayloadWriter());
 
-    static <V> Format<V> of(Type given) {
+    static <V> Binding<V> of(Type given) {
       var types = MAPPER.getTypeFactory();
       var type =
           given.isList()
@@ -149,9 +140,7 @@ final class JsonFormat<V> implements Format<V> {
               : types.constructType(given.element());
       ObjectReader reader = MAPPER.readerFor(type);
       ObjectWriter writer = MAPPER.writerFor(type);
-      return Format.of(
-          LIBRARY.<V>checking(given, writer::writeValueAsBytes),
-          LIBRARY.<V>requiringPrimitives(given, bytes -> reader.<V>readValue(bytes)));
+      return new Binding<>(LIBRARY, writer::writeValueAsBytes, bytes -> reader.<V>readValue(bytes));
     }
   }
 
@@ -185,9 +174,10 @@ final class JsonFormat<V> implements Format<V> {
         new Library(
             value -> unchecked(() -> MAPPER.writeValueAsString(value)),
             (json, type) -> unchecked(() -> MAPPER.readValue(json, type)),
+            json -> unchecked(() -> MAPPER.readTree(json)),
             new PayloadWriter());
 
-    static <V> Format<V> of(Type given) {
+    static <V> Binding<V> of(Type given) {
       var types = MAPPER.getTypeFactory();
       var type =
           given.isList()
@@ -195,10 +185,10 @@ final class JsonFormat<V> implements Format<V> {
               : types.constructType(given.element());
       var reader = MAPPER.readerFor(type);
       var writer = MAPPER.writerFor(type);
-      return Format.of(
-          LIBRARY.<V>checking(given, value -> unchecked(() -> writer.writeValueAsBytes(value))),
-          LIBRARY.<V>requiringPrimitives(
-              given, bytes -> unchecked(() -> reader.<V>readValue(bytes))));
+      return new Binding<>(
+          LIBRARY,
+          value -> unchecked(() -> writer.writeValueAsBytes(value)),
+          bytes -> unchecked(() -> reader.<V>readValue(bytes)));
     }
 
     private interface Call<T> {
@@ -214,15 +204,66 @@ final class JsonFormat<V> implements Format<V> {
     }
   }
 
+  /** Adds no type ids: the writer knows the declared type, and keys must keep their bytes. */
   @Override
   public byte[] encode(V value) {
-    return jackson.encode(value);
+    byte[] bytes = jackson.writer().apply(value);
+    jackson.library().classes().check(value, type.element(), jackson.library(), REFUSING);
+    return bytes;
   }
 
   @Override
   public V decode(byte[] bytes) {
+    V value = read(bytes);
+    requirePrimitives(jackson.library().text(bytes), value, jackson.library().write(value));
+    return value;
+  }
+
+  /** Returns the format that reads the application's own state. */
+  Format<V> forState() {
+    return forState;
+  }
+
+  /**
+   * State lacks the fields that its class has gained, and those that release 1.2 did not write. If
+   * the state also has a member that the class has lost, a field may have been renamed.
+   */
+  private V decodeState(byte[] bytes) {
+    V value = read(bytes);
+    String stored = jackson.library().text(bytes);
+    String rewritten = jackson.library().write(value);
+    if (!stored.equals(rewritten) && !memberNames(rewritten).containsAll(memberNames(stored))) {
+      requirePrimitives(stored, value, rewritten);
+    }
+    return value;
+  }
+
+  /** Returns the names of the members at all depths. */
+  private static Set<String> memberNames(String json) {
+    Set<String> names = new HashSet<>();
+    if (json.stripLeading().startsWith("{")) {
+      JsonElement.rawMembers(json)
+          .forEach((name, member) -> {
+            names.add(name);
+            names.addAll(memberNames(member));
+          });
+    } else if (json.stripLeading().startsWith("[")) {
+      JsonElement.rawItems(json).forEach(item -> names.addAll(memberNames(item)));
+    }
+    return names;
+  }
+
+  private void requirePrimitives(String received, V value, String rewritten) {
+    RequiredPrimitives.missing(received, value, rewritten)
+        .ifPresent(problem -> {
+          throw new IllegalArgumentException(
+              "the JSON is not a valid " + type.element().getName() + ": " + problem);
+        });
+  }
+
+  private V read(byte[] bytes) {
     try {
-      return jackson.decode(bytes);
+      return jackson.reader().apply(bytes);
     } catch (RuntimeException e) {
       Matcher missing = MISSING_PRIMITIVE.matcher(String.valueOf(e.getMessage()));
       if (!missing.matches()) {

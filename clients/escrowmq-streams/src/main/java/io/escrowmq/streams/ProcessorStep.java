@@ -222,12 +222,6 @@ final class ProcessorStep<K, V, S, R> {
       changes.put(new StateSlot(TIMERS, dueMs, 0), Optional.of(NOTHING));
     }
 
-    @Deprecated
-    @Override
-    public void wake(Instant due) {
-      scheduleTimer(due);
-    }
-
     @Override
     public void cancelTimer(Instant due) {
       requireRunning();

@@ -71,9 +71,8 @@ final class ReadOnlyStreams implements Streams {
     return List.of();
   }
 
-  @Deprecated
   @Override
-  public Optional<String> trouble() {
+  public Optional<String> lastError() {
     return Optional.empty();
   }
 

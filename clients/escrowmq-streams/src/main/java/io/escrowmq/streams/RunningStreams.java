@@ -231,12 +231,6 @@ final class RunningStreams implements Streams {
         : Optional.of(instanceError);
   }
 
-  @Deprecated
-  @Override
-  public Optional<String> trouble() {
-    return lastError();
-  }
-
   @Override
   public void close() {
     closing.countDown();

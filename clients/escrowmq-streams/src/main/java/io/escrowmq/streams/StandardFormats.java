@@ -69,7 +69,7 @@ final class StandardFormats {
           parts.tag(),
           parts.keys(),
           parts.userProperties(),
-          parts.body().length == 0 ? null : decoded(values, parts.body()));
+          parts.body().length == 0 ? null : decodedInput(values, parts.body()));
     }
   }
 
@@ -186,7 +186,7 @@ final class StandardFormats {
    */
   static <V> V decodedEvent(Format<V> format, byte[] bytes) {
     try {
-      return decoded(format, bytes);
+      return decodedInput(format, bytes);
     } catch (RuntimeException e) {
       if (bytes.length > 0) {
         throw e;
@@ -198,7 +198,24 @@ final class StandardFormats {
     }
   }
 
+  /** Decodes bytes that the application has stored, perhaps with an earlier version of a class. */
   static <V> V decoded(Format<V> format, byte[] bytes) {
+    return decodedInput(forState(format), bytes);
+  }
+
+  @SuppressWarnings("unchecked") // each case returns a format of the type that it has matched
+  private static <V> Format<V> forState(Format<V> format) {
+    return switch (format) {
+      case JsonFormat<V> json -> json.forState();
+      case OfMessages<?> it -> (Format<V>) new OfMessages<>(forState(it.values()));
+      case OfInputs<?> it ->
+          (Format<V>) new OfInputs<>(new OfMessages<>(forState(it.messages().values())));
+      default -> format;
+    };
+  }
+
+  /** Decodes bytes that another program has sent. */
+  static <V> V decodedInput(Format<V> format, byte[] bytes) {
     return requirePresent(format.decode(bytes), "the value that the format decoded");
   }
 }

@@ -96,9 +96,7 @@ public interface Streams extends AutoCloseable {
    * recently dropped late events, or why its watermark is stalled, if there is one. Parked tasks
    * are reported by {@link #tasks}.
    */
-  default Optional<String> lastError() {
-    return trouble();
-  }
+  Optional<String> lastError();
 
   /**
    * Returns the problem that affects the results although the instance works, if there is one: late
@@ -108,12 +106,6 @@ public interface Streams extends AutoCloseable {
   default Optional<String> warning() {
     return Optional.empty();
   }
-
-  /**
-   * @deprecated Call {@link #lastError()}, which delegates to this method by default.
-   */
-  @Deprecated
-  Optional<String> trouble();
 
   /**
    * Waits for the last commit and releases the tasks to the other instances. Returns within about

@@ -1,5 +1,7 @@
 package io.escrowmq.streams;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.escrowmq.streams.internal.KeyExpiry;
 import io.escrowmq.streams.runtime.ProcessingContext;
 import io.escrowmq.streams.runtime.StateSlot;
@@ -28,10 +30,10 @@ final class TableRows<K, V> {
   List<StateStore> storesOfExpiry = new ArrayList<>();
 
   /**
-   * True if the table is read from a topic. Such a table decodes every value to validate it, and
+   * Decodes a new row if the table is read from a topic. Such a table validates every value, and
    * forwards a tombstone even if the key has no row.
    */
-  boolean isInput;
+  @Nullable Function<byte[], V> readInput;
 
   /**
    * Whether the table supports {@code deleteWhen} and {@code expireAfter}. False for a table that
@@ -85,8 +87,9 @@ final class TableRows<K, V> {
 
   /** Sets the current key's stored row. Null deletes the row. */
   void put(byte @Nullable [] stored, ProcessingContext context) {
-    boolean needsValue = isInput || deleteWhen != null || !listeners.isEmpty();
-    V value = stored != null && needsValue ? read.apply(stored) : null;
+    boolean needsValue = readInput != null || deleteWhen != null || !listeners.isEmpty();
+    V value =
+        stored != null && needsValue ? requireNonNullElse(readInput, read).apply(stored) : null;
     if (stored == null || (value != null && deleteWhen != null && deleteWhen.test(value))) {
       delete(context);
       return;
@@ -102,7 +105,7 @@ final class TableRows<K, V> {
     if (expiry != null) {
       expiry.clear(context);
     }
-    if (isInput || context.state(store).get(StateSlot.ONLY) != null) {
+    if (readInput != null || context.state(store).get(StateSlot.ONLY) != null) {
       context.put(store, context.state(store), StateSlot.ONLY, null);
       changed(null, context);
     }

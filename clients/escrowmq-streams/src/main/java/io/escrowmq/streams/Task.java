@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param events the number of events processed since the application's first start, including the
  *     {@code late} and {@code failed} events
  * @param commitTime the duration of the last commit on the task's broker
- * @param stop the {@link #parkReason()}
+ * @param parkReason where and why the task is parked, or empty if the task is running
  */
 public record Task(
     String name,
@@ -27,21 +27,7 @@ public record Task(
     long late,
     long failed,
     Duration commitTime,
-    Optional<String> stop) {
-
-  /** Returns where and why the task is parked, or empty if the task is running. */
-  public Optional<String> parkReason() {
-    return stop;
-  }
-
-  /**
-   * @deprecated Use {@link #parkReason()}.
-   */
-  @Deprecated
-  @Override
-  public Optional<String> stop() {
-    return stop;
-  }
+    Optional<String> parkReason) {
 
   static Task of(StreamsInstance.TaskStatus status) {
     TaskRow row = status.row();

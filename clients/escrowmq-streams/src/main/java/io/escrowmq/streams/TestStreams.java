@@ -339,15 +339,6 @@ public final class TestStreams implements Streams {
     return instance.lastError().or(instance::warning);
   }
 
-  /**
-   * @deprecated Use {@link #lastError()}.
-   */
-  @Deprecated
-  @Override
-  public Optional<String> trouble() {
-    return lastError();
-  }
-
   /** Does nothing. A test instance has no threads and need not be closed. */
   @Override
   public void close() {}

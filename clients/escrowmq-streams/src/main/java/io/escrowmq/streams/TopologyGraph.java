@@ -131,7 +131,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
                 : new StateKey(
                     keys.encode(
                         StandardFormats.requirePresent(
-                            key.apply(StandardFormats.decoded(values, row)),
+                            key.apply(StandardFormats.decodedInput(values, row)),
                             "the key of a row of " + topic))),
         keys,
         values);
@@ -155,7 +155,7 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
             StateStore.ofValues(step.name()),
             keys,
             bytes -> StandardFormats.decoded(values, bytes));
-    rows.isInput = true;
+    rows.readInput = bytes -> StandardFormats.decodedInput(values, bytes);
     rows.ownsRows = true;
     CompiledTopology.Sink<byte[]> source =
         (sent, context) -> {

@@ -1,9 +1,13 @@
 package io.escrowmq.streams;
 
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.Charset;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JsonGenerator;
@@ -65,25 +69,72 @@ class JsonFormatTest {
   }
 
   @Test
-  void theStrictFormatRefusesTheLossOfAField() {
-    assertThat(Format.json(Account.class).encode(new Account(100))).asString(UTF_8).contains("ann");
-    assertThatThrownBy(() -> Format.strictJson(Account.class).encode(new Account(100)))
+  void theLossOfAFieldIsRefused() {
+    assertThatThrownBy(() -> Format.json(Account.class).encode(new Account(100)))
         .hasMessageContaining("does not write the fields [cents]");
-    assertThatThrownBy(() -> Format.strictJsonList(Account.class).encode(List.of(new Account(100))))
+    assertThatThrownBy(() -> Format.jsonList(Account.class).encode(List.of(new Account(100))))
         .hasMessageContaining("does not write the fields [cents]");
   }
 
   @Test
-  void theStrictFormatRequiresThePrimitivesOfAClass() {
-    Format<Booking> strict = Format.strictJson(Booking.class);
+  void thePrimitivesOfAClassAreRequired() {
+    Format<Booking> strict = Format.json(Booking.class);
     byte[] complete = "{\"cents\":100}".getBytes(UTF_8);
     byte[] renamed = "{\"amount\":100}".getBytes(UTF_8);
 
     assertThat(strict.encode(strict.decode(complete))).isEqualTo(complete);
-    assertThat(Format.json(Booking.class).decode(renamed).cents).isZero();
     assertThatThrownBy(() -> strict.decode(renamed)).hasMessageContaining("[cents] are required");
-    assertThatThrownBy(() -> Format.strictJsonList(Booking.class).decode("[{}]".getBytes(UTF_8)))
+    assertThatThrownBy(() -> Format.jsonList(Booking.class).decode("[{}]".getBytes(UTF_8)))
         .hasMessageContaining("are required");
+  }
+
+  @Test
+  void aByteOrderMarkHidesNoMissingPrimitive() {
+    for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
+      assertThatThrownBy(() -> Format.json(Booking.class).decode("\uFEFF{}".getBytes(charset)))
+          .hasMessageContaining("[cents] are required");
+    }
+  }
+
+  static final class Wallet {
+    public long cents;
+    public int limit = 50;
+  }
+
+  @Test
+  void storedStateMayLackAnAddedFieldButAnInputMayNot() {
+    Topology first = Topology.of("wallets");
+    first.table("in", Format.text(), Format.json(Booking.class));
+    TestStreams test = TestStreams.of(first, Instant.EPOCH, OnPoison.DEAD_LETTER);
+    test.sendBytes("in", 0, "ann", "{\"cents\":100}".getBytes(UTF_8));
+
+    Topology second = Topology.of("wallets");
+    Table<String, Wallet> wallets = second.table("in", Format.text(), Format.json(Wallet.class));
+    test.upgrade(second);
+    test.sendBytes("in", 0, "ann", "{\"limit\":1}".getBytes(UTF_8));
+
+    assertThat(test.deadLetters()).singleElement().asString().contains("[cents] are required");
+    Wallet stored = test.get(wallets, "ann").orElseThrow();
+    assertThat(stored.cents).isEqualTo(100);
+    assertThat(stored.limit).isEqualTo(50);
+  }
+
+  @Test
+  void storedStateMayLackAFieldThatWasNotWritten() {
+    Format<StreamMessage<Wallet>> format = Format.message(Format.json(Wallet.class));
+    byte[] stored = Format.message(Format.text()).encode(StreamMessage.of("{\"limit\":7}"));
+
+    assertThat(StandardFormats.decoded(format, stored).value().limit).isEqualTo(7);
+    assertThatThrownBy(() -> format.decode(stored)).hasMessageContaining("[cents] are required");
+  }
+
+  @Test
+  void aRenamedFieldOfStoredStateIsNotReadAsZero() {
+    byte[] stored = "[{\"amount\":100}]".getBytes(UTF_8);
+
+    assertThatThrownBy(() -> StandardFormats.decoded(Format.jsonList(Booking.class), stored))
+        .hasMessageContaining("[cents] are required")
+        .hasMessageContaining("@JsonAlias");
   }
 
   @Test

@@ -26,6 +26,15 @@ final class StreamOperatorsTest {
     private long cents;
   }
 
+  private static final Format<Deposit> WITHOUT_CENTS =
+      Format.of(
+          it -> TEXT.encode(it.account),
+          bytes -> {
+            Deposit read = new Deposit();
+            read.account = TEXT.decode(bytes);
+            return read;
+          });
+
   record Balance(String account, long cents) {}
 
   private Keyed<String, String> keyed(String topic) {
@@ -106,7 +115,7 @@ final class StreamOperatorsTest {
         };
     Table<String, Long> sums =
         topology.stream("in", TEXT)
-            .map(parse, Format.json(Deposit.class))
+            .map(parse, WITHOUT_CENTS)
             .keyBy("by-account", it -> it.account, TEXT)
             .sum("sums", it -> it.cents);
     TestStreams test = TestStreams.of(topology);

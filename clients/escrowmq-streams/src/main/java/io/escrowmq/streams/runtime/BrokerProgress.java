@@ -209,7 +209,7 @@ final class BrokerProgress {
         .orElse(Long.MAX_VALUE);
   }
 
-  /** Returns the number of events that each partition has committed, if the broker reports it. */
+  /** Returns the number of events that each partition has committed. */
   Map<Integer, Long> processedEvents() {
     Map<Integer, Long> events = new HashMap<>();
     partitions.forEach(

@@ -30,7 +30,6 @@ final class OutputBuffer {
   private static final int RESULT_LETTER_OVERHEAD_BYTES = 8 << 10;
 
   private final int maxBodyBytes;
-  private final boolean acceptsProperties;
   private final List<Entry> kept = new ArrayList<>();
   private final Map<OutputRow, Entry> outputRow = new HashMap<>();
   private final List<Entry> currentEventEntries = new ArrayList<>();
@@ -112,7 +111,6 @@ final class OutputBuffer {
   /** Creates the buffer for a broker with the given limits. */
   OutputBuffer(Open.Answer limits) {
     this.maxBodyBytes = limits.mostBodyBytes();
-    this.acceptsProperties = limits.format() >= 2;
   }
 
   void add(Commit.Output output) {
@@ -125,10 +123,6 @@ final class OutputBuffer {
       throw new IllegalArgumentException(
           "the tag, keys and properties of a result have %s bytes, and the limit is %s"
               .formatted(propertyBytes, MAX_PROPERTY_BYTES));
-    }
-    if (propertyBytes > 0 && !acceptsProperties) {
-      throw new IllegalStateException(
-          "the server is too old to store the tag, keys or properties of a result; upgrade the server");
     }
     add(new Entry(output, null, output.timeMs(), output.body()));
   }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.escrowmq.stream.coordinator.Layout;
 import io.escrowmq.stream.coordinator.Open;
-import io.escrowmq.stream.coordinator.Plan;
 import io.escrowmq.stream.coordinator.StreamRejectedException;
 import io.escrowmq.stream.coordinator.StreamRequests;
 import io.escrowmq.stream.coordinator.Take;
@@ -302,15 +301,7 @@ public final class StreamsInstance {
                     topology.plan(),
                     startsMs(broker, proposed),
                     settings.deletesRemovedState())));
-    Open.Answer answer = ResponseFutures.await(broker.requests().open(request));
-    if (settings.deletesRemovedState()
-        && answer.steps().current().equals(topology.plan().steps())
-        && !answer.steps().retired().stream().allMatch(Plan.Step::handsOver)) {
-      throw new StreamRejectedException(
-          "broker " + answer.broker() + " is too old to delete the state of removed steps",
-          "Upgrade the server, or start without deleteRemovedState().");
-    }
-    return answer.layout().orElseThrow();
+    return ResponseFutures.await(broker.requests().open(request)).layout().orElseThrow();
   }
 
   /**
@@ -319,16 +310,10 @@ public final class StreamsInstance {
    * a broker that joined after the application's first start.
    */
   private Map<String, Long> startsMs(ContactedBroker broker, Layout proposed) {
-    Open.Answer answer = broker.answer();
-    OptionalLong startMs = settings.time().startMs();
-    if ((startMs.isEmpty() && answer.format() < 3) || !proposed.homes().contains(answer.broker())) {
+    if (!proposed.homes().contains(broker.answer().broker())) {
       return Map.of();
     }
-    if (answer.format() < 2) {
-      throw new StreamRejectedException(
-          "broker " + answer.broker() + " is too old to start an application from a given time",
-          "Upgrade the server.");
-    }
+    OptionalLong startMs = settings.time().startMs();
     return topology.sources().keySet().stream()
         .filter(it -> !requireNonNull(topology.sources().get(it)).fromOldest())
         .collect(Collectors.toMap(it -> it, it -> startMs.orElse(Open.Definition.OLDEST_LOCAL)));

@@ -340,20 +340,7 @@ final class TaskRunner {
     }
   }
 
-  private void requireFormat() {
-    CompiledTopology topology = runnerContext.topology();
-    if (runnerContext.limits().format() < 2
-        && (topology.ordered() || !topology.inputsWithProperties().isEmpty())) {
-      throw new StreamRejectedException(
-          "broker "
-              + runnerContext.home()
-              + " is too old for a topology that needs the arrival order, a watermark or the properties of messages",
-          "Upgrade the server, and then restart this instance.");
-    }
-  }
-
   private void take() {
-    requireFormat();
     if (fetchers.size() < runnerContext.brokers().size()) {
       runnerContext
           .brokers()

@@ -30,7 +30,7 @@ public record Open(String application, Optional<Definition> definition) {
 
     /**
      * The start time that selects the oldest message in the broker's own store, and skips messages
-     * that exist only in the archive. Needs request format 3.
+     * that exist only in the archive.
      */
     public static final long OLDEST_LOCAL = Long.MIN_VALUE;
 
@@ -59,9 +59,7 @@ public record Open(String application, Optional<Definition> definition) {
     }
 
     private static StoredSteps read(ByteReader in) {
-      return in.hasMore()
-          ? new StoredSteps(in.list(Plan.Step::read), in.list(Plan.Step::read))
-          : NONE;
+      return new StoredSteps(in.list(Plan.Step::read), in.list(Plan.Step::read));
     }
   }
 
@@ -72,8 +70,8 @@ public record Open(String application, Optional<Definition> definition) {
    * @param mostBodyBytes the maximum size of a message body
    * @param mostChanges the maximum number of changes in a commit
    * @param format the newest format of requests that the broker understands
-   * @param nowMs the broker's clock; 0 in format 1
-   * @param steps the stored steps; a broker of the first release reports none
+   * @param nowMs the broker's clock
+   * @param steps the stored steps
    */
   public record Answer(
       String broker,
@@ -83,16 +81,8 @@ public record Open(String application, Optional<Definition> definition) {
       StoredSteps steps,
       int format,
       long nowMs) {
-    /**
-     * The request format of this release. Format 2 adds message properties, frontiers (see {@code
-     * ReadEvents.Report}) and start times; format 3 adds {@link Definition#OLDEST_LOCAL}.
-     */
+    /** The request format of this release. */
     public static final int FORMAT = 3;
-
-    /** Creates a response of format 1. */
-    public Answer(String broker, Optional<Layout> layout, int mostBodyBytes, int mostChanges) {
-      this(broker, layout, mostBodyBytes, mostChanges, StoredSteps.NONE, 1, 0);
-    }
 
     public byte[] bytes() {
       return new ByteWriter(64)
@@ -114,8 +104,8 @@ public record Open(String application, Optional<Definition> definition) {
           in.count(),
           in.count(),
           StoredSteps.read(in),
-          in.hasMore() ? in.count() : 1,
-          in.hasMore() ? in.number() : 0);
+          in.count(),
+          in.number());
     }
   }
 
@@ -140,9 +130,6 @@ public record Open(String application, Optional<Definition> definition) {
         in.text(),
         in.optional(it ->
             new Definition(
-                Layout.read(it),
-                Plan.read(it),
-                it.hasMore() ? it.numbers() : Map.of(),
-                it.hasMore() && it.flag())));
+                Layout.read(it), Plan.read(it), it.numbers(), it.hasMore() && it.flag())));
   }
 }

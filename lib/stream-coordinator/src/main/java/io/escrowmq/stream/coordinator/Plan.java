@@ -25,11 +25,6 @@ public record Plan(
   /** The maximum number of inputs, of outputs, and of steps. */
   public static final int MAX_ELEMENTS = 100;
 
-  /**
-   * @deprecated Use {@link #MAX_ELEMENTS}.
-   */
-  @Deprecated public static final int MOST = MAX_ELEMENTS;
-
   /** The pattern for the names of applications and steps. */
   public static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,48}");
 

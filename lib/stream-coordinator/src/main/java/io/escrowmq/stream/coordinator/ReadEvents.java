@@ -24,18 +24,8 @@ public record ReadEvents(
   /** Once a response has reached this size, no further message is added. */
   public static final int MAX_BYTES = 10 << 20;
 
-  /**
-   * @deprecated Use {@link #MAX_BYTES}.
-   */
-  @Deprecated public static final int MOST_BYTES = MAX_BYTES;
-
   /** The maximum number of messages in a response. */
   public static final int MAX_EVENTS = 65_536;
-
-  /**
-   * @deprecated Use {@link #MAX_EVENTS}.
-   */
-  @Deprecated public static final int MOST_EVENTS = MAX_EVENTS;
 
   private static final int MAX_WAIT_MS = 10_000;
 
@@ -104,8 +94,8 @@ public record ReadEvents(
           in.between(NO_FRONTIER, MAX_WAIT_MS),
           in.list(Report::read),
           in.text(),
-          in.hasMore() && in.flag(),
-          in.hasMore() ? in.list(Position::read) : List.of());
+          in.flag(),
+          in.list(Position::read));
     }
   }
 
@@ -299,7 +289,7 @@ public record ReadEvents(
   public record Standing(TaskName name, TaskRow.Progress progress, long end) {
     /**
      * The only name among the positions of a partition task: the number of events that the task has
-     * processed. Brokers of release 1.1.0 and earlier omit it.
+     * processed.
      */
     public static final String EVENTS = "(events)";
   }
@@ -389,13 +379,11 @@ public record ReadEvents(
       List<Page> pages = in.list(it -> new Page(it.number(), it.number(), PackedEvents.read(it)));
       List<Standing> tasks =
           in.list(it -> new Standing(TaskName.read(it), TaskRow.Progress.read(it), it.number()));
-      long frontierMs = in.hasMore() ? in.number() : nowMs;
-      List<Writer> writers = in.hasMore() ? in.list(Writer::read) : List.of();
-      if (in.hasMore()) {
-        pages = pages.stream().map(it -> it.readGaps(in)).toList();
-      }
-      String incarnation = in.hasMore() ? in.text() : "";
-      List<LostPosition> lost = in.hasMore() ? in.list(LostPosition::read) : List.of();
+      long frontierMs = in.number();
+      List<Writer> writers = in.list(Writer::read);
+      pages = pages.stream().map(it -> it.readGaps(in)).toList();
+      String incarnation = in.text();
+      List<LostPosition> lost = in.list(LostPosition::read);
       return new Answer(
           nowMs, servingSinceMs, revision, pages, tasks, frontierMs, writers, 0, incarnation, lost);
     }
@@ -422,6 +410,6 @@ public record ReadEvents(
         in.number(),
         in.flag(),
         in.list(Cursor::read),
-        in.hasMore() ? Options.read(in) : Options.NONE);
+        Options.read(in));
   }
 }

@@ -17,34 +17,14 @@ public record ReadState(String application, String id, List<Take.Held> owned, Li
   /** The maximum number of ranges in a request. */
   public static final int MAX_RANGES = 4_096;
 
-  /**
-   * @deprecated Use {@link #MAX_RANGES}.
-   */
-  @Deprecated public static final int MOST_RANGES = MAX_RANGES;
-
   /** The maximum number of rows in a range. */
   public static final int MAX_ROWS = 4_096;
-
-  /**
-   * @deprecated Use {@link #MAX_ROWS}.
-   */
-  @Deprecated public static final int MOST_ROWS = MAX_ROWS;
 
   /** Once a response has reached this size, no further row is added. */
   public static final int MAX_BYTES = 6 << 20;
 
-  /**
-   * @deprecated Use {@link #MAX_BYTES}.
-   */
-  @Deprecated public static final int MOST_BYTES = MAX_BYTES;
-
   /** The maximum number of rows in a response. */
   public static final int MAX_RESPONSE_ROWS = 65_536;
-
-  /**
-   * @deprecated Use {@link #MAX_RESPONSE_ROWS}.
-   */
-  @Deprecated public static final int MOST_ANSWERED = MAX_RESPONSE_ROWS;
 
   /**
    * The rows whose keys begin with a prefix, in key order.

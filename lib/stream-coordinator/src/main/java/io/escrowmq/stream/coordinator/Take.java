@@ -76,7 +76,7 @@ public record Take(
     }
 
     public static Answer read(ByteReader in) {
-      return new Answer(in.number(), in.flag(), in.list(TaskRow::read), in.hasMore() && in.flag());
+      return new Answer(in.number(), in.flag(), in.list(TaskRow::read), in.flag());
     }
   }
 

@@ -63,11 +63,6 @@ public record TaskRow(
   /** The maximum size of a row, in bytes. */
   public static final int MAX_BYTES = 64 << 10;
 
-  /**
-   * @deprecated Use {@link #MAX_BYTES}.
-   */
-  @Deprecated public static final int MOST_BYTES = MAX_BYTES;
-
   private static final int VERSION = 1;
 
   /**

@@ -9,21 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Format 2 only appends fields, so libraries and servers of format 1 stay compatible. */
+/** The bytes of requests and responses, which libraries and servers of release 1.2 share. */
 final class RequestFormatsTest {
   private static ByteReader hex(String text) {
     return new ByteReader(HexFormat.of().parseHex(text));
   }
 
   @Test
-  void requestsAndResponsesOfFormatOneAreRead() {
-    assertThat(ReadEvents.read(hex("0261026200020200")))
-        .isEqualTo(new ReadEvents("a", "b", 0, 1, true, List.of()));
-    assertThat(ReadEvents.Answer.read(hex("0602040000")))
-        .isEqualTo(new ReadEvents.Answer(3, 1, 2, List.of(), List.of(), 3, List.of(), 0));
-    assertThat(Take.Answer.read(hex("020200")))
-        .isEqualTo(new Take.Answer(1, true, List.of(), false));
-    assertThat(Open.Answer.read(hex("0261000204")).format()).isOne();
+  void aCommitMayOmitTheProperties() {
     assertThat(Commit.read(hex("0261026200" + "02" + "026f0000000000" + "00")).outputs())
         .singleElement()
         .satisfies(it -> {
@@ -42,13 +35,9 @@ final class RequestFormatsTest {
   }
 
   @Test
-  void incarnationsFollowTheFieldsOfRelease110() {
+  void incarnationsAreTheLastFields() {
     String request = "0261026200020200" + "0001000002";
     String response = "0602040000" + "0400";
-    assertThat(ReadEvents.read(hex(request)).options())
-        .isEqualTo(new ReadEvents.Options(List.of(), -1, List.of(), "", true, List.of()));
-    assertThat(ReadEvents.Answer.read(hex(response)))
-        .isEqualTo(new ReadEvents.Answer(3, 1, 2, List.of(), List.of(), 2, List.of(), 0));
 
     ReadEvents asking = ReadEvents.read(hex(request + "02" + "0002690e"));
     assertThat(asking.options().positions()).containsExactly(new ReadEvents.Position(0, "i", 7));
