@@ -249,12 +249,6 @@ public final class EscrowStreams implements SmartLifecycle {
       return delegate().warning();
     }
 
-    @Deprecated
-    @Override
-    public Optional<String> trouble() {
-      return lastError();
-    }
-
     @Override
     public void close() {}
   }

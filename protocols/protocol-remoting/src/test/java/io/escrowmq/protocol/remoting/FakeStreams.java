@@ -18,7 +18,8 @@ final class FakeStreams implements StreamServices {
 
   @Override
   public Open.Answer open(Open request) {
-    return new Open.Answer("b", Optional.empty(), 1, 1);
+    return new Open.Answer(
+        "b", Optional.empty(), 1, 1, Open.StoredSteps.NONE, Open.Answer.FORMAT, 0);
   }
 
   @Override
