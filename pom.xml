@@ -149,6 +149,7 @@
     <mariadb.version>3.5.11</mariadb.version>
     <flyway.version>12.11.0</flyway.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <picocli.version>4.7.7</picocli.version>
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -547,6 +548,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

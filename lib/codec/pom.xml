@@ -17,4 +17,13 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <!-- Only for TextFileReader, which the libraries for applications do not use. -->
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <optional>true</optional>
+    </dependency>
+  </dependencies>
 </project>

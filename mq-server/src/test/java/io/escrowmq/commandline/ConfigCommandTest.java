@@ -3,7 +3,6 @@ package io.escrowmq.commandline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,9 +128,9 @@ final class ConfigCommandTest {
             SETTINGS.replace("\n", "\r\n"),
             SETTINGS.replace("\n", " \t\n"),
             SETTINGS.replace(": ", ":\u00A0"))) {
-      for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-        assertThat(check(saved.getBytes(charset)).out()).isEqualTo(wanted);
-      }
+      String marked = saved.startsWith("\uFEFF") ? saved : "\uFEFF" + saved;
+      assertThat(check(saved.getBytes(StandardCharsets.UTF_8)).out()).isEqualTo(wanted);
+      assertThat(check(marked.getBytes(StandardCharsets.UTF_16LE)).out()).isEqualTo(wanted);
     }
   }
 

@@ -1,23 +1,29 @@
 package io.escrowmq.codec;
 
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /**
- * Decodes text files saved by any editor: UTF-8 or UTF-16, with or without a byte-order mark, and
- * with any line endings.
+ * Decodes text files: UTF-8, or the UTF-8 or UTF-16 that a byte-order mark names. A module that
+ * uses this class must depend on commons-io.
  */
 public final class TextFileReader {
 
-  private static final char BYTE_ORDER_MARK = '\uFEFF';
+  /** Replaces invalid bytes. No valid bytes decode to a surrogate without its partner. */
+  private static final char INVALID = '\uDFFF';
+
+  private static final int MIN_MARK_BYTE = 0xEF;
   private static final String BLANKS = "[\\p{javaWhitespace}\\p{Z}\\uFEFF\\u200B]+";
   private static final Pattern OUTER_BLANKS = Pattern.compile("^" + BLANKS + "|" + BLANKS + "\\z");
 
@@ -52,21 +58,57 @@ public final class TextFileReader {
    * @throws IOException if the bytes have another encoding; the message names the line
    */
   public static String decode(byte[] bytes) throws IOException {
-    Charset charset = charset(bytes);
-    CharsetDecoder decoder =
+    InputStreamReader reader = open(new ByteArrayInputStream(bytes), StandardCharsets.UTF_8);
+    String text = reader.readAllAsString();
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      if (next == 0 || isInvalid(i == 0 ? ' ' : text.charAt(i - 1), next)) {
+        long line = 1 + text.chars().limit(i).filter(it -> it == '\n').count();
+        String problem =
+            next == 0
+                ? "a zero byte, as UTF-16 without a byte-order mark has"
+                : "a character that is not " + Charset.forName(reader.getEncoding());
+        throw new IOException("line " + line + " has " + problem + "; save the file as UTF-8");
+      }
+    }
+    return text;
+  }
+
+  /**
+   * Returns a reader of the text after the byte-order mark; blocks. The caller finds invalid bytes
+   * with {@link #isInvalid}, because a reader that throws loses the text before those bytes.
+   *
+   * @param unmarked the encoding of a stream without a byte-order mark
+   */
+  public static InputStreamReader open(InputStream bytes, Charset unmarked) throws IOException {
+    InputStream in = new BufferedInputStream(bytes);
+    Charset charset = unmarked;
+    in.mark(1);
+    int first = in.read();
+    in.reset();
+    // BOMInputStream waits for three bytes, which a line typed at a terminal may not have.
+    if (first >= MIN_MARK_BYTE) {
+      BOMInputStream marked =
+          BOMInputStream.builder()
+              .setInputStream(in)
+              .setByteOrderMarks(
+                  ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+              .get();
+      charset = marked.hasBOM() ? Charset.forName(marked.getBOMCharsetName()) : unmarked;
+      in = marked;
+    }
+    return new InputStreamReader(
+        in,
         charset
             .newDecoder()
-            .onMalformedInput(CodingErrorAction.REPORT)
-            .onUnmappableCharacter(CodingErrorAction.REPORT);
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    CharBuffer out = CharBuffer.allocate(bytes.length + 1);
-    if (decoder.decode(in, out, true).isError()) {
-      long line = 1 + out.flip().chars().filter(it -> it == '\n').count();
-      throw new IOException(
-          "line " + line + " has a character that is not " + charset + "; save the file as UTF-8");
-    }
-    String text = out.flip().toString();
-    return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
+            .onMalformedInput(CodingErrorAction.REPLACE)
+            .onUnmappableCharacter(CodingErrorAction.REPLACE)
+            .replaceWith(String.valueOf(INVALID)));
+  }
+
+  /** Whether a character from {@link #open} stands for invalid bytes. */
+  public static boolean isInvalid(char previous, char next) {
+    return next == INVALID && !Character.isHighSurrogate(previous);
   }
 
   /**
@@ -75,23 +117,5 @@ public final class TextFileReader {
    */
   public static String strip(String text) {
     return OUTER_BLANKS.matcher(text).replaceAll("");
-  }
-
-  /**
-   * Detects UTF-16 by a byte-order mark or a zero byte, because text never contains the character
-   * 0.
-   */
-  public static Charset charset(byte[] bytes) {
-    if (bytes.length < 2) {
-      return StandardCharsets.UTF_8;
-    }
-    boolean bigEndian = bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF;
-    boolean littleEndian = bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE;
-    if (bigEndian || (bytes[0] == 0 && bytes[1] != 0)) {
-      return StandardCharsets.UTF_16BE;
-    }
-    return littleEndian || (bytes[0] != 0 && bytes[1] == 0)
-        ? StandardCharsets.UTF_16LE
-        : StandardCharsets.UTF_8;
   }
 }

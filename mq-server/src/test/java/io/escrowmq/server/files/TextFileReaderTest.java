@@ -64,10 +64,20 @@ final class TextFileReaderTest {
         .withMessage("line 3 has a character that is not UTF-8; save the file as UTF-8");
   }
 
-  /**
-   * Returns the text as saved by a Linux editor, by Notepad in its three encodings, and by a
-   * Windows shell.
-   */
+  @Test
+  void utf16WithoutAByteOrderMarkIsNotGuessed() {
+    assertThatExceptionOfType(IOException.class)
+        .isThrownBy(() -> TextFileReader.decode("secret".getBytes(StandardCharsets.UTF_16LE)))
+        .withMessageContainingAll("line 1 has a zero byte", "save the file as UTF-8");
+  }
+
+  @Test
+  void theLastCharacterOfAPlaneIsValid() throws IOException {
+    String text = Character.toString(0x1F3FF) + "\uFFFD";
+    assertThat(TextFileReader.decode(text.getBytes(StandardCharsets.UTF_8))).isEqualTo(text);
+  }
+
+  /** Returns the text as saved by a Linux editor, and by Notepad in its encodings. */
   private static List<byte[]> saved(String text) throws IOException {
     String lines = text + "\r\n";
     byte[] utf8 = lines.getBytes(StandardCharsets.UTF_8);
@@ -78,8 +88,7 @@ final class TextFileReaderTest {
         utf8,
         join(new byte[] {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF}, utf8),
         join(new byte[] {(byte) 0xFF, (byte) 0xFE}, little),
-        join(new byte[] {(byte) 0xFE, (byte) 0xFF}, big),
-        little);
+        join(new byte[] {(byte) 0xFE, (byte) 0xFF}, big));
   }
 
   private static byte[] join(byte[] mark, byte[] text) throws IOException {

@@ -1,7 +1,6 @@
 package io.escrowmq.server.settings;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -30,7 +29,7 @@ final class EncryptionKeyFileTest {
 
   @Test
   void encodingsLineEndsAndInvisibleCharactersDoNotChangeTheKey() throws IOException {
-    for (Charset charset : List.of(UTF_8, UTF_16, UTF_16LE)) {
+    for (Charset charset : List.of(UTF_8, UTF_16, Charset.forName("x-UTF-16LE-BOM"))) {
       for (String text :
           List.of(KEY, "\uFEFF" + KEY + "\r\n", "# Schlüssel\r\r" + KEY + "\u00A0\u200B # May\r")) {
         Reading reading = EncryptionKeyFile.open(write(text.getBytes(charset))).read();

@@ -70,7 +70,7 @@ final class TracingSettingsTest {
             HEADERS.getBytes(UTF_8),
             ("\ufeff" + HEADERS).getBytes(UTF_8),
             HEADERS.getBytes(UTF_16),
-            HEADERS.getBytes(UTF_16LE),
+            ("\ufeff" + HEADERS).getBytes(UTF_16LE),
             untidy.getBytes(UTF_8))) {
       assertThat(CollectorCredentials.parseHeaders(file))
           .isEqualTo(Map.of("authorization", "Bearer a:b==", "x-scope-orgid", "bank"));

@@ -42,7 +42,7 @@ public final class InputOptions {
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
-      description = "For example windows-1252 or GBK; default: UTF-8 or UTF-16")
+      description = "For example windows-1252 or GBK; default: UTF-8")
   @Nullable Charset encoding;
 
   @Option(

@@ -3,20 +3,18 @@ package io.escrowmq.commandline.input;
 import io.escrowmq.codec.TextFileReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.Reader;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
-import java.nio.charset.CharsetDecoder;
-import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes a stream strictly, and counts its lines. Unlike {@link java.io.InputStreamReader}, this
- * reader returns all text before an invalid byte, so that the error names the right line. Lines end
- * with LF, CRLF or CR. Not thread-safe.
+ * Counts the lines of a stream, and refuses a record that is too long or has invalid bytes. Lines
+ * end with LF, CRLF or CR. Not thread-safe.
  */
 public final class StrictTextReader extends Reader {
 
@@ -29,11 +27,9 @@ public final class StrictTextReader extends Reader {
   private static final int BUFFER_SIZE = 16 * 1024;
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
-  private final InputStream in;
-  private final Optional<Charset> declared;
-  private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_SIZE).flip();
+  private final InputStreamReader in;
+  private final char[] buffer = new char[BUFFER_SIZE];
   private CharBuffer chars = CharBuffer.allocate(0);
-  private @Nullable CharsetDecoder decoder;
   private boolean ended;
   private long line = 1;
   private char previous;
@@ -43,15 +39,17 @@ public final class StrictTextReader extends Reader {
   /**
    * Creates a reader.
    *
-   * @param declared the encoding, unless a byte-order mark names one; empty to detect UTF-8 or
-   *     UTF-16
+   * @param declared the encoding, unless a byte-order mark names one; empty for UTF-8
    */
   StrictTextReader(InputStream in, Optional<Charset> declared) {
-    this.in = in;
-    this.declared = declared;
+    try {
+      this.in = TextFileReader.open(in, declared.orElse(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
-  /** Reads a whole text in UTF-8 or UTF-16, of at most {@link #MAX_RECORD_LENGTH} characters. */
+  /** Reads a whole text of at most {@link #MAX_RECORD_LENGTH} characters. */
   public static String readAll(InputStream in) throws IOException {
     return new StrictTextReader(in, Optional.empty()).readAllAsString();
   }
@@ -170,6 +168,12 @@ public final class StrictTextReader extends Reader {
           "the input has a zero byte, so it is not text in this encoding",
           "Save a spreadsheet as CSV, unpack an archive, or name the encoding with --encoding.");
     }
+    if (TextFileReader.isInvalid(previous, next)) {
+      throw new InputException(
+          line,
+          "the input has bytes that are not " + Charset.forName(in.getEncoding()),
+          "Save the file as UTF-8, or name its encoding, for example --encoding windows-1252.");
+    }
     if (++recordLength > MAX_RECORD_LENGTH) {
       throw new InputException(
           recordLine,
@@ -188,57 +192,16 @@ public final class StrictTextReader extends Reader {
    * input.
    */
   private boolean fill() {
-    while (!chars.hasRemaining()) {
-      boolean first = decoder == null;
-      CharsetDecoder current = decoder == null ? newDecoder() : decoder;
-      decoder = current;
-      chars = CharBuffer.allocate(bytes.remaining() + 2);
-      boolean invalid = current.decode(bytes, chars, ended).isError();
-      chars.flip();
-      if (chars.hasRemaining()) {
-        chars.position(first && chars.get(0) == BYTE_ORDER_MARK ? 1 : 0);
-      } else if (invalid) {
-        throw new InputException(
-            line,
-            "the input has bytes that are not " + current.charset(),
-            "Save the file as UTF-8, or name its encoding, for example --encoding windows-1252.");
-      } else if (ended) {
-        return false;
-      } else {
-        readBytes();
+    if (!chars.hasRemaining() && !ended) {
+      try {
+        int count = in.read(buffer);
+        ended = count < 0;
+        chars = CharBuffer.wrap(buffer, 0, Math.max(0, count));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
     }
-    return true;
-  }
-
-  private CharsetDecoder newDecoder() {
-    while (!ended && bytes.remaining() < 3 && !hasLineEnd()) {
-      readBytes();
-    }
-    byte[] start = Arrays.copyOf(bytes.array(), Math.min(3, bytes.remaining()));
-    Charset detected = TextFileReader.charset(start);
-    byte[] mark = String.valueOf(BYTE_ORDER_MARK).getBytes(detected);
-    boolean marked = Arrays.equals(mark, Arrays.copyOf(start, mark.length));
-    return (marked ? detected : declared.orElse(detected)).newDecoder();
-  }
-
-  /**
-   * Whether the buffer holds exactly one byte and a line feed. Encoding detection must not wait for
-   * a third byte after a user has typed such a line.
-   */
-  private boolean hasLineEnd() {
-    return bytes.remaining() == 2 && bytes.get(1) == '\n';
-  }
-
-  private void readBytes() {
-    bytes.compact();
-    try {
-      int count = in.read(bytes.array(), bytes.position(), bytes.remaining());
-      ended = count < 0;
-      bytes.position(bytes.position() + Math.max(0, count)).flip();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return chars.hasRemaining();
   }
 
   /** Does nothing, because the caller closes the stream. */

@@ -66,7 +66,7 @@ final class MessageReaderTest {
     files.forEach((format, text) -> {
       for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {
         for (String end : List.of("\n", "\r\n", "\r")) {
-          for (String mark : List.of("", "\uFEFF")) {
+          for (String mark : charset.equals(UTF_8) ? List.of("", "\uFEFF") : List.of("\uFEFF")) {
             assertThat(read((mark + text.replace("\n", end)).getBytes(charset), format))
                 .as("%s in %s, line end %s", format, charset, end.chars().boxed().toList())
                 .containsExactly(

@@ -1,7 +1,6 @@
 package io.escrowmq.commandline.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,7 +36,7 @@ final class CredentialsTest {
 
   @Test
   void aTokenFileOfAnyEditorGivesTheSameHeader() throws IOException {
-    for (Charset charset : List.of(UTF_8, UTF_16, UTF_16LE)) {
+    for (Charset charset : List.of(UTF_8, UTF_16, Charset.forName("x-UTF-16LE-BOM"))) {
       for (String text : List.of("a.b-c.d_e", "\uFEFF\r\n a.b-c.d_e\r\n\r\n", "Bearer a.b-c.d_e")) {
         assertThat(headerOfFile(text, charset)).isEqualTo("Bearer a.b-c.d_e");
       }
