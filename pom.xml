@@ -150,6 +150,7 @@
     <flyway.version>12.11.0</flyway.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <commons-io.version>2.22.0</commons-io.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -553,6 +554,11 @@
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
         <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

@@ -20,8 +20,10 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
 /**
- * A self-signed certificate and its key, which provide encryption but no authentication. Java has
- * no API to create a certificate, so its few fields are encoded here (RFC 5280, in DER).
+ * A self-signed certificate and its key, which provide encryption but no authentication. Its few
+ * fields are encoded here (RFC 5280, in DER), because the first gRPC connection with TLS waits for
+ * the certificate on an event loop: in a new JVM, this class needs 0.4 processor seconds, and
+ * Bouncy Castle's {@code JcaX509v3CertificateBuilder} needs 1.2 to 1.5.
  */
 public record SelfSignedCertificate(X509Certificate certificate, PrivateKey key) {
 

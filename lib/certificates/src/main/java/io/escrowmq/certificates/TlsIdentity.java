@@ -4,7 +4,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -14,13 +13,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -32,34 +26,21 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
 
-  private static final Pattern KEY = block("PRIVATE KEY");
-  private static final Pattern CERTIFICATE = block("(?:X509 |TRUSTED )?CERTIFICATE");
-
   public TlsIdentity {
     chain = List.copyOf(chain);
   }
 
-  private static Pattern block(String label) {
-    return Pattern.compile("-----BEGIN " + label + "-----([^-]+)-----END " + label + "-----");
-  }
-
   /**
-   * Reads the content of two PEM files, which may be the same file.
+   * Reads the content of two PEM files, which may be the same file. The key has no password, and is
+   * in PKCS#8, PKCS#1 or SEC 1.
    *
    * @throws GeneralSecurityException if the key does not match the certificate, or either cannot be
    *     read
    */
   public static TlsIdentity of(byte[] certificate, byte[] key) throws GeneralSecurityException {
     List<X509Certificate> chain = certificates(certificate);
-    PublicKey publicKey = chain.getFirst().getPublicKey();
-    Matcher text = KEY.matcher(new String(key, StandardCharsets.ISO_8859_1));
-    if (!text.find()) {
-      throw new GeneralSecurityException("there is no 'BEGIN PRIVATE KEY' in the key's file");
-    }
-    PrivateKey secret =
-        KeyFactory.getInstance(publicKey.getAlgorithm())
-            .generatePrivate(new PKCS8EncodedKeySpec(decoded(text)));
-    requirePair(secret, publicKey);
+    PrivateKey secret = PemBlocks.parse(pemText(key)).privateKey();
+    requirePair(secret, chain.getFirst().getPublicKey());
     return new TlsIdentity(secret, chain);
   }
 
@@ -69,16 +50,20 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
    * @throws GeneralSecurityException if there is none, or one is damaged
    */
   public static List<X509Certificate> certificates(byte[] content) throws GeneralSecurityException {
-    CertificateFactory factory = CertificateFactory.getInstance("X.509");
-    List<X509Certificate> found = new ArrayList<>();
-    Matcher text = CERTIFICATE.matcher(new String(content, StandardCharsets.ISO_8859_1));
-    while (text.find()) {
-      found.add(certificate(factory, decoded(text)));
-    }
-    if (found.isEmpty()) {
-      factory.generateCertificates(new ByteArrayInputStream(content)).stream()
-          .map(X509Certificate.class::cast)
-          .forEach(found::add);
+    List<X509Certificate> found;
+    try {
+      // The JDK reads a file that has only certificates, so a command need not load Bouncy Castle.
+      String text = pemText(content);
+      byte[] plain =
+          text.contains("-----BEGIN ") ? text.getBytes(StandardCharsets.ISO_8859_1) : content;
+      found =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(new ByteArrayInputStream(plain))
+              .stream()
+              .map(X509Certificate.class::cast)
+              .toList();
+    } catch (CertificateException _) {
+      found = PemBlocks.parse(pemText(content)).certificates();
     }
     if (found.isEmpty()) {
       throw new GeneralSecurityException("there is no certificate in the file");
@@ -86,17 +71,12 @@ public record TlsIdentity(PrivateKey key, List<X509Certificate> chain) {
     return found;
   }
 
-  private static X509Certificate certificate(CertificateFactory factory, byte[] encoded)
-      throws CertificateException {
-    return (X509Certificate) factory.generateCertificate(new ByteArrayInputStream(encoded));
-  }
-
-  private static byte[] decoded(Matcher block) throws GeneralSecurityException {
-    try {
-      return Base64.getMimeDecoder().decode(block.group(1));
-    } catch (IllegalArgumentException e) {
-      throw new GeneralSecurityException("a PEM block of the file is incomplete", e);
-    }
+  /**
+   * Puts each boundary on its own line. Both parsers silently skip a block that begins elsewhere.
+   */
+  private static String pemText(byte[] content) {
+    return new String(content, StandardCharsets.ISO_8859_1)
+        .replaceAll("-----(BEGIN|END) [A-Z0-9 ]+-----", "\n$0\n");
   }
 
   /**

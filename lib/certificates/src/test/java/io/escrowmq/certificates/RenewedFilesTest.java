@@ -8,15 +8,23 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
+import java.security.interfaces.ECPrivateKey;
+import java.util.Base64;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Files that change while they are in use, in the ways in which operators and programs do it. */
 final class RenewedFilesTest {
@@ -119,6 +127,70 @@ final class RenewedFilesTest {
         "Subject: first\n" + first.getPrivateKeyPEM() + "\n# text\n" + first.getCertificatePEM();
     byte[] content = both.getBytes(StandardCharsets.UTF_8);
     assertThat(TlsIdentity.of(content, content).chain()).containsExactly(first.getCertificate());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rsa2048, PRIVATE KEY",
+    "rsa2048, RSA PRIVATE KEY",
+    "ecp256, PRIVATE KEY",
+    "ecp256, EC PRIVATE KEY",
+    "ed25519, PRIVATE KEY"
+  })
+  void aKeyIsReadInEachFormat(Algorithm algorithm, String label) throws Exception {
+    X509Bundle bundle = made("a", algorithm);
+    byte[] der = bundle.getKeyPair().getPrivate().getEncoded();
+    if (label.startsWith("RSA")) {
+      der = PrivateKeyInfo.getInstance(der).parsePrivateKey().toASN1Primitive().getEncoded();
+    } else if (label.startsWith("EC")) {
+      BigInteger secret = ((ECPrivateKey) bundle.getKeyPair().getPrivate()).getS();
+      der =
+          new org.bouncycastle.asn1.sec.ECPrivateKey(256, secret, X9ObjectIdentifiers.prime256v1)
+              .getEncoded();
+    }
+    String pem =
+        "-----BEGIN %1$s-----\n%2$s\n-----END %1$s-----\n"
+            .formatted(label, Base64.getMimeEncoder().encodeToString(der));
+
+    assertThat(TlsIdentity.of(utf8(bundle.getCertificatePEM()), utf8(pem)).chain())
+        .containsExactly(bundle.getCertificate());
+    assertThatThrownBy(
+            () -> TlsIdentity.of(utf8(made("b", algorithm).getCertificatePEM()), utf8(pem)))
+        .hasMessageContaining("does not belong");
+  }
+
+  @Test
+  void theWayAnEditorSavesAChainLosesNoBlock() throws Exception {
+    X509Bundle second = made("second", Algorithm.ecp256);
+    String chain = first.getCertificatePEM() + second.getCertificatePEM();
+    for (UnaryOperator<String> saved :
+        List.<UnaryOperator<String>>of(
+            it -> "\uFEFF" + it,
+            it -> it.indent(2),
+            it -> it.replaceAll("\\R", " "),
+            it -> it.replaceAll("-----\\R-----", "----------"),
+            it -> it.replaceAll("\\R-----BEGIN", "\n\uFEFF-----BEGIN"),
+            it -> it.replace(" CERTIFICATE", " X509 CERTIFICATE"))) {
+      assertThat(
+              TlsIdentity.of(utf8(saved.apply(chain)), utf8(saved.apply(first.getPrivateKeyPEM())))
+                  .chain())
+          .as(saved.apply(chain))
+          .containsExactly(first.getCertificate(), second.getCertificate());
+    }
+  }
+
+  @Test
+  void aTruncatedKeyIsRefused() {
+    String pem = first.getPrivateKeyPEM();
+    for (int length = 0; length < pem.indexOf("-----END"); length++) {
+      byte[] start = utf8(pem.substring(0, length));
+      assertThatThrownBy(() -> TlsIdentity.of(utf8(first.getCertificatePEM()), start))
+          .isInstanceOf(GeneralSecurityException.class);
+    }
+  }
+
+  private static byte[] utf8(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
   }
 
   @Test
