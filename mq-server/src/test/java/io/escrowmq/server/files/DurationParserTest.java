@@ -29,6 +29,7 @@ final class DurationParserTest {
     "7d, P7D",
     "7 days, P7D",
     "+6s, PT6S",
+    "2 hours 1 minute 5 sec 3 ms, PT2H1M5.003S",
     "250us, PT0.00025S",
     "PT1H30M, PT1H30M",
     "p7d, P7D",
@@ -53,6 +54,9 @@ final class DurationParserTest {
       strings = {
         "",
         "h",
+        "+",
+        "(5s",
+        "1 0s",
         "1.5h",
         "1,5h",
         "30m1h",

@@ -42,7 +42,8 @@ final class SizeParserTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "MB", "1.5GB", "1,5GB", "10 PB", "-5MB", "10MBs", "99999999999TB"})
+  @ValueSource(
+      strings = {"", "MB", "1.5GB", "1,5GB", "10 PB", "-5MB", "10MBs", "1 0MB", "99999999999TB"})
   void whatIsNoSizeIsRefused(String text) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SizeParser.parse(text))

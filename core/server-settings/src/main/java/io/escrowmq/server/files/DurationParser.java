@@ -1,13 +1,11 @@
 package io.escrowmq.server.files;
 
 import io.escrowmq.codec.TextFileReader;
-import java.time.DateTimeException;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.springframework.format.annotation.DurationFormat;
+import org.springframework.format.datetime.standard.DurationFormatterUtils;
 
 /**
  * Parses human-readable durations such as {@code 500ms}, {@code 10 s}, {@code 1h30m} and {@code
@@ -15,22 +13,11 @@ import java.util.regex.Pattern;
  */
 public final class DurationParser {
 
-  private static final Pattern NUMBER = Pattern.compile("[+-]?\\d+");
-  private static final Pattern PART = Pattern.compile("(\\d+)\\s*(\\p{L}+)\\s*");
   private static final long MAX_DAYS = 1_000_000_000;
 
-  /** The units, in the order in which a text must use them: largest first. */
-  private static final List<Unit> UNITS =
-      List.of(
-          new Unit(ChronoUnit.DAYS, List.of("d", "day", "days")),
-          new Unit(ChronoUnit.HOURS, List.of("h", "hour", "hours")),
-          new Unit(ChronoUnit.MINUTES, List.of("m", "min", "minute", "minutes")),
-          new Unit(ChronoUnit.SECONDS, List.of("s", "sec", "second", "seconds")),
-          new Unit(ChronoUnit.MILLIS, List.of("ms")),
-          new Unit(ChronoUnit.MICROS, List.of("us")),
-          new Unit(ChronoUnit.NANOS, List.of("ns")));
-
-  private record Unit(ChronoUnit length, List<String> names) {}
+  /** A unit and its surrounding whitespace. One group has Spring's abbreviation. */
+  private static final Pattern UNIT =
+      Pattern.compile("\\s*(?:(d)ays?|(h)ours?|(m)in(?:utes?)?|(s)ec(?:onds?)?|([a-z]+))\\s*");
 
   private DurationParser() {}
 
@@ -45,17 +32,21 @@ public final class DurationParser {
     if (plain.matches("0+")) {
       return Duration.ZERO;
     }
-    if (NUMBER.matcher(plain).matches()) {
+    if (plain.matches("[+-]?\\d+")) {
       throw new IllegalArgumentException(
           "'%1$s' has no unit: write %1$sms, %1$ss, %1$sm, %1$sh or %1$sd".formatted(plain));
     }
     try {
+      String compact = UNIT.matcher(plain).replaceAll("$1$2$3$4$5");
+      // Spring would also accept a negative duration, and read "+" as 0.
       Duration duration =
-          plain.matches("[+-]?p.*") ? Duration.parse(plain.toUpperCase(Locale.ROOT)) : sum(plain);
+          compact.matches("\\+?(\\d+[a-z]+)+")
+              ? DurationFormatterUtils.parse(compact, DurationFormat.Style.COMPOSITE)
+              : DurationFormatterUtils.parse(plain, DurationFormat.Style.ISO8601);
       if (duration.abs().toDays() <= MAX_DAYS) {
         return duration;
       }
-    } catch (DateTimeException | ArithmeticException | NumberFormatException _) {
+    } catch (IllegalArgumentException | ArithmeticException _) {
       // Reported below, because the parser's own message is not helpful.
     }
     throw new IllegalArgumentException(
@@ -81,34 +72,5 @@ public final class DurationParser {
   /** Whether the text has only the unit {@code M}, which {@link #parse} reads as minutes. */
   public static boolean canMeanMonths(String text) {
     return TextFileReader.strip(text).matches("\\+?\\d+\\s*M");
-  }
-
-  private static Duration sum(String plain) {
-    Duration sum = Duration.ZERO;
-    int smallest = -1;
-    Matcher part = PART.matcher(plain.startsWith("+") ? plain.substring(1) : plain);
-    while (part.lookingAt()) {
-      int unit = unit(part.group(2));
-      if (unit <= smallest) {
-        throw new DateTimeException("a unit is unknown, repeated or out of order");
-      }
-      smallest = unit;
-      sum = sum.plus(Duration.of(Long.parseLong(part.group(1)), UNITS.get(unit).length()));
-      part.region(part.end(), part.regionEnd());
-    }
-    if (smallest < 0 || part.regionStart() < part.regionEnd()) {
-      throw new DateTimeException("expected only numbers with units");
-    }
-    return sum;
-  }
-
-  /** Returns the unit's index in {@code UNITS}, or -1 for an unknown name. */
-  private static int unit(String name) {
-    for (int i = 0; i < UNITS.size(); i++) {
-      if (UNITS.get(i).names().contains(name)) {
-        return i;
-      }
-    }
-    return -1;
   }
 }

@@ -4,6 +4,7 @@ import io.escrowmq.codec.TextFileReader;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.springframework.util.unit.DataSize;
 
 /**
  * Parses human-readable sizes such as {@code 64KB}, {@code 16 MB} and {@code 10GiB}. All units are
@@ -11,8 +12,7 @@ import java.util.regex.Pattern;
  */
 public final class SizeParser {
 
-  private static final Pattern SIZE = Pattern.compile("\\+?(\\d+)\\s*(?:b|([kmgt])(?:i?b?))");
-  private static final String POWERS = "kmgt";
+  private static final Pattern SIZE = Pattern.compile("\\+?(\\d+)\\s*(?:B|([KMGT])I?B?)");
 
   private SizeParser() {}
 
@@ -23,7 +23,7 @@ public final class SizeParser {
    *     unit; the message lists the units
    */
   public static long parse(String text) {
-    String plain = TextFileReader.strip(text).toLowerCase(Locale.ROOT);
+    String plain = TextFileReader.strip(text).toUpperCase(Locale.ROOT);
     if (plain.matches("0+")) {
       return 0;
     }
@@ -33,10 +33,9 @@ public final class SizeParser {
     }
     Matcher size = SIZE.matcher(plain);
     if (size.matches()) {
-      int power = size.group(2) == null ? 0 : 1 + POWERS.indexOf(size.group(2));
       try {
-        return Math.multiplyExact(Long.parseLong(size.group(1)), 1L << (10 * power));
-      } catch (ArithmeticException | NumberFormatException _) {
+        return DataSize.parse(size.replaceFirst("$1$2B")).toBytes();
+      } catch (IllegalArgumentException _) {
         throw new IllegalArgumentException("'" + text + "' is too large");
       }
     }
