@@ -123,49 +123,61 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Run time. The server-side values are the ones spring-boot-dependencies manages, or later patches of them. -->
+    <!-- Run time: the latest releases, also ahead of Spring Boot. A module that runs as an application sets Spring Boot's versions. -->
     <spring-boot.version>4.2.1</spring-boot.version>
     <spring-security-ldap.version>7.2.1</spring-security-ldap.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <tomcat.version>11.0.30</tomcat.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <!-- What that Spring Boot gives an application. -->
+    <boot-jackson.version>3.1.9</boot-jackson.version>
+    <boot-jackson-annotations.version>2.21</boot-jackson-annotations.version>
+    <boot-flyway.version>12.11.0</boot-flyway.version>
+    <boot-mariadb.version>3.5.11</boot-mariadb.version>
+    <boot-h2.version>2.5.252</boot-h2.version>
     <!-- Applications only, with the JUnit that it has. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
     <junit-5.version>5.12.2</junit-5.version>
     <netty.version>4.2.22.Final</netty.version>
-    <jackson.version>3.1.10</jackson.version>
-    <!-- The newest patch of this module that resolves. -->
-    <jackson-csv.version>3.1.9</jackson-csv.version>
+    <jackson.version>3.3.1</jackson.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <!-- Ahead of Spring Boot, because 1.5.38 has CVE-2026-19880. -->
     <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <hikaricp.version>7.1.0</hikaricp.version>
     <jdbi.version>3.56.0</jdbi.version>
-    <h2.version>2.5.252</h2.version>
+    <h2.version>2.6.260</h2.version>
     <checker-qual.version>4.5.0</checker-qual.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <mariadb.version>3.5.11</mariadb.version>
-    <flyway.version>12.11.0</flyway.version>
+    <mariadb.version>4.0.0</mariadb.version>
+    <flyway.version>13.15.0</flyway.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <commons-io.version>2.22.0</commons-io.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <grpc.version>1.86.0</grpc.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <cloudevents.version>5.0.0</cloudevents.version>
     <californium.version>3.14.0</californium.version>
     <!-- The client. The version of the server for tests is in kits/dev-ignite/server. -->
     <ignite.version>3.1.0</ignite.version>
     <jraft.version>1.4.1</jraft.version>
-    <!-- Later patches of libraries that SOFAJRaft and Calcite bring. -->
-    <hessian.version>3.5.6</hessian.version>
-    <disruptor.version>3.3.11</disruptor.version>
-    <dropwizard-metrics.version>4.0.7</dropwizard-metrics.version>
-    <jctools.version>2.1.2</jctools.version>
-    <calcite-jackson.version>2.18.13</calcite-jackson.version>
-    <calcite-codec.version>1.16.1</calcite-codec.version>
+    <!-- Libraries that SOFAJRaft and Calcite bring. -->
+    <hessian.version>4.0.4</hessian.version>
+    <disruptor.version>4.0.0</disruptor.version>
+    <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
+    <jctools.version>4.0.7</jctools.version>
+    <asm.version>9.11.1</asm.version>
+    <jna.version>5.19.1</jna.version>
+    <commons-lang.version>3.22.0</commons-lang.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <avatica.version>1.30.0</avatica.version>
+    <json-path.version>3.0.0</json-path.version>
+    <jts.version>1.20.0</jts.version>
+    <calcite-jackson.version>2.23.1</calcite-jackson.version>
+    <calcite-codec.version>1.23.0</calcite-codec.version>
 
     <!-- Tests -->
     <junit.version>6.1.3</junit.version>
@@ -479,9 +491,14 @@
         <version>${jackson.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>${jackson-annotations.version}</version>
+      </dependency>
+      <dependency>
         <groupId>tools.jackson.dataformat</groupId>
         <artifactId>jackson-dataformat-csv</artifactId>
-        <version>${jackson-csv.version}</version>
+        <version>${jackson.version}</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.security</groupId>

@@ -18,6 +18,7 @@
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <escrowmq.client-side>true</escrowmq.client-side>
     <xlint.extra>,-deprecation</xlint.extra>
+    <jackson-annotations.version>${boot-jackson-annotations.version}</jackson-annotations.version>
   </properties>
 
   <dependencyManagement>

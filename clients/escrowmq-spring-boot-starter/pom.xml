@@ -18,6 +18,11 @@
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <escrowmq.client-side>true</escrowmq.client-side>
     <xlint.extra>,-deprecation</xlint.extra>
+    <jackson.version>${boot-jackson.version}</jackson.version>
+    <jackson-annotations.version>${boot-jackson-annotations.version}</jackson-annotations.version>
+    <flyway.version>${boot-flyway.version}</flyway.version>
+    <mariadb.version>${boot-mariadb.version}</mariadb.version>
+    <h2.version>${boot-h2.version}</h2.version>
   </properties>
 
   <dependencyManagement>

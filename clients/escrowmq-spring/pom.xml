@@ -19,6 +19,8 @@
     <escrowmq.client-side>true</escrowmq.client-side>
     <netty.version>4.1.130.Final</netty.version>
     <xlint.extra>,-deprecation</xlint.extra>
+    <jackson.version>${boot-jackson.version}</jackson.version>
+    <jackson-annotations.version>${boot-jackson-annotations.version}</jackson-annotations.version>
   </properties>
 
   <dependencyManagement>

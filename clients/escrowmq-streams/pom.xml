@@ -16,7 +16,7 @@
 
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <jackson-2.version>2.21.10</jackson-2.version>
+    <jackson-2.version>2.23.1</jackson-2.version>
   </properties>
 
   <dependencies>
@@ -53,7 +53,7 @@
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
-      <version>1.5.7-29</version>
+      <version>1.6.0-3</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

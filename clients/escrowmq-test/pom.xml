@@ -17,6 +17,8 @@
   <properties>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <escrowmq.client-side>true</escrowmq.client-side>
+    <jackson.version>${boot-jackson.version}</jackson.version>
+    <jackson-annotations.version>${boot-jackson-annotations.version}</jackson-annotations.version>
   </properties>
 
   <dependencyManagement>

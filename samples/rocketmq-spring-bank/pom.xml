@@ -19,6 +19,8 @@
     <netty.version>4.1.130.Final</netty.version>
     <rocketmq-spring.version>2.3.5</rocketmq-spring.version>
     <xlint.extra>,-deprecation</xlint.extra>
+    <jackson.version>${boot-jackson.version}</jackson.version>
+    <jackson-annotations.version>${boot-jackson-annotations.version}</jackson-annotations.version>
   </properties>
 
   <dependencyManagement>

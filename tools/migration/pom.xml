@@ -42,12 +42,12 @@
       <dependency>
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
-        <version>1.5.7-29</version>
+        <version>1.6.0-3</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
-        <version>2.18.13</version>
+        <version>2.23.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

@@ -17,6 +17,8 @@
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
     <netty.version>4.1.130.Final</netty.version>
+    <jackson.version>${boot-jackson.version}</jackson.version>
+    <jackson-annotations.version>${boot-jackson-annotations.version}</jackson-annotations.version>
   </properties>
 
   <dependencyManagement>

@@ -18,6 +18,10 @@
     <escrowmq.client-side>true</escrowmq.client-side>
     <junit.version>${junit-5.version}</junit.version>
     <xlint.extra>,-deprecation</xlint.extra>
+    <jackson-annotations.version>${boot-jackson-annotations.version}</jackson-annotations.version>
+    <flyway.version>${boot-flyway.version}</flyway.version>
+    <mariadb.version>${boot-mariadb.version}</mariadb.version>
+    <h2.version>${boot-h2.version}</h2.version>
   </properties>
 
   <dependencyManagement>

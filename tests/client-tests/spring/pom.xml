@@ -22,6 +22,8 @@
     <!-- The latest release; it depends on the official client 5.3.2. -->
     <rocketmq-spring.version>2.3.5</rocketmq-spring.version>
     <fastjson2-of-client-5x.version>2.0.59</fastjson2-of-client-5x.version>
+    <jackson.version>${boot-jackson.version}</jackson.version>
+    <jackson-annotations.version>${boot-jackson-annotations.version}</jackson-annotations.version>
   </properties>
 
   <dependencyManagement>

@@ -60,7 +60,7 @@ final class DatabaseProcess {
   }
 
   String url(String database) {
-    return "jdbc:mariadb://127.0.0.1:" + port + "/" + database + "?user=root";
+    return "jdbc:mariadb://127.0.0.1:" + port + "/" + database + "?user=root&sslMode=disable";
   }
 
   /** Runs a statement as the administrator. */

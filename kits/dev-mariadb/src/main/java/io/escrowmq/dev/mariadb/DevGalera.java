@@ -93,7 +93,7 @@ public final class DevGalera implements AutoCloseable {
     nodes.get(first).server.execute("create database if not exists " + database);
     return IntStream.range(first, first + NODES)
         .mapToObj(node -> "127.0.0.1:" + nodes.get(node % NODES).server.port())
-        .collect(joining(",", "jdbc:mariadb://", "/" + database + "?user=root"));
+        .collect(joining(",", "jdbc:mariadb://", "/" + database + "?user=root&sslMode=disable"));
   }
 
   /** Returns the JDBC URL of a single node, without a database. */

@@ -63,12 +63,12 @@ public final class ReplicatedMySql implements AutoCloseable {
             servers.getFirst().port(),
             servers.getLast().port(),
             database,
-            CREDENTIALS);
+            mariaDb ? CREDENTIALS + "&sslMode=disable" : CREDENTIALS);
   }
 
   /** Returns the URL of an existing database on the current primary, for MariaDB Connector/J. */
   public String primaryUrl(String database) {
-    return "jdbc:mariadb://127.0.0.1:%s/%s?%s&allowPublicKeyRetrieval=true"
+    return "jdbc:mariadb://127.0.0.1:%s/%s?%s&allowPublicKeyRetrieval=true&sslMode=disable"
         .formatted(primary.port(), database, CREDENTIALS);
   }
 

@@ -59,6 +59,12 @@ final class DriverConnections {
 
   static Connection open(String url, Properties properties) throws SQLException {
     try {
+      if (url.startsWith("jdbc:mariadb:")
+          && properties.stringPropertyNames().stream().noneMatch(SSL_MODE::equalsIgnoreCase)) {
+        // The driver's own default, verify-full, would lock a server out of a database without TLS.
+        // useSsl=true overrides this mode.
+        return driver(url).connect(url, withMode(properties, "disable"));
+      }
       return PREFERRED_TLS.equals(properties.getProperty(SSL_MODE))
           ? openPreferringTls(url, properties)
           : driver(url).connect(url, properties);

@@ -51,7 +51,7 @@ final class MySqlUrlParameters {
               + " nullCatalogMeansCurrent nullNamePatternMatchesAll useOldAliasMetadataBehavior"
               + " autoReconnect autoReconnectForPools failOverReadOnly rewriteBatchedStatements"
               + " prepStmtCacheSqlLimit cacheResultSetMetadata cacheServerConfiguration"
-              + " elideSetAutoCommits maintainTimeStats permitMysqlScheme");
+              + " elideSetAutoCommits maintainTimeStats permitMysqlScheme useReadAheadInput");
 
   /**
    * The parameters whose value the engine fixes, each with the accepted spellings of that value.

@@ -119,7 +119,7 @@ final class MySqlProduct implements DatabaseProduct {
 
   @Override
   public String url(String hostAndPort, String database, String user, String password) {
-    return "jdbc:mariadb://%s/%s?user=%s&password=%s&allowPublicKeyRetrieval=true"
+    return "jdbc:mariadb://%s/%s?user=%s&password=%s&allowPublicKeyRetrieval=true&sslMode=disable"
         .formatted(hostAndPort, database, user, password);
   }
 }

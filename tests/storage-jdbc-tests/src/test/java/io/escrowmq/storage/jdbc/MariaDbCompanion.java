@@ -73,7 +73,7 @@ final class MariaDbCompanion implements Companion {
   }
 
   private static String url(int port, String database) {
-    return "jdbc:mariadb://127.0.0.1:" + port + "/" + database + "?user=root";
+    return "jdbc:mariadb://127.0.0.1:" + port + "/" + database + "?user=root&sslMode=disable";
   }
 
   private static String find(String program) {

@@ -7,6 +7,7 @@ import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.storage.jdbc.database.ConnectionFactory;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -23,6 +24,11 @@ final class MariaDbUrlIT {
       String admin = database.url("mq");
       try (Handle handle = Jdbi.open(admin)) {
         handle.execute("grant all on mq.* to app@'127.0.0.1' identified by 'a%26b'");
+      }
+      String plain = admin.replace("&sslMode=disable", "");
+      assertThat(currentUser(plain)).startsWith("root@");
+      for (String tls : List.of("&sslmode=verify-full", "&useSsl=true")) {
+        assertThatThrownBy(() -> currentUser(plain + tls)).hasMessageContaining("ssl not enabled");
       }
       String url =
           admin.replace("jdbc:mariadb:", "jdbc:mysql:").replaceFirst("[?].*", "")

@@ -38,8 +38,18 @@ final class PrimaryDataSource implements DataSource {
     this.hosts =
         urls.map(it ->
                 new DriverDataSource(
-                    it, null, properties, database.username(), database.password()))
+                    withTlsMode(it), null, properties, database.username(), database.password()))
             .toList();
+  }
+
+  /**
+   * Turns TLS off unless the URL asks for it, as the jdbc engine does. The default of MariaDB's
+   * driver is verify-full, and {@code useSsl=true} overrides any mode.
+   */
+  private String withTlsMode(String url) {
+    return product != DatabaseProduct.MARIADB || url.matches("(?is).*[?&]sslMode=.*")
+        ? url
+        : url + (url.contains("?") ? "&" : "?") + "sslMode=disable";
   }
 
   @Override

@@ -42,7 +42,8 @@ final class MySqlDatabaseSinkIT extends MySqlDatabaseSinkContract {
   void followsASwitchover() {
     try (ReplicatedMySql pair = ReplicatedMySql.startMySql()) {
       String url =
-          pair.url("books").replace("jdbc:mysql", "jdbc:mariadb") + "&allowPublicKeyRetrieval=true";
+          pair.url("books").replace("jdbc:mysql", "jdbc:mariadb")
+              + "&allowPublicKeyRetrieval=true&sslMode=disable";
       Jdbi books = Jdbi.create(url);
       books.useHandle(
           it -> it.createScript(Inbox.ddl("MySQL") + "; create table revenue (n int)").execute());
