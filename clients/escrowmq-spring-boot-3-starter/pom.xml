@@ -50,7 +50,7 @@
         </exclusion>
         <exclusion>
           <groupId>tools.jackson.core</groupId>
-          <artifactId>*</artifactId>
+          <artifactId>jackson-databind</artifactId>
         </exclusion>
       </exclusions>
     </dependency>

@@ -6,6 +6,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonReadFeature;
 
 /**
  * A JSON value in the routes and headers that servers send. Missing values read as empty.
@@ -20,16 +33,82 @@ public record JsonElement(String text, Map<String, JsonElement> members, List<Js
   private static final JsonElement MISSING = new JsonElement("", Map.of(), List.of());
   private static final int MAX_DEPTH = 32;
 
+  /** Has no limits of its own, because a payload is limited by the application's mapper. */
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .enable(JsonReadFeature.ALLOW_UNQUOTED_PROPERTY_NAMES)
+          .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
+          .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+          .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+          .streamReadConstraints(
+              StreamReadConstraints.builder()
+                  .maxNestingDepth(Integer.MAX_VALUE)
+                  .maxNumberLength(Integer.MAX_VALUE)
+                  .maxNameLength(Integer.MAX_VALUE)
+                  .maxStringLength(Integer.MAX_VALUE)
+                  .build())
+          .build();
+
+  private static final String STRING = "\"(?:[^\"\\\\]++|\\\\.)*+\"";
+
+  /** A string, or an object that is used as a key. No JSON library reads such keys. */
+  private static final Pattern STRING_OR_OBJECT_KEY =
+      Pattern.compile(STRING + "|\\{(?:[^{}\"]++|" + STRING + ")*+}(?=\\s*+:)");
+
+  private static final Pattern END_OF_OBJECT_KEY = Pattern.compile("}\\s*+:");
+
+  /** Begins the name that stands for an object key. */
+  private static final String OBJECT_KEY = "\0";
+
   /**
    * Parses JSON. Keys need no quotes, because Apache RocketMQ writes numbers and objects as keys.
    *
    * @throws IllegalArgumentException if the text is malformed
    */
   public static JsonElement parse(String text) {
-    Parser parser = new Parser(text);
-    JsonElement value = parser.value(0);
-    parser.expect(Parser.END);
-    return value;
+    return readWhole(quoteObjectKeys(text), parser -> element(parser, 0));
+  }
+
+  private static String quoteObjectKeys(String text) {
+    if (!END_OF_OBJECT_KEY.matcher(text).find()) {
+      return text;
+    }
+    return STRING_OR_OBJECT_KEY
+        .matcher(text)
+        .replaceAll(it ->
+            Matcher.quoteReplacement(
+                it.group().startsWith("{") ? quote(OBJECT_KEY + it.group()) : it.group()));
+  }
+
+  private static JsonElement element(JsonParser parser, int depth) {
+    if (depth > MAX_DEPTH) {
+      throw malformed(parser.currentLocation(), null);
+    }
+    List<JsonElement> items = new ArrayList<>();
+    return switch (parser.currentToken()) {
+      case START_OBJECT -> {
+        Map<String, JsonElement> members = new LinkedHashMap<>();
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+          parser.nextToken();
+          JsonElement value = element(parser, depth + 1);
+          if (name.startsWith(OBJECT_KEY)) {
+            JsonElement key = readWhole(name.substring(1), it -> element(it, depth + 1));
+            items.add(new JsonElement(value.text(), key.members(), List.of()));
+          } else {
+            members.put(name, value);
+          }
+        }
+        yield new JsonElement("", members, items);
+      }
+      case START_ARRAY -> {
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+          items.add(element(parser, depth + 1));
+        }
+        yield new JsonElement("", Map.of(), items);
+      }
+      case VALUE_NULL -> MISSING;
+      default -> new JsonElement(parser.getString(), Map.of(), List.of());
+    };
   }
 
   /**
@@ -43,21 +122,21 @@ public record JsonElement(String text, Map<String, JsonElement> members, List<Js
 
   /** Like {@link #rawMembers(String)}, and reports each name that has several different values. */
   public static Map<String, String> rawMembers(String text, Consumer<String> onConflict) {
-    Parser parser = new Parser(text);
-    Map<String, String> members = new LinkedHashMap<>();
-    parser.expect('{');
-    parser.each(
-        '}',
-        () -> {
-          String name = parser.name();
-          String value = parser.rawValue();
-          String earlier = members.put(name, value);
-          if (earlier != null && !earlier.equals(value)) {
-            onConflict.accept(name);
+    return readWhole(
+        text,
+        parser -> {
+          require(parser, JsonToken.START_OBJECT);
+          Map<String, String> members = new LinkedHashMap<>();
+          for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+            parser.nextToken();
+            String value = sourceOf(parser, text);
+            String earlier = members.put(name, value);
+            if (earlier != null && !earlier.equals(value)) {
+              onConflict.accept(name);
+            }
           }
+          return members;
         });
-    parser.expect(Parser.END);
-    return members;
   }
 
   /**
@@ -66,23 +145,29 @@ public record JsonElement(String text, Map<String, JsonElement> members, List<Js
    * @throws IllegalArgumentException if the text is not a JSON array
    */
   public static List<String> rawItems(String text) {
-    Parser parser = new Parser(text);
-    List<String> items = new ArrayList<>();
-    parser.expect('[');
-    parser.each(']', () -> items.add(parser.rawValue()));
-    parser.expect(Parser.END);
-    return items;
+    return readWhole(
+        text,
+        parser -> {
+          require(parser, JsonToken.START_ARRAY);
+          List<String> items = new ArrayList<>();
+          while (parser.nextToken() != JsonToken.END_ARRAY) {
+            items.add(sourceOf(parser, text));
+          }
+          return items;
+        });
   }
 
   /** Whether the text begins with a JSON value, and continues with an object or an array. */
   public static boolean hasSeveralValues(String text) {
-    Parser parser = new Parser(text);
-    try {
-      parser.rawValue();
-    } catch (IllegalArgumentException malformed) {
+    try (JsonParser parser = parserOf(text)) {
+      if (parser.nextToken() == null) {
+        return false;
+      }
+      String rest = text.substring(skipValue(parser)).stripLeading();
+      return !rest.isEmpty() && "{[,".indexOf(rest.charAt(0)) >= 0;
+    } catch (JacksonException _) {
       return false;
     }
-    return "{[,".indexOf(parser.peek()) >= 0;
   }
 
   /** Encodes a text as a JSON string. */
@@ -111,148 +196,47 @@ public record JsonElement(String text, Map<String, JsonElement> members, List<Js
     return text.isEmpty() ? 0 : Integer.parseInt(text);
   }
 
-  private static final class Parser {
-    private static final int END = -1;
-    private static final String ESCAPES = "\"\\/bfnrt";
-    private static final String ESCAPED = "\"\\/\b\f\n\r\t";
-
-    private final String text;
-    private int at;
-
-    Parser(String text) {
-      this.text = text;
-    }
-
-    JsonElement value(int depth) {
-      if (depth > MAX_DEPTH) {
-        throw malformed();
+  /**
+   * Applies the reader to the first token, and requires that the reader consumes the whole text.
+   */
+  private static <T> T readWhole(String text, Function<JsonParser, T> reader) {
+    try (JsonParser parser = parserOf(text)) {
+      if (parser.nextToken() == null) {
+        throw malformed(parser.currentLocation(), null);
       }
-      if (tryConsume('{')) {
-        Map<String, JsonElement> members = new LinkedHashMap<>();
-        List<JsonElement> keyed = new ArrayList<>();
-        each('}', () -> member(members, keyed, depth + 1));
-        return new JsonElement("", members, keyed);
-      }
-      if (tryConsume('[')) {
-        List<JsonElement> items = new ArrayList<>();
-        each(']', () -> items.add(value(depth + 1)));
-        return new JsonElement("", Map.of(), items);
-      }
-      boolean quoted = peek() == '"';
-      String scalar = scalar();
-      return !quoted && scalar.equals("null")
-          ? MISSING
-          : new JsonElement(scalar, Map.of(), List.of());
+      T result = reader.apply(parser);
+      parser.nextToken();
+      require(parser, null);
+      return result;
+    } catch (JacksonException e) {
+      throw malformed(e.getLocation(), e);
     }
+  }
 
-    private void each(char closing, Runnable element) {
-      if (!tryConsume(closing)) {
-        do {
-          element.run();
-        } while (tryConsume(','));
-        expect(closing);
-      }
-    }
+  private static JsonParser parserOf(String text) {
+    return JSON.createParser(ObjectReadContext.empty(), text.toCharArray());
+  }
 
-    private void member(Map<String, JsonElement> members, List<JsonElement> keyed, int depth) {
-      if (peek() == '{') {
-        JsonElement name = value(depth);
-        expect(':');
-        keyed.add(new JsonElement(value(depth).text(), name.members(), List.of()));
-      } else {
-        members.put(name(), value(depth));
-      }
-    }
+  private static String sourceOf(JsonParser parser, String text) {
+    int start = (int) parser.currentTokenLocation().getCharOffset();
+    return text.substring(start, skipValue(parser));
+  }
 
-    private String name() {
-      String name = scalar();
-      expect(':');
-      return name;
-    }
+  /** Returns the offset after the current value. */
+  private static int skipValue(JsonParser parser) {
+    parser.skipChildren().finishToken();
+    return (int) parser.currentLocation().getCharOffset();
+  }
 
-    /** Skips a value without recursion and returns its source text. */
-    private String rawValue() {
-      int from = at;
-      int depth = 0;
-      do {
-        if (tryConsume('{') || tryConsume('[')) {
-          depth++;
-        } else if (depth > 0 && "}],:".indexOf(peek()) >= 0) {
-          depth -= "}]".indexOf(next()) >= 0 ? 1 : 0;
-        } else {
-          scalar();
-        }
-      } while (depth > 0);
-      return text.substring(from, at).strip();
+  private static void require(JsonParser parser, @Nullable JsonToken token) {
+    if (parser.currentToken() != token) {
+      throw malformed(parser.currentTokenLocation(), null);
     }
+  }
 
-    private String scalar() {
-      if (tryConsume('"')) {
-        return string();
-      }
-      int start = at;
-      while (at < text.length() && isBare(text.charAt(at))) {
-        at++;
-      }
-      if (at == start) {
-        throw malformed();
-      }
-      return text.substring(start, at);
-    }
-
-    private static boolean isBare(char next) {
-      return Character.isLetterOrDigit(next) || "+-.".indexOf(next) >= 0;
-    }
-
-    private String string() {
-      StringBuilder string = new StringBuilder();
-      for (char next = next(); next != '"'; next = next()) {
-        string.append(next == '\\' ? escaped() : next);
-      }
-      return string.toString();
-    }
-
-    private char escaped() {
-      char kind = next();
-      if (kind == 'u') {
-        return (char) HexFormat.fromHexDigits("" + next() + next() + next() + next());
-      }
-      int index = ESCAPES.indexOf(kind);
-      if (index < 0) {
-        throw malformed();
-      }
-      return ESCAPED.charAt(index);
-    }
-
-    private char next() {
-      if (at == text.length()) {
-        throw malformed();
-      }
-      return text.charAt(at++);
-    }
-
-    /** Skips whitespace and returns the next character without consuming it. */
-    int peek() {
-      while (at < text.length() && text.charAt(at) <= ' ') {
-        at++;
-      }
-      return at < text.length() ? text.charAt(at) : END;
-    }
-
-    private boolean tryConsume(int wanted) {
-      boolean there = peek() == wanted;
-      at += there ? 1 : 0;
-      return there;
-    }
-
-    private void expect(int wanted) {
-      if (!tryConsume(wanted)) {
-        throw malformed();
-      }
-    }
-
-    IllegalArgumentException malformed() {
-      return new IllegalArgumentException("malformed JSON at character " + at);
-    }
+  private static IllegalArgumentException malformed(
+      @Nullable TokenStreamLocation at, @Nullable JacksonException cause) {
+    return new IllegalArgumentException(
+        "malformed JSON" + (at == null ? "" : " at character " + at.getCharOffset()), cause);
   }
 }
