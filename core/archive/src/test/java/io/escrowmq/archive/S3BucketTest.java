@@ -30,6 +30,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
@@ -80,8 +81,9 @@ final class S3BucketTest {
         "/bucket/p/held",
         exchange -> {
           try (exchange) {
-            exchange.getRequestBody().readNBytes(content.length - 1);
+            exchange.getRequestBody().readNBytes(content.length / 2);
             boolean _ = succeeds ? precondition.complete(true) : precondition.cancel(false);
+            exchange.getRequestBody().readNBytes(content.length / 2 - 1);
             lastByte.complete(exchange.getRequestBody().read());
             exchange.sendResponseHeaders(200, -1);
           } catch (IOException _) {
@@ -132,7 +134,7 @@ final class S3BucketTest {
         "<R><IsTrunc",
         "<html/>",
         "<R><IsTruncated>true</IsTruncated></R>",
-        "<!DOCTYPE R><R><IsTruncated>false</IsTruncated></R>"
+        "<!DOCTYPE R [<!ENTITY no 'false'>]><R><IsTruncated>&no;</IsTruncated></R>"
       })
   void anInvalidListingIsNotAnEmptyOne(String body) {
     reply(200, body);
@@ -187,6 +189,39 @@ final class S3BucketTest {
   }
 
   @Test
+  void aConnectionThatEndsWithinABodyIsNoDamage() throws Exception {
+    AtomicInteger attempts = new AtomicInteger();
+    server.createContext(
+        "/bucket/p/a/b",
+        exchange -> {
+          exchange.sendResponseHeaders(206, 3);
+          exchange.getResponseBody().write(new byte[attempts.incrementAndGet() == 1 ? 1 : 3]);
+          exchange.getResponseBody().flush();
+          exchange.getResponseBody().close();
+        });
+    assertThat(bucket(false).get(OBJECT, 2, 3)).hasSize(3);
+    assertThat(attempts).hasValue(2);
+  }
+
+  @Test
+  void aServerWithoutVersionsMayAnswerWithAPlainListing() throws Exception {
+    String plain =
+        "<R><IsTruncated>false</IsTruncated><Contents><Key>p/a/b</Key><Size>9</Size></Contents></R>";
+    reply(200, plain);
+    reply(200, plain);
+    assertThat(bucket(false).listVersions("a/")).containsExactly(OBJECT);
+  }
+
+  @Test
+  void aLaterLockHasAChecksum() throws Exception {
+    reply(200, "");
+    bucket(true)
+        .lock(new StoredObject("a/b", "v", 9), new ObjectLock(ObjectLock.Mode.GOVERNANCE, 1));
+    assertThat(requests.getLast()).contains("retention", "versionId=v");
+    assertThat(headers.getFirst("Content-MD5")).isNotEmpty();
+  }
+
+  @Test
   void anUploadHasThreeAttempts() throws Exception {
     IntStream.range(0, 5).forEach(_ -> reply(503, "<Error><Code>SlowDown</Code></Error>"));
     reply(200, "");
@@ -207,7 +242,7 @@ final class S3BucketTest {
     assertThat(bucket.list("a/")).isEmpty();
     assertThat(requests.getFirst()).isEqualTo("GET /p/a/b");
     assertThat(requests.getLast()).startsWith("GET /?");
-    assertThat(headers.getFirst("Authorization")).contains("SignedHeaders=host;");
+    assertThat(headers.getFirst("Authorization")).containsPattern("SignedHeaders=(\\S+;)?host;");
   }
 
   @Test

@@ -1,6 +1,6 @@
 package io.escrowmq.archive.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNullElse;
 
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.archive.bucket.Bucket;
@@ -10,20 +10,29 @@ import io.escrowmq.archive.bucket.StoredObject;
 import io.escrowmq.archive.format.ObjectChecksums;
 import io.escrowmq.archive.s3.S3Transport.S3Request;
 import io.escrowmq.spi.storage.TimeSource;
-import java.net.http.HttpResponse;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import software.amazon.awssdk.core.ResponseBytes;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.services.s3.model.GetObjectLockConfigurationResponse;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ObjectLockConfiguration;
+import software.amazon.awssdk.services.s3.model.ObjectLockRule;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
  * A bucket behind the S3 API (source: Amazon S3 API Reference). Objects are read and deleted by
@@ -34,7 +43,6 @@ public final class S3Bucket implements Bucket {
   private static final Logger LOG = LoggerFactory.getLogger(S3Bucket.class);
   private static final Duration RETENTION_REFRESH_INTERVAL = Duration.ofMinutes(1);
   private static final int PARTIAL_CONTENT = 206;
-  private static final byte[] NO_BODY = {};
 
   private final S3Options options;
   private final S3Transport transport;
@@ -58,21 +66,32 @@ public final class S3Bucket implements Bucket {
   @Override
   public StoredObject putAfter(
       CompletableFuture<?> precondition, String name, byte[] content, ObjectLock lock) {
-    Map<String, String> headers = new HashMap<>();
-    headers.put("Content-Type", "application/octet-stream");
-    // Always send Content-MD5: object lock requires the header, and some servers do not verify the
-    // signed SHA-256 of the body.
-    headers.put("Content-MD5", md5Of(content));
-    options.encryption().addTo(headers);
+    PutObjectRequest.Builder request =
+        PutObjectRequest.builder()
+            .bucket(S3Transport.BUCKET)
+            .key(options.prefix() + name)
+            // Always send Content-MD5: object lock requires the header, and some servers do not
+            // verify the signed SHA-256 of the body.
+            .contentMD5(Base64.getEncoder().encodeToString(ObjectChecksums.md5(content)))
+            .serverSideEncryption(unlessEmpty(options.encryption().algorithm()))
+            .ssekmsKeyId(unlessEmpty(options.encryption().kmsKeyId()));
     boolean locked = lock.mode() != ObjectLock.Mode.OFF;
     if (locked) {
-      headers.put("x-amz-object-lock-mode", lock.mode().name());
-      headers.put("x-amz-object-lock-retain-until-date", endOf(lock));
+      request.objectLockMode(lock.mode().name()).objectLockRetainUntilDate(endOf(lock));
     }
-    S3Request request =
-        new S3Request(
-            SdkHttpMethod.PUT, options.prefix() + name, Map.of(), headers, S3Document.MAX_BYTES);
-    String version = versionOf(transport.send(request, content, precondition));
+    RequestBody body =
+        RequestBody.fromContentProvider(
+            ContentStreamProvider.fromByteArrayUnsafe(content),
+            content.length,
+            "application/octet-stream");
+    String version =
+        versionOf(
+            transport
+                .send(
+                    new S3Request(SdkHttpMethod.PUT, options.prefix() + name, false),
+                    precondition,
+                    s3 -> s3.putObject(request.build(), body))
+                .versionId());
     StoredObject stored = new StoredObject(name, version, content.length);
     if (locked && version.isEmpty()) {
       delete(stored);
@@ -86,22 +105,15 @@ public final class S3Bucket implements Bucket {
 
   @Override
   public void lock(StoredObject object, ObjectLock lock) {
-    byte[] body =
-        ("<Retention xmlns=\"http://s3.amazonaws.com/doc/2006-03-01/\">"
-                + "<Mode>%s</Mode><RetainUntilDate>%s</RetainUntilDate></Retention>")
-            .formatted(lock.mode(), endOf(lock))
-            .getBytes(UTF_8);
-    Map<String, String> query = new TreeMap<>(queryOf(object));
-    query.put("retention", "");
-    Map<String, String> headers = Map.of("Content-MD5", md5Of(body));
+    S3Request request = requestFor(SdkHttpMethod.PUT, object);
     transport.send(
-        new S3Request(
-            SdkHttpMethod.PUT,
-            options.prefix() + object.name(),
-            query,
-            headers,
-            S3Document.MAX_BYTES),
-        body);
+        request,
+        s3 ->
+            s3.putObjectRetention(it ->
+                it.bucket(S3Transport.BUCKET)
+                    .key(request.key())
+                    .versionId(unlessEmpty(object.versionId()))
+                    .retention(to -> to.mode(lock.mode().name()).retainUntilDate(endOf(lock)))));
   }
 
   @Override
@@ -115,16 +127,19 @@ public final class S3Bucket implements Bucket {
   }
 
   private DefaultRetention readDefaultRetention() {
-    S3Request request =
-        new S3Request(
-            SdkHttpMethod.GET, "", Map.of("object-lock", ""), Map.of(), S3Document.MAX_BYTES);
     try {
-      return S3Document.parse(transport.send(request, NO_BODY).body()).stream()
-          .flatMap(it -> it.children("Rule").stream())
-          .flatMap(it -> it.children("DefaultRetention").stream())
-          .filter(it -> it.text("Mode").matches("GOVERNANCE|COMPLIANCE"))
-          .map(it -> new DefaultRetention(ObjectLock.Mode.valueOf(it.text("Mode")), periodOf(it)))
-          .findFirst()
+      return Optional.of(
+              transport.send(
+                  S3Request.READ_BUCKET,
+                  s3 -> s3.getObjectLockConfiguration(it -> it.bucket(S3Transport.BUCKET))))
+          .map(GetObjectLockConfigurationResponse::objectLockConfiguration)
+          .map(ObjectLockConfiguration::rule)
+          .map(ObjectLockRule::defaultRetention)
+          .filter(it -> String.valueOf(it.modeAsString()).matches("GOVERNANCE|COMPLIANCE"))
+          .map(it ->
+              new DefaultRetention(
+                  ObjectLock.Mode.valueOf(it.modeAsString()),
+                  periodOf(requireNonNullElse(it.years(), 0), requireNonNullElse(it.days(), 0))))
           .orElse(DefaultRetention.NONE);
     } catch (ArchiveException e) {
       // A rejection means no object lock, or no permission to read the configuration. Other errors
@@ -144,43 +159,34 @@ public final class S3Bucket implements Bucket {
   /**
    * Counts every possible leap day, so that the result is never shorter than the bucket's period.
    */
-  private static Duration periodOf(S3Document retention) {
-    long years = countOf(retention.text("Years"));
-    return Duration.ofDays(countOf(retention.text("Days")) + years * 365 + Math.ceilDiv(years, 4));
+  private static Duration periodOf(long years, long days) {
+    return Duration.ofDays(days + years * 365 + Math.ceilDiv(years, 4));
   }
 
-  private static long countOf(String text) {
-    return text.matches("[0-9]{1,6}") ? Long.parseLong(text) : 0;
+  private static Instant endOf(ObjectLock lock) {
+    return Instant.ofEpochSecond(Math.ceilDiv(lock.untilMs(), 1000));
   }
 
-  private static String md5Of(byte[] body) {
-    return Base64.getEncoder().encodeToString(ObjectChecksums.md5(body));
+  private S3Request requestFor(SdkHttpMethod method, StoredObject object) {
+    return new S3Request(method, options.prefix() + object.name(), !object.versionId().isEmpty());
   }
 
-  private static String endOf(ObjectLock lock) {
-    return Instant.ofEpochSecond(Math.ceilDiv(lock.untilMs(), 1000)).toString();
+  static String versionOf(@Nullable String id) {
+    return id == null || id.equals("null") ? "" : id;
   }
 
-  private static Map<String, String> queryOf(StoredObject object) {
-    return object.versionId().isEmpty() ? Map.of() : Map.of("versionId", object.versionId());
-  }
-
-  private static String versionOf(HttpResponse<byte[]> response) {
-    return versionOf(response.headers().firstValue("x-amz-version-id").orElse(""));
-  }
-
-  static String versionOf(String id) {
-    return id.equals("null") ? "" : id;
+  /** The SDK omits a parameter that is null. */
+  static @Nullable String unlessEmpty(@Nullable String text) {
+    return text == null || text.isEmpty() ? null : text;
   }
 
   @Override
   public byte[] get(StoredObject object, long position, int length) {
-    Map<String, String> range =
-        Map.of("Range", "bytes=" + position + "-" + (position + length - 1));
-    HttpResponse<byte[]> response = send(SdkHttpMethod.GET, object, range, length);
-    byte[] bytes = response.body();
-    if (bytes.length > length || (position > 0 && response.statusCode() != PARTIAL_CONTENT)) {
-      throw transport.invalidResponse("ignored the byte range of a request");
+    ResponseBytes<GetObjectResponse> response = read(object, position, length);
+    byte[] bytes = response.asByteArrayUnsafe();
+    int status = response.response().sdkHttpResponse().statusCode();
+    if (bytes.length > length || (position > 0 && status != PARTIAL_CONTENT)) {
+      throw transport.invalidResponse("ignored the byte range of a request", null);
     }
     if (bytes.length < length) {
       throw ArchiveException.damaged(object.name(), "is truncated", null);
@@ -191,7 +197,14 @@ public final class S3Bucket implements Bucket {
   @Override
   public void delete(StoredObject object) {
     try {
-      send(SdkHttpMethod.DELETE, object, Map.of(), 0);
+      S3Request request = requestFor(SdkHttpMethod.DELETE, object);
+      transport.send(
+          request,
+          s3 ->
+              s3.deleteObject(it ->
+                  it.bucket(S3Transport.BUCKET)
+                      .key(request.key())
+                      .versionId(unlessEmpty(object.versionId()))));
     } catch (ArchiveException e) {
       // Some servers answer NoSuchKey or NoSuchVersion, which map to DAMAGED. The object is gone,
       // so the delete has succeeded.
@@ -225,9 +238,8 @@ public final class S3Bucket implements Bucket {
     }
     // Without a listing of versions, a read reveals the id of the current version.
     try {
-      HttpResponse<byte[]> current =
-          send(SdkHttpMethod.GET, new StoredObject(name, "", 1), Map.of("Range", "bytes=0-0"), 1);
-      return List.of(new StoredObject(name, versionOf(current), 0));
+      GetObjectResponse current = read(new StoredObject(name, "", 1), 0, 1).response();
+      return List.of(new StoredObject(name, versionOf(current.versionId()), 0));
     } catch (ArchiveException e) {
       if (e.isRejection()) {
         return List.of(object); // An object in cold storage or without its KMS key is deletable.
@@ -237,12 +249,30 @@ public final class S3Bucket implements Bucket {
     }
   }
 
-  private HttpResponse<byte[]> send(
-      SdkHttpMethod method, StoredObject object, Map<String, String> headers, int expectedBytes) {
-    Map<String, String> query = queryOf(object);
-    int maxBytes = Math.max(expectedBytes, S3Document.MAX_BYTES);
+  /** Reads one byte more than requested if the server ignores the range. */
+  private ResponseBytes<GetObjectResponse> read(StoredObject object, long position, int length) {
+    S3Request request = requestFor(SdkHttpMethod.GET, object);
     return transport.send(
-        new S3Request(method, options.prefix() + object.name(), query, headers, maxBytes), NO_BODY);
+        request,
+        s3 ->
+            s3.getObject(
+                it ->
+                    it.bucket(S3Transport.BUCKET)
+                        .key(request.key())
+                        .versionId(unlessEmpty(object.versionId()))
+                        .range("bytes=" + position + "-" + (position + length - 1)),
+                (response, body) ->
+                    ResponseBytes.fromByteArrayUnsafe(response, bodyOf(response, body, length))));
+  }
+
+  /** {@code HttpURLConnection} reports a lost connection as the end of the body. */
+  private static byte[] bodyOf(GetObjectResponse response, InputStream body, int length)
+      throws IOException {
+    byte[] bytes = body.readNBytes(length + 1);
+    if (bytes.length < Math.min(length, requireNonNullElse(response.contentLength(), 0L))) {
+      throw new EOFException("the connection ended within the response");
+    }
+    return bytes;
   }
 
   @Override

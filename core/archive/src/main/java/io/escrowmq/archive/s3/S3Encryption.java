@@ -1,7 +1,5 @@
 package io.escrowmq.archive.s3;
 
-import java.util.Map;
-
 /**
  * The server-side encryption that uploads request (source: Amazon S3 API Reference, PutObject).
  *
@@ -11,13 +9,4 @@ import java.util.Map;
 public record S3Encryption(String algorithm, String kmsKeyId) {
 
   public static final S3Encryption BUCKET_DEFAULT = new S3Encryption("", "");
-
-  void addTo(Map<String, String> headers) {
-    if (!algorithm.isEmpty()) {
-      headers.put("x-amz-server-side-encryption", algorithm);
-    }
-    if (!kmsKeyId.isEmpty()) {
-      headers.put("x-amz-server-side-encryption-aws-kms-key-id", kmsKeyId);
-    }
-  }
 }

@@ -1,10 +1,11 @@
 package io.escrowmq.archive.s3;
 
 import io.escrowmq.archive.bucket.ArchiveException;
-import java.net.http.HttpResponse;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.http.SdkHttpMethod;
 
 /** An error response (source of the codes: Amazon S3 API Reference, "Error responses"). */
@@ -33,16 +34,16 @@ record S3Error(int status, String code, String message) {
   private static final Set<String> FOREIGN_VERSION_CODES =
       Set.of("InvalidArgument", "InvalidVersionId");
 
-  static S3Error of(HttpResponse<byte[]> response) {
-    Optional<S3Document> body = S3Document.parse(response.body());
+  static S3Error of(AwsServiceException response) {
+    AwsErrorDetails details = response.awsErrorDetails();
     return new S3Error(
-        response.statusCode(),
-        body.map(it -> printable(it.text("Code"))).orElse(""),
-        body.map(it -> printable(it.text("Message"))).orElse(""));
+        response.statusCode(), printable(details.errorCode()), printable(details.errorMessage()));
   }
 
-  private static String printable(String text) {
-    return text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS)).replaceAll("\\p{Cc}", " ");
+  private static String printable(@Nullable String text) {
+    return text == null
+        ? ""
+        : text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS)).replaceAll("\\p{Cc}", " ");
   }
 
   boolean isRetriable() {
@@ -80,7 +81,7 @@ record S3Error(int status, String code, String message) {
     return code.equals("NoSuchKey")
         || code.equals("NoSuchVersion")
         || (FOREIGN_VERSION_CODES.contains(code)
-            && request.query().containsKey("versionId")
+            && request.namesVersion()
             && request.method() != SdkHttpMethod.PUT);
   }
 

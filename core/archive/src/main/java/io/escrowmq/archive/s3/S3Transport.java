@@ -3,107 +3,125 @@ package io.escrowmq.archive.s3;
 import io.escrowmq.archive.bucket.ArchiveException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.ExponentialBackoff;
-import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import software.amazon.awssdk.http.ContentStreamProvider;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.CredentialUtils;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.endpoints.Endpoint;
+import software.amazon.awssdk.endpoints.EndpointUrl;
 import software.amazon.awssdk.http.SdkHttpMethod;
-import software.amazon.awssdk.http.SdkHttpRequest;
+import software.amazon.awssdk.http.auth.aws.scheme.AwsV4AuthScheme;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4FamilyHttpSigner;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
+import software.amazon.awssdk.http.auth.spi.scheme.AuthSchemeOption;
 import software.amazon.awssdk.http.auth.spi.signer.HttpSigner;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
+import software.amazon.awssdk.services.s3.S3Client;
 
-/** Signs, sends and retries S3 requests. Redirects are not followed. Thread-safe. */
+/**
+ * Runs the calls of the SDK's client with retries and a timeout. Each attempt has a virtual thread,
+ * because only such a thread can be interrupted while {@code HttpURLConnection} blocks.
+ * Thread-safe.
+ */
 final class S3Transport implements AutoCloseable {
+
+  /** The SDK requires a bucket's name, but never sends it: the endpoint is the bucket's URL. */
+  static final String BUCKET = "bucket";
 
   private static final int MAX_ATTEMPTS = 3;
   private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(100, 200);
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-
-  /** The headers that the JDK's client sets itself. */
-  private static final Set<String> CLIENT_HEADERS = Set.of("host", "content-length");
+  private static final ScopedValue<Attempt> ATTEMPT = ScopedValue.newInstance();
 
   private final S3Options options;
   private final TimeSource time;
-  private final HttpClient client;
-  private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private @Nullable S3Client client;
 
-  /** A request. An empty key addresses the bucket. */
-  record S3Request(
-      SdkHttpMethod method,
-      String key,
-      Map<String, String> query,
-      Map<String, String> headers,
-      long maxResponseBytes) {}
+  /** The description of a request for its errors. An empty key addresses the bucket. */
+  record S3Request(SdkHttpMethod method, String key, boolean namesVersion) {
+    static final S3Request READ_BUCKET = new S3Request(SdkHttpMethod.GET, "", false);
+  }
+
+  private record Attempt(AwsCredentials credentials, CompletableFuture<?> precondition) {}
 
   S3Transport(S3Options options, TimeSource time) {
     this.options = options;
     this.time = time;
-    this.client =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_TIMEOUT)
-            .sslContext(options.tls())
-            .build();
   }
 
   /** Returns a successful response, or throws {@link ArchiveException}. */
-  HttpResponse<byte[]> send(S3Request request, byte[] body) {
-    return send(request, body, CompletableFuture.allOf());
+  <T> T send(S3Request request, Function<S3Client, T> call) {
+    return send(request, CompletableFuture.allOf(), call);
   }
 
-  /**
-   * Holds the body's last byte back until the precondition has succeeded, and aborts the request if
-   * the precondition fails. S3 never stores a partial object (source: Amazon S3 API Reference,
-   * PutObject).
-   */
-  HttpResponse<byte[]> send(S3Request request, byte[] body, CompletableFuture<?> precondition) {
+  /** Completes the request's body only after the precondition has succeeded. */
+  <T> T send(S3Request request, CompletableFuture<?> precondition, Function<S3Client, T> call) {
     for (int attempt = 1; ; attempt++) {
       try {
-        HttpResponse<byte[]> response = exchange(request, body, precondition);
-        if (response.statusCode() / 100 == 2) {
-          return response;
-        }
-        S3Error error = S3Error.of(response);
-        if (!error.isRetriable() || attempt == MAX_ATTEMPTS) {
-          throw error.toException(options.bucketUrl(), request);
-        }
+        return attempt(precondition, call);
       } catch (ExecutionException e) {
-        if (attempt == MAX_ATTEMPTS) {
-          throw unreachable(String.valueOf(e.getCause()), e);
-        }
+        requireRetry(request, e, attempt == MAX_ATTEMPTS);
       }
       BACKOFF.sleep(attempt, time);
     }
   }
 
-  private HttpResponse<byte[]> exchange(
-      S3Request request, byte[] body, CompletableFuture<?> precondition) throws ExecutionException {
-    CompletableFuture<HttpResponse<byte[]>> response =
-        client.sendAsync(
-            signed(request, body, publisherOf(body, precondition)),
-            HttpResponse.BodyHandlers.limiting(
-                HttpResponse.BodyHandlers.ofByteArray(), request.maxResponseBytes()));
+  private void requireRetry(S3Request request, ExecutionException failure, boolean last) {
+    if (failure.getCause() instanceof AwsServiceException response) {
+      S3Error error = S3Error.of(response);
+      if (last || !error.isRetriable()) {
+        throw error.toException(options.bucketUrl(), request);
+      }
+      return;
+    }
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof IOException) {
+        if (last) {
+          throw unreachable(cause.toString(), failure);
+        }
+        return;
+      }
+    }
+    String subject = request.key().isEmpty() ? "a listing" : "a response";
+    throw invalidResponse("sent " + subject + " that is not valid", failure);
+  }
+
+  private <T> T attempt(CompletableFuture<?> precondition, Function<S3Client, T> call)
+      throws ExecutionException {
+    S3Client s3 = client();
+    Attempt attempt =
+        new Attempt(CredentialUtils.toCredentials(options.credentials().resolve()), precondition);
+    Future<T> response;
+    try {
+      response =
+          threads.submit(() -> ScopedValue.where(ATTEMPT, attempt).call(() -> call.apply(s3)));
+    } catch (RejectedExecutionException e) {
+      throw unreachable("the client is closed", e);
+    }
     try {
       // The wait does not count against the timeout. If it throws, the request is cancelled below.
       precondition.join();
-      // The timeout is applied to the future, because the HTTP client's own timeout ends with the
-      // response headers and would miss a stalled body.
       return response.get(options.timeout().toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw unreachable("no response within " + options.timeout().toMillis() + " ms", e);
@@ -115,65 +133,59 @@ final class S3Transport implements AutoCloseable {
     }
   }
 
-  private HttpRequest signed(S3Request request, byte[] body, BodyPublisher publisher) {
-    SdkHttpRequest.Builder unsigned =
-        SdkHttpRequest.builder()
-            .method(request.method())
-            .uri(URI.create(options.bucketUrl() + "/" + request.key()));
-    request.query().forEach(unsigned::putRawQueryParameter);
-    request.headers().forEach(unsigned::putHeader);
-    SdkHttpRequest signed =
-        signer
-            .sign(it ->
-                it.identity(options.credentials().resolve())
-                    .request(unsigned.build())
-                    .payload(ContentStreamProvider.fromByteArrayUnsafe(body))
-                    .putProperty(AwsV4FamilyHttpSigner.SERVICE_SIGNING_NAME, "s3")
-                    .putProperty(AwsV4HttpSigner.REGION_NAME, options.region())
-                    .putProperty(AwsV4FamilyHttpSigner.DOUBLE_URL_ENCODE, false)
-                    .putProperty(AwsV4FamilyHttpSigner.NORMALIZE_PATH, false)
-                    .putProperty(
-                        HttpSigner.SIGNING_CLOCK,
-                        Clock.fixed(Instant.ofEpochMilli(time.nowMs()), ZoneOffset.UTC)))
-            .request();
-    HttpRequest.Builder http =
-        HttpRequest.newBuilder(signed.getUri()).method(request.method().name(), publisher);
-    signed.forEachHeader((name, values) -> {
-      if (!CLIENT_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
-        values.forEach(value -> http.header(name, value));
-      }
-    });
-    return http.build();
-  }
-
-  private static BodyPublisher publisherOf(byte[] body, CompletableFuture<?> precondition) {
-    if (body.length <= 1 || precondition.isDone()) {
-      precondition.join();
-      return streamOf(body, body.length);
+  /**
+   * Builds the client at the first request. Sets the options that the SDK would otherwise look up,
+   * and turns off the newer checksums and encodings, which many object stores lack.
+   */
+  private synchronized S3Client client() {
+    if (client == null) {
+      URI url = URI.create(options.bucketUrl());
+      Endpoint endpoint = Endpoint.builder().endpointUrl(EndpointUrl.fromUri(url)).build();
+      client =
+          S3Client.builder()
+              .endpointOverride(url)
+              .endpointProvider(_ -> CompletableFuture.completedFuture(endpoint))
+              .region(Region.of(options.region()))
+              .credentialsProvider(() -> ATTEMPT.get().credentials())
+              .authSchemeProvider(_ -> List.of(signature()))
+              .defaultsMode(DefaultsMode.STANDARD)
+              .fipsEnabled(false)
+              .dualstackEnabled(false)
+              .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+              .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+              .addPlugin(LegacyMd5Plugin.create())
+              .serviceConfiguration(
+                  it -> it.chunkedEncodingEnabled(false).expectContinueEnabled(false))
+              .overrideConfiguration(it ->
+                  it.defaultProfileFile(ProfileFile.aggregator().build())
+                      .retryStrategy(AwsRetryStrategy.doNotRetry()))
+              .httpClient(
+                  new ConditionalHttpClient(
+                      UrlConnections.client(options.tls(), 0), () -> ATTEMPT.get().precondition()))
+              .build();
     }
-    BodyPublisher lastByte = BodyPublishers.ofByteArray(body, body.length - 1, 1);
-    return BodyPublishers.concat(
-        streamOf(body, body.length - 1),
-        BodyPublishers.fromPublisher(
-            subscriber -> {
-              var _ = precondition.thenRun(() -> lastByte.subscribe(subscriber));
-            },
-            1));
+    return client;
   }
 
-  /** Streams the body's start, because the JDK's publisher for arrays copies all bytes first. */
-  private static BodyPublisher streamOf(byte[] body, int length) {
-    return length == 0
-        ? BodyPublishers.noBody()
-        : BodyPublishers.fromPublisher(
-            BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body, 0, length)), length);
+  private AuthSchemeOption signature() {
+    return AuthSchemeOption.builder()
+        .schemeId(AwsV4AuthScheme.SCHEME_ID)
+        .putSignerProperty(AwsV4FamilyHttpSigner.SERVICE_SIGNING_NAME, "s3")
+        .putSignerProperty(AwsV4HttpSigner.REGION_NAME, options.region())
+        .putSignerProperty(AwsV4FamilyHttpSigner.DOUBLE_URL_ENCODE, false)
+        .putSignerProperty(AwsV4FamilyHttpSigner.NORMALIZE_PATH, false)
+        .putSignerProperty(AwsV4FamilyHttpSigner.PAYLOAD_SIGNING_ENABLED, true)
+        .putSignerProperty(
+            HttpSigner.SIGNING_CLOCK,
+            Clock.fixed(Instant.ofEpochMilli(time.nowMs()), ZoneOffset.UTC))
+        .build();
   }
 
-  ArchiveException invalidResponse(String defect) {
+  ArchiveException invalidResponse(String defect, @Nullable Exception cause) {
     return ArchiveException.unavailable(
         options.bucketUrl() + " " + defect,
         "Check that escrowmq.archive.url names the S3 port, and check escrowmq.archive.path-style.",
-        null);
+        cause);
   }
 
   private ArchiveException unreachable(String why, Exception cause) {
@@ -184,7 +196,10 @@ final class S3Transport implements AutoCloseable {
   }
 
   @Override
-  public void close() {
-    client.shutdownNow();
+  public synchronized void close() {
+    threads.shutdownNow();
+    if (client != null) {
+      client.close();
+    }
   }
 }

@@ -2,18 +2,14 @@ package io.escrowmq.archive.s3;
 
 import io.escrowmq.archive.bucket.ArchiveException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
@@ -30,7 +26,6 @@ import software.amazon.awssdk.services.sts.model.AssumeRoleWithWebIdentityReques
 public final class WebIdentityCredentials implements S3Credentials {
 
   private static final String SESSION_NAME = "escrowmq";
-  private static final int CONNECT_TIMEOUT_MS = 5_000;
   private static final int READ_TIMEOUT_MS = 10_000;
 
   private final Path tokenFile;
@@ -99,22 +94,8 @@ public final class WebIdentityCredentials implements S3Credentials {
         .fipsEnabled(false)
         .dualstackEnabled(false)
         .overrideConfiguration(it -> it.defaultProfileFile(ProfileFile.aggregator().build()))
-        .httpClient(UrlConnectionHttpClient.create(this::newConnection))
+        .httpClient(UrlConnections.client(tls, READ_TIMEOUT_MS))
         .build();
-  }
-
-  private HttpURLConnection newConnection(URI uri) {
-    try {
-      HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection();
-      connection.setConnectTimeout(CONNECT_TIMEOUT_MS);
-      connection.setReadTimeout(READ_TIMEOUT_MS);
-      if (connection instanceof HttpsURLConnection secure) {
-        secure.setSSLSocketFactory(tls.getSocketFactory());
-      }
-      return connection;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private AssumeRoleWithWebIdentityRequest newRequest() {

@@ -1,6 +1,5 @@
 /**
- * A bucket behind the S3 API, on the JDK's HTTP client and the request signer of the AWS SDK. Start
- * with {@link io.escrowmq.archive.s3.S3Bucket}.
+ * A bucket behind the S3 API, on the AWS SDK. Start with {@link io.escrowmq.archive.s3.S3Bucket}.
  */
 @NullMarked
 package io.escrowmq.archive.s3;

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Assumptions;
 import software.amazon.awssdk.http.SdkHttpMethod;
@@ -65,8 +64,6 @@ public record S3Server(Process process, int port, boolean locks) implements Auto
 
   private static S3Server withBucket(S3Server server, Path directory) throws IOException {
     Path log = directory.resolve("s3.log");
-    Map<String, String> headers =
-        server.locks ? Map.of("x-amz-bucket-object-lock-enabled", "true") : Map.of();
     try (S3Transport transport = new S3Transport(server.options(SECRET), TimeSource.system())) {
       await()
           .atMost(Duration.ofMinutes(2))
@@ -74,8 +71,11 @@ public record S3Server(Process process, int port, boolean locks) implements Auto
           .ignoreExceptionsInstanceOf(ArchiveException.class)
           .untilAsserted(() ->
               transport.send(
-                  new S3Transport.S3Request(SdkHttpMethod.PUT, "", Map.of(), headers, 1 << 20),
-                  new byte[0]));
+                  new S3Transport.S3Request(SdkHttpMethod.PUT, "", false),
+                  s3 ->
+                      s3.createBucket(it ->
+                          it.bucket(S3Transport.BUCKET)
+                              .objectLockEnabledForBucket(server.locks ? true : null))));
     } catch (RuntimeException e) {
       server.close();
       throw new AssertionError(Files.readString(log), e);
