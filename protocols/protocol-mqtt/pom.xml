@@ -97,6 +97,11 @@
         </dependency>
         <dependency>
           <groupId>io.netty</groupId>
+          <artifactId>netty-codec-mqtt</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.netty</groupId>
           <artifactId>netty-pkitesting</artifactId>
           <scope>test</scope>
         </dependency>
