@@ -42,7 +42,7 @@ oidc:
   caKey: ""
 
 tls:
-  # Secret with tls.crt and tls.key (PKCS#8), for every port of clients and operators.
+  # Secret with tls.crt and tls.key, for every port of clients and operators.
   existingSecret: ""
   # Its key with the issuer's certificate, by which servers trust each other. Empty if Java trusts the issuer.
   caKey: ca.crt
@@ -61,7 +61,7 @@ allowInsecure: false
 
 # Only in the mode replicated.
 replication:
-  # Secret with tls.crt, tls.key (PKCS#8) and ca.crt, of an authority that signs nothing else.
+  # Secret with tls.crt, tls.key and ca.crt, of an authority that signs nothing else.
   existingSecret: ""
   # Requires an even spread of the pods over zones, and tells each server its zone, so that a shard's replicas are in different zones.
   # The pods need their node's label topology.kubernetes.io/zone, which Kubernetes copies from version 1.35 on.

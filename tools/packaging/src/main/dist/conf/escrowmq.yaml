@@ -151,7 +151,7 @@
 #escrowmq.storage.raft.address: escrowmq.advertised-address
 # PEM file of this member's certificate chain. Members authenticate each other; they need no certificates only if all are on one machine. Default: none.
 #escrowmq.storage.raft.tls-certificate:
-# PEM file of its key: PKCS#8 without a password. Default: none.
+# PEM file of its key, without a password. Default: none.
 #escrowmq.storage.raft.tls-key:
 # PEM file of the authority that signs the members' certificates, and nothing else: any holder of such a certificate counts as a member. Default: none.
 #escrowmq.storage.raft.tls-authority:
@@ -223,7 +223,7 @@
 #escrowmq.remoting.vip-port: true
 # PEM file of the server's certificate chain. Default: no TLS.
 #escrowmq.remoting.tls-certificate:
-# PEM file of its key: PKCS#8 without a password. Default: no TLS.
+# PEM file of its key, without a password. Default: no TLS.
 #escrowmq.remoting.tls-key:
 # off: no TLS. permissive: with and without TLS on the same port. enforced: connections without TLS are refused. The last two need a certificate. Default: permissive with a certificate, else off.
 #escrowmq.remoting.tls:
@@ -279,7 +279,7 @@
 #escrowmq.grpc.port: 8081
 # PEM file of the certificate chain for gRPC clients. Default: that of remoting, else one that the server makes for itself.
 #escrowmq.grpc.tls-certificate:
-# PEM file of its key: PKCS#8 without a password. Default: that of remoting, else one that the server makes for itself.
+# PEM file of its key, without a password. Default: that of remoting, else one that the server makes for itself.
 #escrowmq.grpc.tls-key:
 # PEM file of the authority that signs the gRPC certificates of the cluster's servers, and no others. A server verifies it when it forwards a recall. Default: all servers must have the same certificate.
 #escrowmq.grpc.tls-authority:
@@ -312,7 +312,7 @@
 #escrowmq.http.tls:
 # PEM file of the server's certificate chain. Default: that of remoting.
 #escrowmq.http.tls-certificate:
-# PEM file of its key: PKCS#8 without a password. Default: that of remoting.
+# PEM file of its key, without a password. Default: that of remoting.
 #escrowmq.http.tls-key:
 # How often the server checks for a new certificate and key. New connections use them.
 #escrowmq.http.tls-reload-interval: 10s
@@ -343,7 +343,7 @@
 #escrowmq.mqtt.tls:
 # PEM file of the server's certificate chain. Default: that of remoting.
 #escrowmq.mqtt.tls-certificate:
-# PEM file of its key: PKCS#8 without a password. Default: that of remoting.
+# PEM file of its key, without a password. Default: that of remoting.
 #escrowmq.mqtt.tls-key:
 # How often the server checks for a new certificate and key. New connections use them.
 #escrowmq.mqtt.tls-reload-interval: 10s

@@ -40,7 +40,7 @@ final class SettingsPageTest {
       Write durations like `500ms`, `6s`, `10m`, `1h30m` or `7d`, and sizes like `64KB`, `16MB` or `10GB`. A number without a unit is refused,
       except for 0. Letter case, and blanks around a value, do not matter.
 
-      Files may be in UTF-8 or UTF-16. A password or secret is taken as it is written, even if it contains `${...}`. Only if the whole value is
+      Files are in UTF-8, or in UTF-16 with a byte-order mark. A password or secret is taken as it is written, even if it contains `${...}`. Only if the whole value is
       `${NAME}`, it stands for another setting or an environment variable. The variables that Kubernetes sets for a Service called `escrowmq`
       (`ESCROWMQ_SERVICE_HOST`, `ESCROWMQ_PORT` and so on) are ignored.
 

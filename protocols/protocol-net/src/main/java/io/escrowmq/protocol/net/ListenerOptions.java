@@ -8,7 +8,7 @@ public final class ListenerOptions {
 
   /** The private key for {@code tls-certificate}. */
   public static final StorageOption TLS_KEY =
-      StorageOption.path("tls-key", "PEM file of its key: PKCS#8 without a password.");
+      StorageOption.path("tls-key", "PEM file of its key, without a password.");
 
   public static final StorageOption TLS_RELOAD_INTERVAL =
       StorageOption.duration(

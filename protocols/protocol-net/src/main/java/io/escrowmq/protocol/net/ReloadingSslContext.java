@@ -56,7 +56,7 @@ public final class ReloadingSslContext {
           ErrorCode.INVALID_PARAMETER,
           "the TLS certificate %s or its key %s cannot be used: %s"
               .formatted(files.certificate(), files.key(), e.getMessage()),
-          "Both must be readable PEM files, the key in PKCS#8 without a password",
+          "Both must be readable PEM files, the key without a password",
           e);
     }
   }
@@ -111,7 +111,7 @@ public final class ReloadingSslContext {
           LOG.warn(
               "The changed TLS certificate {} or its key {} cannot be used ({}); new"
                   + " connections still use the previous certificate. Provide a matching pair of"
-                  + " PEM files, with the key in PKCS#8 without a password",
+                  + " PEM files, with the key without a password",
               files.certificate(),
               files.key(),
               contexts.problem().orElse(""));
