@@ -14,6 +14,11 @@
   <name>EscrowMQ :: protocol-grpc</name>
   <description>The RocketMQ gRPC protocol (version 2) as an adapter over the protocol SPI.</description>
 
+  <properties>
+    <!-- The code that protoc generates falls through on purpose. Error Prone checks the other code. -->
+    <xlint.extra>,-fallthrough</xlint.extra>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.escrowmq</groupId>
