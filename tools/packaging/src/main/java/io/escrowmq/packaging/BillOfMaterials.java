@@ -58,8 +58,9 @@ final class BillOfMaterials {
       This product includes software developed at The Apache Software Foundation (http://www.apache.org/).
       """;
 
-  /** Other names of BSD-3-Clause and Apache-2.0, which CycloneDX does not recognize. */
-  private static final Set<String> LICENCE_ALIASES = Set.of("Go License", "APL2");
+  /** Other names of BSD-3-Clause, Apache-2.0 and MIT, which CycloneDX does not recognize. */
+  private static final Set<String> LICENCE_ALIASES =
+      Set.of("Go License", "APL2", "Bouncy Castle Licence");
 
   private final ObjectNode list;
   private final Map<String, String> licenceTexts = new TreeMap<>();
