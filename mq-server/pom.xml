@@ -76,6 +76,11 @@
         <artifactId>jctools-core</artifactId>
         <version>${jctools.version}</version>
       </dependency>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
       <!-- Imported before the Spring Boot BOM, which would otherwise determine these versions. -->
       <dependency>
         <groupId>io.netty</groupId>

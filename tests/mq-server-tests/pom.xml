@@ -21,6 +21,11 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
       <!-- Imported before the Spring Boot BOM, which would otherwise determine these versions. -->
       <dependency>
         <groupId>io.netty</groupId>

@@ -62,8 +62,7 @@ record RaftOptions(
                   + " other; they need no certificates only if all are on one machine.")
           .ifUnset("none");
   private static final StorageOption KEY =
-      StorageOption.text("tls-key", "", "PEM file of its key, without a password.")
-          .ifUnset("none");
+      StorageOption.text("tls-key", "", "PEM file of its key, without a password.").ifUnset("none");
   private static final StorageOption AUTHORITY =
       StorageOption.text(
               "tls-authority",

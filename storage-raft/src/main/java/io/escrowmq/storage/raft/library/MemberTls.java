@@ -37,8 +37,8 @@ public final class MemberTls implements MemberAuthentication {
   }
 
   /**
-   * Reads the PEM files: this member's certificate chain, its key without a password, and
-   * the authority that signs only members' certificates (several during a rotation). Throws if the
+   * Reads the PEM files: this member's certificate chain, its key without a password, and the
+   * authority that signs only members' certificates (several during a rotation). Throws if the
    * files are unusable.
    */
   public static MemberTls read(Path certificate, Path key, Path authority) {
@@ -50,8 +50,7 @@ public final class MemberTls implements MemberAuthentication {
               List.of(certificate, key, authority), contents -> contexts(reader.of(contents))));
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "must name readable PEM files, the key without a password: " + e.getMessage(),
-          e);
+          "must name readable PEM files, the key without a password: " + e.getMessage(), e);
     }
   }
 
