@@ -59,15 +59,9 @@ final class DriverConnections {
 
   static Connection open(String url, Properties properties) throws SQLException {
     try {
-      if (url.startsWith("jdbc:mariadb:")
-          && properties.stringPropertyNames().stream().noneMatch(SSL_MODE::equalsIgnoreCase)) {
-        // The driver's own default, verify-full, would lock a server out of a database without TLS.
-        // useSsl=true overrides this mode.
-        return driver(url).connect(url, withMode(properties, "disable"));
-      }
       return PREFERRED_TLS.equals(properties.getProperty(SSL_MODE))
           ? openPreferringTls(url, properties)
-          : driver(url).connect(url, properties);
+          : driver(url).connect(url, withDefaultMode(url, properties));
     } catch (SQLException e) {
       if (mentions(e, NO_RSA_KEY)) {
         throw new SQLInvalidAuthorizationSpecException(
@@ -97,6 +91,17 @@ final class DriverConnections {
       }
       return driver(url).connect(url, withMode(properties, "disable"));
     }
+  }
+
+  /**
+   * Turns TLS off for a MariaDB URL without a mode. The driver's own default, verify-full, would
+   * lock a server out of a database without TLS. {@code useSsl=true} overrides any mode.
+   */
+  static Properties withDefaultMode(String url, Properties properties) {
+    boolean unset =
+        url.startsWith("jdbc:mariadb:")
+            && properties.stringPropertyNames().stream().noneMatch(SSL_MODE::equalsIgnoreCase);
+    return unset ? withMode(properties, "disable") : properties;
   }
 
   private static Properties withMode(Properties properties, String mode) {

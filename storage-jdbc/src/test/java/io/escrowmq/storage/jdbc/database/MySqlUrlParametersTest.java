@@ -147,7 +147,9 @@ final class MySqlUrlParametersTest {
     String url = "jdbc:mariadb://db/mq";
     Properties properties = new Properties();
     properties.putAll(parameters);
-    return Stream.of(DriverManager.getDriver(url).getPropertyInfo(url, properties))
+    return Stream.of(
+            DriverManager.getDriver(url)
+                .getPropertyInfo(url, DriverConnections.withDefaultMode(url, properties)))
         .filter(option ->
             !option.name.equals("nonMappedOptions")
                 && !option.name.equals("initialUrl")
