@@ -5,7 +5,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.storage.commitlog.replica.LogChunk;
 import io.escrowmq.storage.commitlog.replica.ReplicaCheckpoint;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
-import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.format.LogChunkCodec;
 import io.escrowmq.storage.raft.members.MemberCall;
 import java.io.IOException;
@@ -87,8 +86,7 @@ record CatchUpFetcher(MemberStore store, PeerDataClient others) {
   /** Fetches the next part of the log, and returns false if the member has nothing more. */
   boolean fetchPart(Endpoint member, PeerDataClient.PartSize size) throws IOException {
     long end = store.current().end();
-    MemberCall call =
-        new MemberCall.ReadLog(others.settings().shard(), end, size.bytes(), ClusterFormat.NEWEST);
+    MemberCall call = new MemberCall.ReadLog(others.settings().shard(), end, size.bytes());
     LogChunk chunk = LogChunkCodec.decode(ByteBuffer.wrap(others.request(member, call, size)));
     if (chunk.from() > end) {
       long usableBytes = store.usableBytes();

@@ -97,11 +97,6 @@ final class LeaderProposer implements LogConsensus {
   }
 
   @Override
-  public boolean allowsRecordBatches() {
-    return members.format().allowsRecordBatches();
-  }
-
-  @Override
   public boolean isCurrent() {
     return !ended && lease.isCurrent();
   }

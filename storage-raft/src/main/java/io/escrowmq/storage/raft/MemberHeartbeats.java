@@ -3,14 +3,12 @@ package io.escrowmq.storage.raft;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
-import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.members.ConfiguredMembers;
 import io.escrowmq.storage.raft.members.MemberList;
 import io.escrowmq.storage.raft.members.MemberState;
 import io.escrowmq.storage.raft.members.MemberTransport;
-import io.escrowmq.storage.raft.members.ReplicaReport;
+import io.escrowmq.storage.raft.members.OutdatedMemberException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,14 +79,12 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     this.onMove = onMove;
     this.list = list;
     list.onChange(this::updateSenders);
-    list.onChange(this::advanceFormat);
   }
 
   /** Starts sending heartbeats. The port must already be open. */
   void start() {
     running = true;
     updateSenders();
-    advanceFormat();
   }
 
   private synchronized void updateSenders() {
@@ -140,7 +136,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     senders.values().forEach(heartbeatSender -> heartbeatSender.trigger.release());
   }
 
-  byte[] onHeartbeatRequest(MemberState other) throws IOException {
+  byte[] onHeartbeatRequest(MemberState other) {
     if (other.member().equals(transport.self().toString())) {
       // The sender claims this member's address. The response lets the sender detect the conflict.
       return own().encode();
@@ -154,10 +150,6 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
       return own().encode();
     }
     recordState(other);
-    if (list.format().isRefused(other.member())) {
-      StoreMembers.Warning refusal = list.format().refusal(other.member());
-      throw new IOException(refusal.text() + ". " + refusal.remedy());
-    }
     return own().encode();
   }
 
@@ -242,9 +234,7 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
             shards.get(),
             followerLagTracker.ledShards(),
             list.current(),
-            list.format().own(),
             zone,
-            true,
             list.identity().id());
     return (own.isWitness() || list.isStandby(transport.self())) && server.takesShards()
         ? own.withoutShards()
@@ -263,16 +253,9 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
     }
   }
 
-  /**
-   * Records the state of a server of this cluster. A member whose version cannot read the cluster's
-   * log format is treated as unreachable.
-   */
+  /** Records the state of a server of this cluster. */
   private void recordState(MemberState other) {
-    list.identity().accept(other.member());
-    if (!list.format().accept(other.member(), other.format(), other.readsMaps())) {
-      lastHeartbeats.remove(other.member());
-      return;
-    }
+    list.accept(other.member());
     configured.onHeartbeat(other);
     list.offer(other.members());
     list.recordWitnessFlag(other.member(), other.isWitness());
@@ -290,23 +273,6 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
                     : last.sinceNanos()));
     if (before == null || !served(before.state()).equals(served(other))) {
       onMove.run();
-    }
-    advanceFormat();
-  }
-
-  /**
-   * Upgrades the cluster's log format if all members have reported that they support the newer
-   * format.
-   */
-  private void advanceFormat() {
-    if (list.format().own().written() < ClusterFormat.NEWEST) {
-      ReplicaReport report = ReplicaReport.of(list, states());
-      // Raise the format only if this server is on the member list. Otherwise its copy of the list
-      // may lack members that cannot read the new format.
-      if (list.replicatesTo(transport.self())
-          && list.format().advance(report.membersExcept(transport.self()), report.formats())) {
-        sendNow();
-      }
     }
   }
 
@@ -361,6 +327,8 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
           warned = false;
           log.info("member {} is responding again", member);
         }
+      } catch (OutdatedMemberException e) {
+        list.refuse(e);
       } catch (IOException e) {
         if (!warned && !stopped && clock.nanos() - lastResponseNanos > WARN_AFTER.toNanos()) {
           warned = true;

@@ -53,8 +53,8 @@ final class MemberListCommitter {
   }
 
   /**
-   * Throws what {@link #commit} would throw because of an older, unreachable or witnessing server.
-   * Changes nothing, and works on any member.
+   * Throws what {@link #commit} would throw because of an unreachable or witnessing server. Changes
+   * nothing, and works on any member.
    */
   void check(VersionedList expected, VersionedList next) {
     gate.check(expected, next);
@@ -62,7 +62,7 @@ final class MemberListCommitter {
 
   /**
    * Replaces the list if it is still {@code expected}. The first list with a map makes all servers
-   * refuse earlier releases beforehand. Blocks.
+   * record the cluster id beforehand. Blocks.
    *
    * @param next the new content; its version and cluster id are ignored
    * @return the committed list, whose version follows that of {@code expected}

@@ -4,14 +4,11 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.spi.storage.placement.PlacementChange;
-import io.escrowmq.storage.raft.format.ClusterFormat;
-import io.escrowmq.storage.raft.members.ClusterIdentity;
 import io.escrowmq.storage.raft.members.MemberList;
 import io.escrowmq.storage.raft.members.MemberProbe;
 import io.escrowmq.storage.raft.members.MemberState;
 import io.escrowmq.storage.raft.members.MemberTransport;
 import io.escrowmq.storage.raft.members.PeerSettingsCheck;
-import io.escrowmq.storage.raft.members.ReplicaReport;
 import io.escrowmq.storage.raft.members.VoterCheck;
 import io.escrowmq.storage.raft.members.WitnessWarnings;
 import io.escrowmq.storage.raft.rescue.RescueMark;
@@ -128,25 +125,12 @@ final class MembershipManager implements StoreMembers {
   @Override
   public List<Warning> warnings() {
     List<MemberState> reported = states.get();
-    ClusterFormat format = list.format();
     return Stream.of(
-            addresses().stream().filter(format::isRefused).map(format::refusal),
-            list.current().all().stream()
-                .map(Endpoint::toString)
-                .filter(list.identity()::isRefused)
-                .map(ClusterIdentity::refusal),
+            list.refusals(),
             PeerSettingsCheck.warnings(reported).stream(),
             new WitnessWarnings(list, reported).all().stream())
         .flatMap(warnings -> warnings)
         .toList();
-  }
-
-  @Override
-  public Optional<Format> format() {
-    ClusterFormat format = list.format();
-    ReplicaReport report = ReplicaReport.of(list, states.get());
-    List<String> awaited = format.awaited(report.membersExcept(probe.self()), report.formats());
-    return Optional.of(new Format(format.own().written(), ClusterFormat.NEWEST, awaited));
   }
 
   @Override
@@ -159,7 +143,7 @@ final class MembershipManager implements StoreMembers {
       throw StorageException.refused(
           member + " is already a member", "'./mq cluster status' shows whether it has caught up.");
     }
-    requireSameVersions();
+
     new StandbyFile(directory).requireNotFormer(added.toString());
     if (before.map().isPresent()) {
       addToMap(before, added);
@@ -213,9 +197,6 @@ final class MembershipManager implements StoreMembers {
       throw StorageException.refused(
           "a store can have at most " + MAX_STANDBYS + " standbys", "Remove a standby first.");
     }
-    before.members().stream()
-        .filter(it -> !it.equals(probe.self()))
-        .forEach(probe::requireStandbySupport);
     return before.withStandbys(
         Stream.concat(before.standbys().stream(), Stream.of(added)).toList());
   }
@@ -252,7 +233,7 @@ final class MembershipManager implements StoreMembers {
     voters().requireNoPendingChange(removed.toString());
     Set<String> answering = probe.reachable(addresses(), states.get().getFirst());
     voters().requireMajority(removed.toString(), answering);
-    requireSameVersions();
+
     committer.commit(before, before.withMembers(members));
   }
 
@@ -273,22 +254,5 @@ final class MembershipManager implements StoreMembers {
               + " store it would only add a server to wait for",
           "Add the second machine with a store first, then the witness.");
     }
-  }
-
-  /**
-   * Checks that no member runs an older version, which could not read the log entry with the member
-   * list.
-   */
-  private void requireSameVersions() {
-    states.get().stream()
-        .filter(state -> state.members().version() < 0 && addresses().contains(state.member()))
-        .findFirst()
-        .ifPresent(old -> {
-          throw StorageException.refused(
-              "member "
-                  + old.member()
-                  + " runs an older version that does not support membership changes",
-              "Update all servers first: docs/operating/cluster.md#update-without-interruption.");
-        });
   }
 }

@@ -14,6 +14,7 @@ import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
+import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.library.FolderTree;
 import io.escrowmq.storage.raft.members.MemberList;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
@@ -89,8 +90,7 @@ final class OfflineRescue {
     requireScope(absent);
     requireLostMajority(replicas.stream().filter(replica -> !replica.begun()).toList());
     if (!request.preview()) {
-      // Release 1.1.0 ignores the marks, and would bring uncommitted entries into the old group.
-      list.format().requireShardMap();
+      ClusterFormat.record(settings.directory());
       for (Replica replica : replicas) {
         replica.mark().write(directory(replica.shard()));
       }

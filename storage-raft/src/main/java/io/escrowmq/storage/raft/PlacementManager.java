@@ -180,8 +180,7 @@ final class PlacementManager implements StorePlacement {
     ShardMap map = change.apply(new PlacementPlanner(base, addresses, unreachable, bytes));
 
     boolean changes = !members.equals(before.members()) || !map.equals(before.map().orElse(old));
-    boolean isFirstMap = changes && before.map().isEmpty();
-    if (isFirstMap) {
+    if (changes && before.map().isEmpty()) {
       new VoterCheck(list, survey.states()).requireNoPendingChange("");
     }
     MapDifference difference = new MapDifference(old, map);
@@ -191,7 +190,6 @@ final class PlacementManager implements StorePlacement {
             addresses.subList(before.members().size(), addresses.size()),
             difference.leavingMembers(),
             difference.newShards(),
-            difference.newMoves(bytes),
-            isFirstMap));
+            difference.newMoves(bytes)));
   }
 }

@@ -1,7 +1,6 @@
 package io.escrowmq.storage.raft;
 
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister;
 import io.escrowmq.spi.storage.ShardLeases;
 import io.escrowmq.spi.storage.ShardReplicas;
@@ -15,6 +14,7 @@ import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.spi.storage.StorePlacement;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.library.MemberAuthentication;
 import io.escrowmq.storage.raft.library.MemberSecret;
 import io.escrowmq.storage.raft.members.ConfiguredMembers;
@@ -67,7 +67,7 @@ final class RaftCluster implements SharedStore {
     this.list = MemberList.open(options.members(), settings.directory().resolve("members"));
     this.transport =
         new MemberTransport(
-            options.self(), Optional.of(authentication(options, settings.directory(), list)));
+            options.self(), Optional.of(authentication(options, settings.directory())));
     this.configured =
         new ConfiguredMembers(
             options.members(), options.self(), list, settings.directory(), shards);
@@ -167,6 +167,7 @@ final class RaftCluster implements SharedStore {
         return shards;
       }
       requireListedRole();
+      ClusterFormat.record(settings.directory());
       membership.rescue().publish(groups.count());
       if (options.standby()) {
         standbyFile.markStandby(groups.count());
@@ -195,22 +196,13 @@ final class RaftCluster implements SharedStore {
    * Returns the authentication method: certificates, or else a secret that only members on the same
    * machine can read.
    */
-  private static MemberAuthentication authentication(
-      RaftOptions options, Path directory, MemberList list) {
+  private static MemberAuthentication authentication(RaftOptions options, Path directory) {
     if (options.tls().isPresent()) {
       return options.tls().get();
     }
-    String self = options.self().toString();
+
     try {
-      return MemberSecret.in(
-          directory,
-          self,
-          () ->
-              list.current().members().stream()
-                  .map(Endpoint::toString)
-                  .filter(member -> !member.equals(self))
-                  .toList(),
-          TimeSource.system());
+      return MemberSecret.in(directory, options.self().toString(), TimeSource.system());
     } catch (IOException e) {
       throw StorageException.fatal(
           "the secret with which members authenticate each other cannot be stored: "

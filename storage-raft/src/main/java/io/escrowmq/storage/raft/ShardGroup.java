@@ -6,7 +6,6 @@ import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.engine.ExponentialBackoff;
-import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.members.GroupStatus;
 import io.escrowmq.storage.raft.members.LeaderFitnessReport;
 import io.escrowmq.storage.raft.members.MaintenanceRounds;
@@ -197,14 +196,8 @@ final class ShardGroup implements AutoCloseable {
                             : " is not running on this server")));
     return switch (call) {
       case MemberCall.Join join -> open.voterManager().admit(join).encode();
-      case MemberCall.ReadLog read -> {
-        settings.list().format().checkLogReader(read.format());
-        yield catchUpSource.read(open.store(), read);
-      }
-      case MemberCall.BeginCopy begin -> {
-        ClusterFormat.checkFileReader(begin.format());
-        yield catchUpSource.begin(open.store()).encode();
-      }
+      case MemberCall.ReadLog read -> catchUpSource.read(open.store(), read);
+      case MemberCall.BeginCopy _ -> catchUpSource.begin(open.store()).encode();
       case MemberCall.ReadCopy read -> catchUpSource.read(read);
       case MemberCall.EndCopy end -> {
         catchUpSource.end(end.copy());
@@ -345,7 +338,7 @@ final class ShardGroup implements AutoCloseable {
       reason = store.waitsFor();
     }
     if (!closing) {
-      settings.list().format().requireNewest();
+
       store.bootstrap(context);
       admission.markBootstrapped();
     }

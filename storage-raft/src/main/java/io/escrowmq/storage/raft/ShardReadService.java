@@ -35,7 +35,7 @@ final class ShardReadService implements AutoCloseable {
   private static final Duration OPENING_TIME = Duration.ofSeconds(10);
 
   private final ReplicaClient.Peers peers;
-  private final boolean witness;
+
   private final LocalReplica.Lookup local;
   private final BackupCopySource backups;
   private final ReplicaCallHandler handler;
@@ -76,7 +76,7 @@ final class ShardReadService implements AutoCloseable {
             member -> heartbeats.steady(member, Duration.ZERO).map(MemberState::ledShards),
             transport::request,
             TimeSource.system());
-    this.witness = witness;
+
     this.local = new GroupLookup(groups, peers, peers.clock().nanos());
     this.backups = new BackupCopySource(settings.directory().resolve(BACKUP_COPIES), peers.clock());
     this.handler = new ReplicaCallHandler(local, backups, peers.clock());
@@ -94,7 +94,7 @@ final class ShardReadService implements AutoCloseable {
   /** Returns tables that stay valid when a replica arrives or leaves. */
   Tables tables(int shard) {
     return tables.computeIfAbsent(
-        shard, _ -> new ShardTables(new ReplicaClient(shard, peers), local, witness));
+        shard, _ -> new ShardTables(new ReplicaClient(shard, peers), local));
   }
 
   Snapshots.OfFiles snapshots() {

@@ -3,7 +3,6 @@ package io.escrowmq.storage.raft;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.raft.CatchUpSource.CopyList;
-import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.members.MemberCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,9 +31,7 @@ record StoreCopier(PeerDataClient others, IntConsumer onWritten) {
   void fetch(Endpoint member, Path folder, long usableBytes) throws IOException {
     GroupSettings settings = others.settings();
     CopyList list =
-        CopyList.decode(
-            others.request(
-                member, new MemberCall.BeginCopy(settings.shard(), ClusterFormat.NEWEST)));
+        CopyList.decode(others.request(member, new MemberCall.BeginCopy(settings.shard())));
     long bytes = list.files().values().stream().mapToLong(Long::longValue).sum();
     try {
       if (bytes > usableBytes) {

@@ -8,8 +8,6 @@ import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageContext;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.storage.raft.library.FolderTree;
-import io.escrowmq.storage.raft.members.MemberList;
-import io.escrowmq.storage.raft.rescue.RescuedLists;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,15 +100,5 @@ final class RescueMigrationTest {
     assertThat(messages()).isEqualTo(5);
     assertThat(folder.resolve("format")).hasContent("3 2");
     assertThat(logDisk).isEmptyDirectory();
-  }
-
-  @Test
-  void aMemberThatLearnsOfARescueEndsTheWayBack() throws IOException {
-    MemberList.VersionedList lost = MemberList.VersionedList.parse("0 a:1,b:1,c:1");
-    MemberList list = MemberList.open(lost.members(), folder.resolve("members"));
-
-    list.offer(RescuedLists.ofCluster(lost, lost.members().getFirst()));
-
-    assertThat(folder.resolve("format")).hasContent("3 2");
   }
 }

@@ -1,6 +1,5 @@
 package io.escrowmq.storage.commitlog.replica;
 
-import io.escrowmq.spi.storage.BatchLimits;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Escrow;
@@ -8,7 +7,6 @@ import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.MessageIndex;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mishap;
-import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueReaders;
 import io.escrowmq.spi.storage.Registration;
 import io.escrowmq.spi.storage.RetentionClock;
@@ -49,15 +47,7 @@ final class LeaderStorage extends AssembledStorage {
    */
   private static final long CLOSE_TIMEOUT_SECONDS = 10;
 
-  private static final Set<Capability> WITHOUT_RECORD_BATCHES =
-      Set.of(Capability.PUSH_NOTIFICATIONS, Capability.REPLICATION, Capability.RETENTION_GUARD);
-
-  /**
-   * The capabilities once every member can read record batches. Large batches are enabled at the
-   * same time, because a stream application keeps the commit size limit that it learned from one
-   * leader, so every possible leader must accept that size.
-   */
-  private static final Set<Capability> WITH_RECORD_BATCHES =
+  private static final Set<Capability> CAPABILITIES =
       Set.of(
           Capability.PUSH_NOTIFICATIONS,
           Capability.REPLICATION,
@@ -71,12 +61,6 @@ final class LeaderStorage extends AssembledStorage {
   private final LeaderReadGuard reads;
   private final AtomicLong inFlight = new AtomicLong();
   private final CompletableFuture<Boolean> idle = new CompletableFuture<>();
-
-  /**
-   * Whether record batches are allowed. Once true, the value stays true even after the leadership
-   * has ended, because callers may rely on the capability.
-   */
-  private volatile boolean recordBatches;
 
   /** Creates the view for the given leader epoch, or for {@link ReplicatingOutput#ANY} epoch. */
   LeaderStorage(ReplicaEngine engine, ReplicatingOutput output, TimeSource time, long epoch) {
@@ -109,16 +93,7 @@ final class LeaderStorage extends AssembledStorage {
 
   @Override
   public Set<Capability> capabilities() {
-    return allowsRecordBatches() ? WITH_RECORD_BATCHES : WITHOUT_RECORD_BATCHES;
-  }
-
-  private boolean allowsRecordBatches() {
-    if (!recordBatches
-        && output.allowsRecordBatches()
-        && engine.storage().capabilities().contains(Capability.RECORD_BATCHES)) {
-      recordBatches = true;
-    }
-    return recordBatches;
+    return CAPABILITIES;
   }
 
   @Override
@@ -128,9 +103,6 @@ final class LeaderStorage extends AssembledStorage {
 
   @Override
   public CompletionStage<WriteReceipt> write(WriteBatch batch) {
-    if (!allowsRecordBatches() && hasRecordBatch(batch)) {
-      long _ = BatchLimits.check(batch, false); // throws, because a member may be unable to read it
-    }
     inFlight.incrementAndGet();
     if (reads.isClosed()) {
       finished();
@@ -167,15 +139,6 @@ final class LeaderStorage extends AssembledStorage {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  private static boolean hasRecordBatch(WriteBatch batch) {
-    for (Mutation mutation : batch.mutations()) {
-      if (mutation instanceof Mutation.Append append && append.message().isRecordBatch()) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private void finished() {

@@ -32,12 +32,6 @@ public interface LogConsensus {
    */
   Set<Mishap> survives();
 
-  /**
-   * Returns whether every member can read record batches. Never blocks, and never changes from true
-   * to false.
-   */
-  boolean allowsRecordBatches();
-
   /** Signals that a chunk was never queued, and so will never be in the log. */
   final class Refused extends RuntimeException {
 

@@ -210,12 +210,6 @@ final class ReplicatingOutput implements LogOutput {
     return 0;
   }
 
-  /** Returns whether this member leads, and every member can read record batches. */
-  boolean allowsRecordBatches() {
-    Leadership now = leadership;
-    return now != null && now.logConsensus().allowsRecordBatches();
-  }
-
   @Override
   public Optional<StorageException> refusal() {
     Optional<StorageException> broken = device.failure();

@@ -152,11 +152,6 @@ final class LeaderEpochTest {
     }
 
     @Override
-    public boolean allowsRecordBatches() {
-      return true;
-    }
-
-    @Override
     public boolean isCurrent() {
       return true;
     }

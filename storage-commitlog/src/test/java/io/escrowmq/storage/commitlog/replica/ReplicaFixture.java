@@ -32,7 +32,6 @@ final class ReplicaFixture implements AutoCloseable {
   private long appliedIndex;
   private volatile long ledEpoch;
   private volatile boolean connected = true;
-  private volatile boolean recordBatches = true;
   private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
 
   /** An injected failure of a proposal. */
@@ -71,11 +70,6 @@ final class ReplicaFixture implements AutoCloseable {
   /** Returns the view that belongs to the last leadership of this member. */
   Storage termStorage() {
     return store.storage(ledEpoch);
-  }
-
-  /** Sets whether all members are known to read record batches. */
-  void allowRecordBatches(boolean allowed) {
-    recordBatches = allowed;
   }
 
   /** Injects faults into the next proposals. */
@@ -199,11 +193,6 @@ final class ReplicaFixture implements AutoCloseable {
                   ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip())
               : step);
       return new LogChunk(chunk.storeId(), chunk.epoch(), chunk.from(), chunk.to(), steps);
-    }
-
-    @Override
-    public boolean allowsRecordBatches() {
-      return recordBatches;
     }
 
     @Override

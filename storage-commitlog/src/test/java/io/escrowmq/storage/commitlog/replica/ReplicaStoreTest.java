@@ -92,7 +92,7 @@ class ReplicaStoreTest {
   }
 
   @Test
-  void recordBatchesAreRefusedUntilEveryMemberReadsThem() {
+  void recordBatchesAreReplicated() {
     Message message = SampleMessages.sized(RandomWorkload.ORDERS, 100);
     RecordBatchBuilder entries = RecordBatchBuilder.withOwnIds(message.bornTimeMs());
     for (int i = 0; i < 3; i++) {
@@ -102,18 +102,12 @@ class ReplicaStoreTest {
         new Mutation.Append(
             RandomWorkload.ORDERS, message.toBuilder().body(entries.build()).buildRecordBatch());
     try (ReplicaGroupFixture group = new ReplicaGroupFixture(directory, 2)) {
-      group.leader().allowRecordBatches(false);
-      Storage storage = group.storage();
-      assertThat(storage.capabilities()).doesNotContain(Capability.RECORD_BATCHES);
-      assertThatThrownBy(() -> RandomWorkload.write(storage, batch))
-          .hasMessageContaining("RECORD_BATCHES");
 
-      group.leader().allowRecordBatches(true);
+      Storage storage = group.storage();
       RandomWorkload.write(storage, batch);
       group.compare();
       assertThat(group.member(1).store().reads().log().bounds(RandomWorkload.ORDERS).max())
           .isEqualTo(3);
-      group.elect(1);
       assertThat(storage.capabilities()).contains(Capability.RECORD_BATCHES);
     }
   }

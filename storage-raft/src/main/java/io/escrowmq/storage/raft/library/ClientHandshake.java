@@ -51,15 +51,6 @@ final class ClientHandshake extends ByteToMessageDecoder {
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
       throws IOException {
-    if (in.getByte(in.readerIndex()) == SecretHandshake.TRANSPORT) {
-      if (SecretHandshake.skipResponse(in)) {
-        if (!secret.isLegacyListener(context.channel())) {
-          throw new IOException("it did not prove that it is a member");
-        }
-        finish(context);
-      }
-      return;
-    }
     @Nullable Challenge challenge = SecretHandshake.readChallenge(in);
     if (challenge != null) {
       sendProof(context, challenge);

@@ -135,10 +135,7 @@ public class LeaderStickyNode extends NodeImpl {
         : request.toBuilder().setServerId(known.getPeers().getFirst().toString()).build();
   }
 
-  /**
-   * Returns the response to a member that must not lead, because its version cannot read the
-   * cluster's log format.
-   */
+  /** Returns the response to a member that must not lead, because of its release or its cluster. */
   private static Message refusal(Message type) {
     return RpcFactoryHelper.responseFactory()
         .newResponse(

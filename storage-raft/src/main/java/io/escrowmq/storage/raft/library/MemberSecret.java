@@ -4,15 +4,10 @@ import io.escrowmq.spi.storage.TimeSource;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,10 +15,6 @@ import org.slf4j.LoggerFactory;
  * Authenticates members without certificates, which must all be on one machine. Each member keeps a
  * secret file in its data directory and talks only to peers that can read that file, so all members
  * must run under one account.
- *
- * <p>Members of earlier releases do not authenticate. While the group may contain such members, an
- * unauthenticated connection is accepted if the operating system reports that this member's own
- * account owns its other end.
  */
 public final class MemberSecret implements MemberAuthentication {
 
@@ -34,32 +25,21 @@ public final class MemberSecret implements MemberAuthentication {
 
   private final SecretFile file;
   private final String self;
-  private final Supplier<? extends Collection<String>> others;
   private final TimeSource clock;
-  private final SocketOwnerLookup sockets = new SocketOwnerLookup();
-  private final Set<String> authenticated = ConcurrentHashMap.newKeySet();
   private final AtomicLong quietUntil;
 
-  private MemberSecret(
-      SecretFile file,
-      String self,
-      Supplier<? extends Collection<String>> others,
-      TimeSource clock) {
+  private MemberSecret(SecretFile file, String self, TimeSource clock) {
+
     this.file = file;
     this.self = self;
-    this.others = others;
+
     this.clock = clock;
     this.quietUntil = new AtomicLong(clock.nanos());
   }
 
-  /**
-   * Uses the secret in this folder, creating it if necessary. {@code others} supplies the current
-   * addresses of the other members.
-   */
-  public static MemberSecret in(
-      Path folder, String self, Supplier<? extends Collection<String>> others, TimeSource clock)
-      throws IOException {
-    return new MemberSecret(SecretFile.in(folder), self, others, clock);
+  /** Uses the secret in this folder, creating it if necessary. */
+  public static MemberSecret in(Path folder, String self, TimeSource clock) throws IOException {
+    return new MemberSecret(SecretFile.in(folder), self, clock);
   }
 
   SecretFile file() {
@@ -68,27 +48,6 @@ public final class MemberSecret implements MemberAuthentication {
 
   String self() {
     return self;
-  }
-
-  /** Records that a member has authenticated. */
-  void onAuthenticated(String member) {
-    if (authenticated.add(member)) {
-      log.debug("member {} has authenticated with this member's secret", member);
-    }
-  }
-
-  /** Whether a caller that does not authenticate is a member of an earlier release. */
-  boolean isLegacyMember(Channel caller) {
-    return !authenticated.containsAll(others.get())
-        && caller.remoteAddress() instanceof InetSocketAddress there
-        && caller.localAddress() instanceof InetSocketAddress here
-        && sockets.isOwnCaller(there, here);
-  }
-
-  /** Whether a listener that does not support secrets is a member of an earlier release. */
-  boolean isLegacyListener(Channel listener) {
-    return listener.remoteAddress() instanceof InetSocketAddress there
-        && sockets.isOwnListener(there);
   }
 
   /** Logs a rejected connection. */

@@ -26,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  * caller    0 proof (32)  32 length of the name (2)  34 its address in the list of members
  * </pre>
  *
- * A listener of an earlier release answers the greeting as an unknown request. A proof is an
- * HMAC-SHA256 of the prover's side, both nonces and both endpoints of the connection, so a proof
- * cannot be replayed on another connection.
+ * A proof is an HMAC-SHA256 of the prover's side, both nonces and both endpoints of the connection,
+ * so a proof cannot be replayed on another connection.
  */
 final class SecretHandshake {
 
@@ -41,7 +40,7 @@ final class SecretHandshake {
    * The first byte of every frame in version 1 of SOFABolt's protocol, which JRaft uses as its
    * transport.
    */
-  static final byte TRANSPORT = 1;
+  private static final byte TRANSPORT = 1;
 
   private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'Q' << 8 | 'S';
   private static final byte VERSION = 1;
@@ -50,8 +49,6 @@ final class SecretHandshake {
   private static final String REQUEST = "io.escrowmq.storage.raft.library.CallMessage";
 
   private static final int RESPONSE_TIMEOUT_MS = 5000;
-  private static final int RESPONSE_HEAD_BYTES = 20;
-  private static final int MAX_RESPONSE_BYTES = 64 * 1024;
 
   private SecretHandshake() {}
 
@@ -100,7 +97,7 @@ final class SecretHandshake {
     int at = in.readerIndex();
     int length = in.getUnsignedShort(at + 5);
     if (in.getInt(at) != MAGIC || in.getByte(at + 4) != VERSION || length > MAX_PATH_BYTES) {
-      throw new IOException("it is not a member, or runs a later version");
+      throw new IOException("it is not a member, or runs an unsupported release");
     }
     if (in.readableBytes() < 7 + length + NONCE_BYTES + PROOF_BYTES) {
       return null;
@@ -112,30 +109,6 @@ final class SecretHandshake {
     } catch (InvalidPathException e) {
       throw new IOException("it names an invalid path", e);
     }
-  }
-
-  /**
-   * Skips the response with which a listener of an earlier release rejects the greeting. Returns
-   * false if the response is incomplete.
-   */
-  static boolean skipResponse(ByteBuf in) throws IOException {
-    if (in.readableBytes() < RESPONSE_HEAD_BYTES) {
-      return false;
-    }
-    int at = in.readerIndex();
-    long length =
-        (long) RESPONSE_HEAD_BYTES
-            + in.getUnsignedShort(at + 12)
-            + in.getUnsignedShort(at + 14)
-            + in.getUnsignedInt(at + 16);
-    if (in.getByte(at + 1) != 0 || length > MAX_RESPONSE_BYTES) {
-      throw new IOException("it sent an unexpected response");
-    }
-    if (in.readableBytes() < length) {
-      return false;
-    }
-    in.skipBytes((int) length);
-    return true;
   }
 
   static byte[] bytes(ByteBuf in, int length) {

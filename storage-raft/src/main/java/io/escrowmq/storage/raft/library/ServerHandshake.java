@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The listener's side of a {@link SecretHandshake}. No data from a connection reaches another
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class ServerHandshake extends ByteToMessageDecoder {
 
   static final int TIMEOUT_SECONDS = 10;
+
+  private static final Logger log = LoggerFactory.getLogger(ServerHandshake.class);
 
   private final MemberSecret secret;
   private final ByteBuf greeting = SecretHandshake.greeting();
@@ -40,9 +44,7 @@ final class ServerHandshake extends ByteToMessageDecoder {
             .executor()
             .schedule(
                 () -> {
-                  // Members of earlier releases are exempt from the timeout, because they open
-                  // connections before they use them.
-                  if (!context.isRemoved() && !secret.isLegacyMember(context.channel())) {
+                  if (!context.isRemoved()) {
                     refuse(context, "it did not authenticate in time");
                   }
                 },
@@ -56,12 +58,8 @@ final class ServerHandshake extends ByteToMessageDecoder {
     if (expected != null) {
       verify(context, in, expected);
     } else if (!startsWithGreeting(in)) {
-      if (secret.isLegacyMember(context.channel())) {
-        context.pipeline().remove(this);
-      } else {
-        in.skipBytes(in.readableBytes());
-        refuse(context, "it did not prove that it knows the secret in " + secret.file().path());
-      }
+      in.skipBytes(in.readableBytes());
+      refuse(context, "it did not prove that it knows the secret in " + secret.file().path());
     } else if (in.readableBytes() >= greeting.readableBytes() + SecretHandshake.NONCE_BYTES) {
       in.skipBytes(greeting.readableBytes());
       challenge(context, SecretHandshake.bytes(in, SecretHandshake.NONCE_BYTES));
@@ -101,7 +99,7 @@ final class ServerHandshake extends ByteToMessageDecoder {
       in.skipBytes(Short.BYTES);
       String member = in.readCharSequence(name, StandardCharsets.UTF_8).toString();
       if (SecretHandshake.same(shown, expectedProof.proof())) {
-        secret.onAuthenticated(member);
+        log.debug("member {} has authenticated with this member's secret", member);
         context.pipeline().remove(this);
       } else {
         in.skipBytes(in.readableBytes());

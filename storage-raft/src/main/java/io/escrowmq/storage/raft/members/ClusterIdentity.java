@@ -85,15 +85,14 @@ public final class ClusterIdentity {
 
   /**
    * Whether another server belongs to another cluster. If either server has a map, the ids decide.
-   * Addresses decide where an id cannot: between lists without a map, for release 1.1.0, and on a
-   * server that has neither a map nor a current replica, as after the loss of its disk.
+   * Addresses decide where an id cannot: between lists without a map, and on a server that has
+   * neither a map nor a current replica, as after the loss of its disk.
    */
   public boolean isForeign(Endpoint self, MemberState other) {
     VersionedList own = list.get();
     boolean hasIds =
         own.map().isPresent()
-            ? other.readsMaps()
-            : other.members().map().isPresent() && hasCurrentReplicas(other.members());
+            || (other.members().map().isPresent() && hasCurrentReplicas(other.members()));
     return hasIds ? other.clusterId() != id() : !sharesServers(self, own, other);
   }
 
@@ -104,8 +103,7 @@ public final class ClusterIdentity {
   private static boolean sharesServers(Endpoint self, VersionedList own, MemberState other) {
     VersionedList theirs = other.members();
     List<Endpoint> servers = theirs.all();
-    boolean overlaps =
-        servers.isEmpty() || servers.contains(self) || !Collections.disjoint(servers, own.all());
+    boolean overlaps = servers.contains(self) || !Collections.disjoint(servers, own.all());
     return overlaps
         && (theirs.version() <= own.version()
             || own.lists(other.member())
@@ -148,14 +146,14 @@ public final class ClusterIdentity {
   }
 
   /** Records a heartbeat from a server of this cluster. */
-  public void accept(String member) {
+  void accept(String member) {
     if (foreign.remove(member)) {
       log.info("the server at {} belongs to this cluster again", member);
     }
   }
 
   /** Whether this server exchanges no votes and entries with the address. Does not block. */
-  public boolean isRefused(String member) {
+  boolean isRefused(String member) {
     return foreign.contains(member);
   }
 

@@ -34,20 +34,19 @@ public sealed interface MemberCall {
   record Join(int shard, String peer, boolean empty, long clusterId) implements MemberCall {}
 
   /**
-   * Announces the cluster's first shard map: the receiver durably refuses earlier releases, and
-   * records the map's cluster id. The response is empty.
+   * Announces the cluster's first shard map, whose cluster id the receiver durably records. The
+   * response is empty.
    */
   record PrepareMap(String sender, long clusterId) implements MemberCall {}
 
   /**
    * Requests log frames. The response is a log chunk, which is empty and positioned at the log's
-   * start if retention has deleted the position {@code from}. {@code format} is the newest format
-   * that the caller reads.
+   * start if retention has deleted the position {@code from}.
    */
-  record ReadLog(int shard, long from, int bytes, int format) implements MemberCall {}
+  record ReadLog(int shard, long from, int bytes) implements MemberCall {}
 
   /** Requests a copy of the shard's files. The response identifies the copy and lists its files. */
-  record BeginCopy(int shard, int format) implements MemberCall {}
+  record BeginCopy(int shard) implements MemberCall {}
 
   /** Requests a part of a copied file. The response is its bytes. */
   record ReadCopy(int shard, long copy, String file, long offset, int bytes)
@@ -58,14 +57,15 @@ public sealed interface MemberCall {
 
   /**
    * Requests a table's rows with the key prefix, starting after the key {@code after}, or at the
-   * first row if that key is empty. The response is a {@link RowPage}.
+   * first row if that key is empty. The response is a {@link RowPage}. Only a witness of 1.2.0
+   * sends this request.
    */
   record ReadRows(int shard, String table, Bytes prefix, Bytes after, int limit)
       implements ReplicaRead {}
 
   /**
    * Requests the names of the non-empty tables. The response is a {@link RowPage} with the names as
-   * keys.
+   * keys. Only a witness of 1.2.0 sends this request.
    */
   record ListTables(int shard) implements ReplicaRead {}
 
@@ -75,10 +75,7 @@ public sealed interface MemberCall {
   /** A request that only a complete replica answers. */
   sealed interface ReplicaRead extends MemberCall {}
 
-  /**
-   * Asks whether the server is configured as a standby. The response is one byte, 0 or 1. Versions
-   * without standbys report an error.
-   */
+  /** Asks whether the server is configured as a standby. The response is one byte, 0 or 1. */
   record IsStandby() implements MemberCall {}
 
   /** Asks for the member's view of a shard's group. The response is a {@link GroupStatus}. */
@@ -110,12 +107,13 @@ public sealed interface MemberCall {
       case Heartbeat(MemberState state) -> out.int8(1).raw(state.encode());
       case GetHistory(int shard) -> out.int8(2).int32(shard);
       case Join(int shard, String peer, boolean empty, long clusterId) ->
-          writeClusterId(out.int8(3).int32(shard).modifiedUtf8(peer).bool(empty), clusterId);
+          out.int8(3).int32(shard).modifiedUtf8(peer).bool(empty).int64(clusterId);
       case PrepareMap(String sender, long clusterId) ->
           out.int8(32).modifiedUtf8(sender).int64(clusterId);
-      case ReadLog(int shard, long from, int length, int format) ->
-          writeFormat(out.int8(4).int32(shard).int64(from).int32(length), format);
-      case BeginCopy(int shard, int format) -> writeFormat(out.int8(5).int32(shard), format);
+      // The receiver may be of another release, which checks the format that this member reads.
+      case ReadLog(int shard, long from, int length) ->
+          out.int8(4).int32(shard).int64(from).int32(length).int8(ClusterFormat.LOG_FORMAT);
+      case BeginCopy(int shard) -> out.int8(5).int32(shard).int8(ClusterFormat.LOG_FORMAT);
       case ReadCopy(int shard, long copy, String file, long offset, int length) ->
           out.int8(6).int32(shard).int64(copy).modifiedUtf8(file).int64(offset).int32(length);
       case EndCopy(int shard, long copy) -> out.int8(7).int32(shard).int64(copy);
@@ -137,27 +135,13 @@ public sealed interface MemberCall {
     return out.toArray();
   }
 
-  /**
-   * Writes the format as one byte, unless it is the first format. Releases that know only the first
-   * format do not send this byte, and ignore it when they receive it.
-   */
-  private static void writeFormat(ByteWriter out, int format) {
-    if (format > ClusterFormat.FIRST) {
-      out.int8(format);
-    }
+  /** Skips the caller's format. A caller that sends none cannot read the log, and is refused. */
+  private static MemberCall withFormat(MemberCall call, ByteReader in) {
+    int _ = in.uint8();
+    return call;
   }
 
-  private static int readFormat(ByteReader in) {
-    return in.hasMore() ? in.uint8() : ClusterFormat.FIRST;
-  }
-
-  /** Without an id, the request has the bytes of release 1.1.0. */
-  private static void writeClusterId(ByteWriter out, long clusterId) {
-    if (clusterId != ShardMap.NO_CLUSTER) {
-      out.int64(clusterId);
-    }
-  }
-
+  /** A member of 1.2.0 omits the id if it has none. */
   private static long readClusterId(ByteReader in) {
     return in.hasMore() ? in.int64() : ShardMap.NO_CLUSTER;
   }
@@ -186,8 +170,8 @@ public sealed interface MemberCall {
       case 1 -> new Heartbeat(MemberState.read(in));
       case 2 -> new GetHistory(in.int32());
       case 3 -> new Join(in.int32(), in.modifiedUtf8(), in.bool(), readClusterId(in));
-      case 4 -> new ReadLog(in.int32(), in.int64(), in.int32(), readFormat(in));
-      case 5 -> new BeginCopy(in.int32(), readFormat(in));
+      case 4 -> withFormat(new ReadLog(in.int32(), in.int64(), in.int32()), in);
+      case 5 -> withFormat(new BeginCopy(in.int32()), in);
       case 6 -> new ReadCopy(in.int32(), in.int64(), in.modifiedUtf8(), in.int64(), in.int32());
       case 7 -> new EndCopy(in.int32(), in.int64());
       case 8 ->
@@ -220,10 +204,8 @@ public sealed interface MemberCall {
       return new ByteWriter(3).bool(entries).bool(ready).bool(witness).toArray();
     }
 
-    /** The first protocol version has no witness flag, because it has no witnesses. */
-    static History decode(byte[] bytes) {
-      ByteReader in = new ByteReader(bytes);
-      return new History(in.bool(), in.bool(), in.hasMore() && in.bool());
+    static History decode(byte[] bytes) throws IOException {
+      return MemberCall.decode(bytes, in -> new History(in.bool(), in.bool(), in.bool()));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.escrowmq.storage.raft.members;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StoreMembers.Warning;
 import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.library.AtomicFileWriter;
 import io.escrowmq.storage.raft.placement.ShardMap;
@@ -15,6 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,9 +37,12 @@ public final class MemberList {
   private static final Logger log = LoggerFactory.getLogger(MemberList.class);
 
   private final Optional<Path> file;
-  private final ClusterFormat format;
   private final ClusterIdentity identity;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+  /** The addresses whose last response came from a release before 1.2.0. */
+  private final Set<String> outdated = ConcurrentHashMap.newKeySet();
+
   private volatile VersionedList current;
 
   /** The address of the member that reported itself as a witness, or empty if none did. */
@@ -50,15 +56,13 @@ public final class MemberList {
   private MemberList(List<Endpoint> members, Optional<Path> file) {
     this.current = new VersionedList(0, members);
     this.file = file;
-    this.format =
-        file.map(path -> ClusterFormat.open(path.resolveSibling("format")))
-            .orElseGet(ClusterFormat::newest);
     this.identity =
         new ClusterIdentity(file.map(path -> path.toAbsolutePath().getParent()), this::current);
   }
 
   /** Loads the list that an earlier run stored in the file, or else uses the configured list. */
   public static MemberList open(List<Endpoint> configured, Path file) {
+    ClusterFormat.requireReadable(file.toAbsolutePath().getParent());
     MemberList list = new MemberList(configured, Optional.of(file));
     if (Files.exists(file)) {
       try {
@@ -89,11 +93,6 @@ public final class MemberList {
    */
   public record VersionedList(
       long version, List<Endpoint> members, List<Endpoint> standbys, Optional<ShardMap> map) {
-
-    /**
-     * The placeholder for a member of an earlier release, whose heartbeats contain no member list.
-     */
-    public static final VersionedList UNKNOWN = new VersionedList(-1, List.of());
 
     private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'L' << 8 | 1;
     private static final int MAGIC_WITH_MAP = 'E' << 24 | 'M' << 16 | 'L' << 8 | 2;
@@ -174,7 +173,7 @@ public final class MemberList {
      */
     public int generation(int shard) {
       return map.isEmpty()
-          ? (int) (Math.max(0, version) >>> Integer.SIZE)
+          ? (int) (version >>> Integer.SIZE)
           : placement(shard).map(ShardPlacement::generation).orElse(0);
     }
 
@@ -295,26 +294,47 @@ public final class MemberList {
     return current;
   }
 
-  /** Returns the format of the log that these members have agreed on. */
-  public ClusterFormat format() {
-    return format;
-  }
-
   public ClusterIdentity identity() {
     return identity;
   }
 
   /** Whether no votes or entries are exchanged with an address, for its release or its cluster. */
   public boolean isRefused(String member) {
-    return format.isRefused(member) || identity.isRefused(member);
+    return outdated.contains(member) || identity.isRefused(member);
   }
 
-  /** Durably refuses earlier releases, and records the id that the first map will have. */
+  /** Refuses a member until it is {@link #accept}ed. */
+  public void refuse(OutdatedMemberException cause) {
+    if (outdated.add(cause.member())) {
+      log.error("{}", cause.getMessage());
+    }
+  }
+
+  /** Records a heartbeat from a server of this cluster, and of a supported release. */
+  public void accept(String member) {
+    identity.accept(member);
+    if (outdated.remove(member)) {
+      log.info("member {} has been updated and is accepted again", member);
+    }
+  }
+
+  /** Returns the reasons for which listed servers are refused. */
+  public Stream<Warning> refusals() {
+    return current.all().stream()
+        .map(Endpoint::toString)
+        .filter(this::isRefused)
+        .map(it ->
+            outdated.contains(it)
+                ? OutdatedMemberException.refusal(it)
+                : ClusterIdentity.refusal(it));
+  }
+
+  /** Durably records the id that the first map will have. */
   synchronized void prepareMap(long clusterId) throws IOException {
     if (current.map().isPresent() && identity.id() != clusterId) {
       throw new IOException("this server has the shard map of another cluster");
     }
-    format.requireShardMap();
+
     identity.record(clusterId);
   }
 
@@ -406,11 +426,8 @@ public final class MemberList {
     if (!next.all().equals(current.all()) || next.map().isEmpty()) {
       log.info("the members of the store are {}", next.names());
     }
-    // Release 1.1.0 would misread a map or a generation, so it is refused before the file exists.
-    if ((next.map().isEmpty() && next.generation(0) == 0) || format.tryRequireShardMap()) {
-      next.map().ifPresent(this::recordId);
-      file.ifPresent(path -> persist(path, next.text()));
-    }
+    next.map().ifPresent(this::recordId);
+    file.ifPresent(path -> persist(path, next.text()));
     current = next;
     return true;
   }

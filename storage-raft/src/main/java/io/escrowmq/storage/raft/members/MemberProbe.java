@@ -2,7 +2,6 @@ package io.escrowmq.storage.raft.members;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.members.MemberCall.History;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,14 +52,11 @@ public record MemberProbe(MemberTransport transport) {
             "the server at " + added + " identifies itself as " + state.member(),
             "Use that address, or correct escrowmq.storage.raft.members on that server.");
       }
-      // Release 1.1.0 does not know the names of rescued groups.
-      if (state.format().readable() < ClusterFormat.NEWEST
-          || (members.generation(0) > 0 && !state.readsMaps())) {
-        throw StorageException.refused(
-            added + " runs an older version than the members", "Update it and start it again.");
-      }
       requireEmpty(added, state, members, own);
       return state;
+    } catch (OutdatedMemberException e) {
+      throw StorageException.refused(
+          added + " runs an older version than the members", "Update it and start it again.", e);
     } catch (IOException e) {
       throw StorageException.refused(
           "cannot reach the new member at " + added + ": " + e.getMessage(),
@@ -121,23 +117,14 @@ public record MemberProbe(MemberTransport transport) {
     }
   }
 
-  /**
-   * Asks the server whether it is configured as a standby. Throws if the server is unreachable or
-   * does not support standbys.
-   */
+  /** Asks the server whether it is configured as a standby. Throws if the server is unreachable. */
   public boolean isStandby(Endpoint server) {
     try {
       return transport.request(server, new MemberCall.IsStandby(), REQUEST_TIMEOUT)[0] == 1;
     } catch (IOException e) {
       throw StorageException.refused(
-          server + " is unreachable, or runs a version without standbys",
-          "Update and start that server, and try again.",
-          e);
+          server + " is unreachable", "Start that server, and try again.", e);
     }
-  }
-
-  public void requireStandbySupport(Endpoint server) {
-    boolean _ = isStandby(server);
   }
 
   /**

@@ -1,23 +1,20 @@
 package io.escrowmq.storage.raft.members;
 
+import static io.escrowmq.storage.raft.format.ClusterFormat.LOG_FORMAT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.codec.ByteReader;
 import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
-import io.escrowmq.storage.raft.format.FormatReport;
 import io.escrowmq.storage.raft.placement.ShardMap;
 import io.escrowmq.storage.raft.placement.ShardMapCodec;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
  * The state that a member sends to the other members in its heartbeats. The server's name is empty
- * while the server is starting or stopping, and {@code ledShards} is empty for members of a release
- * that does not report it. The zone is empty if the member has none.
+ * while the server is starting or stopping. The zone is empty if the member has none.
  *
- * @param readsMaps whether the member's release can read a shard map
  * @param clusterId the member's {@link ClusterIdentity#id}
  */
 public record MemberState(
@@ -26,35 +23,32 @@ public record MemberState(
     List<ShardStatus> shards,
     List<LedShard> ledShards,
     MemberList.VersionedList members,
-    FormatReport format,
     String zone,
-    boolean readsMaps,
     long clusterId) {
 
   private static final int MAX_SHARDS = 1024;
   private static final int MAX_MEMBERS = 64;
+  private static final int FORMAT_BYTES = 3;
 
   public MemberState {
     shards = List.copyOf(shards);
     ledShards = List.copyOf(ledShards);
   }
 
-  /** Creates the state of a member whose release has no shard map. */
+  /** Creates the state of a member without a zone and without a cluster id. */
   public MemberState(
       String member,
       ServerState server,
       List<ShardStatus> shards,
       List<LedShard> ledShards,
-      MemberList.VersionedList members,
-      FormatReport format) {
-    this(member, server, shards, ledShards, members, format, "", false, ShardMap.NO_CLUSTER);
+      MemberList.VersionedList members) {
+    this(member, server, shards, ledShards, members, "", ShardMap.NO_CLUSTER);
   }
 
   /**
    * A member's status in one shard. The epoch is 0 unless the member's server has acquired the
    * shard, and the address is empty unless clients can reach the shard there. {@code sizeBytes} is
-   * the size of the log in the member's store, or 0 if the member has no store of the shard or does
-   * not report the size.
+   * the size of the log in the member's store, or 0 if the member has no store of the shard.
    */
   public record ShardStatus(
       int shard,
@@ -146,8 +140,7 @@ public record MemberState(
   /** Returns this state with the server marked as not accepting shards. */
   public MemberState withoutShards() {
     ServerState drained = new ServerState(server.name(), server.address(), server.http(), false);
-    return new MemberState(
-        member, drained, shards, ledShards, members, format, zone, readsMaps, clusterId);
+    return new MemberState(member, drained, shards, ledShards, members, zone, clusterId);
   }
 
   public byte[] encode() {
@@ -169,14 +162,12 @@ public record MemberState(
     out.modifiedUtf8(members.firstLine());
     shards.forEach(shard -> out.int8(shard.replicaKind().code));
     shards.forEach(shard -> shard.fitness().write(out));
-    if (readsMaps || !format.equals(FormatReport.FIRST)) {
-      out.int8(format.readable()).int8(format.required()).int8(format.written());
-    }
-    if (readsMaps) {
-      out.int64(clusterId).modifiedUtf8(zone);
-      shards.forEach(shard -> out.int64(shard.sizeBytes()));
-      out.bytes32(members.map().map(ShardMapCodec::encode).orElse("").getBytes(UTF_8));
-    }
+    // The log formats that this member reads, requires and writes, by which other releases judge
+    // it.
+    out.int8(LOG_FORMAT).int8(LOG_FORMAT).int8(LOG_FORMAT);
+    out.int64(clusterId).modifiedUtf8(zone);
+    shards.forEach(shard -> out.int64(shard.sizeBytes()));
+    out.bytes32(members.map().map(ShardMapCodec::encode).orElse("").getBytes(UTF_8));
     return out.toArray();
   }
 
@@ -191,38 +182,37 @@ public record MemberState(
     int count = count(in.uint16(), MAX_SHARDS, "shards");
     List<ShardStatus> shards =
         in.list(count, _ -> new ShardStatus(in.int32(), in.int64(), in.modifiedUtf8(), in.int64()));
-    // The remaining fields are optional, because each protocol version added one: the led shards
-    // (version 2), the members (3), the replica kinds (4), the fitness (5), the formats (6) and the
-    // placement (7).
+    requireMore(in, member);
     List<LedShard> ledShards =
-        in.hasMore()
-            ? in.list(count(in.uint16(), MAX_SHARDS, "shards"), MemberState::readLed)
-            : List.of();
-    MemberList.VersionedList members =
-        in.hasMore()
-            ? MemberList.VersionedList.parse(in.modifiedUtf8())
-            : MemberList.VersionedList.UNKNOWN;
-    if (in.hasMore()) {
-      shards.replaceAll(shard -> shard.with(ReplicaKind.decode(in.uint8())));
-    }
-    if (in.hasMore()) {
-      shards.replaceAll(shard -> shard.with(LeaderFitnessReport.read(in)));
-    }
-    FormatReport format =
-        in.hasMore() ? new FormatReport(in.uint8(), in.uint8(), in.uint8()) : FormatReport.FIRST;
-    MemberState state = new MemberState(member, server, shards, ledShards, members, format);
-    return in.hasMore() ? state.readPlacement(in) : state;
+        in.list(count(in.uint16(), MAX_SHARDS, "shards"), MemberState::readLed);
+    requireMore(in, member);
+    MemberList.VersionedList members = MemberList.VersionedList.parse(in.modifiedUtf8());
+    requireMore(in, member);
+    shards.replaceAll(shard -> shard.with(ReplicaKind.decode(in.uint8())));
+    requireMore(in, member);
+    shards.replaceAll(shard -> shard.with(LeaderFitnessReport.read(in)));
+    requireMore(in, member);
+    byte[] _ = in.raw(FORMAT_BYTES);
+    requireMore(in, member);
+    long clusterId = in.int64();
+    String zone = in.modifiedUtf8();
+    shards.replaceAll(shard -> shard.withSize(in.int64()));
+    String map = new String(in.bytes32(), UTF_8);
+    return new MemberState(
+        member,
+        server,
+        shards,
+        ledShards,
+        map.isEmpty() ? members : members.withMapText(map),
+        zone,
+        clusterId);
   }
 
-  private MemberState readPlacement(ByteReader in) throws IOException {
-    long reportedId = in.int64();
-    String reportedZone = in.modifiedUtf8();
-    List<ShardStatus> sized = new ArrayList<>(shards);
-    sized.replaceAll(shard -> shard.withSize(in.int64()));
-    String map = new String(in.bytes32(), UTF_8);
-    MemberList.VersionedList list = map.isEmpty() ? members : members.withMapText(map);
-    return new MemberState(
-        member, server, sized, ledShards, list, format, reportedZone, true, reportedId);
+  /** The heartbeat of a release before 1.2.0 ends at one of these checks. */
+  private static void requireMore(ByteReader in, String member) throws OutdatedMemberException {
+    if (!in.hasMore()) {
+      throw new OutdatedMemberException(member);
+    }
   }
 
   private static LedShard readLed(ByteReader in) {

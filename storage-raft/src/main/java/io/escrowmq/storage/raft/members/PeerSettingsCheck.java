@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Detects two misconfigurations: another server claims this member's address, so that both would
- * vote as this member; or another server has a different shard count or member list. A shard map
- * overrides both settings.
+ * Detects a member of an unsupported release, and two misconfigurations: another server claims this
+ * member's address, so that both would vote as this member; or another server has a different shard
+ * count or member list. A shard map overrides both settings.
  */
 public record PeerSettingsCheck(
     MemberTransport transport, MemberList list, Supplier<MemberState> own) {
@@ -78,6 +78,11 @@ public record PeerSettingsCheck(
     List<PeerResponse> responses = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Future<Optional<PeerResponse>> answer : threads.invokeAll(requests)) {
+        if (answer.state() == Future.State.FAILED
+            && answer.exceptionNow() instanceof OutdatedMemberException outdated) {
+          Warning refusal = OutdatedMemberException.refusal(outdated.member());
+          throw StorageException.refused(refusal.text(), refusal.remedy(), outdated);
+        }
         answer.resultNow().ifPresent(responses::add);
       }
     } catch (InterruptedException e) {
@@ -86,10 +91,12 @@ public record PeerSettingsCheck(
     return responses;
   }
 
-  private Optional<PeerResponse> query(Endpoint member) {
+  private Optional<PeerResponse> query(Endpoint member) throws OutdatedMemberException {
     try {
       return Optional.of(
           new PeerResponse(member, transport.heartbeat(member, own.get(), REQUEST_TIMEOUT)));
+    } catch (OutdatedMemberException e) {
+      throw e;
     } catch (IOException e) {
       return Optional.empty(); // not running yet
     }

@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ShardReplicas;
 import io.escrowmq.spi.storage.ShardReplicas.Replica;
 import io.escrowmq.spi.storage.ShardReplicas.Role;
-import io.escrowmq.storage.raft.format.FormatReport;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,23 +35,6 @@ public record ReplicaReport(
 
   public List<ShardReplicas> shards(int count) {
     return IntStream.range(0, count).mapToObj(this::shard).toList();
-  }
-
-  /** Returns the other members, including removed members that still lead or vote in a shard. */
-  public Set<String> membersExcept(Endpoint self) {
-    Set<String> all = new LinkedHashSet<>();
-    list.all().forEach(member -> all.add(member.toString()));
-    for (MemberState state : states.values()) {
-      state.ledShards().forEach(led -> addFormer(new Leader(state.member(), led), all));
-    }
-    all.remove(self.toString());
-    return all;
-  }
-
-  /** Returns the reported formats by member. */
-  public Map<String, FormatReport> formats() {
-    return states.values().stream()
-        .collect(Collectors.toMap(MemberState::member, MemberState::format));
   }
 
   private ShardReplicas shard(int shard) {

@@ -11,10 +11,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Ensures that every listed server can use a shard map before the map is committed. Release 1.1.0
- * fails on the map's log entry, so the map is enabled in two steps: all servers first record that
- * they refuse earlier releases, and the map's cluster id, and only then is the entry written.
- * Blocks for responses.
+ * Ensures that every listed server can use a shard map before the map is committed. The map is
+ * enabled in two steps: all servers first record the map's cluster id, and only then is the entry
+ * written. Blocks for responses.
  *
  * @param own returns the state that this member sends in its heartbeats
  */
@@ -30,11 +29,6 @@ public record ShardMapGate(MemberList list, MemberTransport transport, Supplier<
     list.witness().ifPresent(ShardMapGate::refuseWitness);
     for (Endpoint server : newToMap(before, next)) {
       MemberState state = query(server);
-      if (!state.readsMaps()) {
-        throw StorageException.refused(
-            server + " runs an older version, which cannot read a shard map",
-            "Update all servers first: docs/operating/cluster.md#update-without-interruption.");
-      }
       if (state.isWitness()) {
         refuseWitness(server);
       }
@@ -46,9 +40,8 @@ public record ShardMapGate(MemberList list, MemberTransport transport, Supplier<
   }
 
   /**
-   * Makes this server and the servers of {@code before} durably refuse earlier releases, and record
-   * the cluster id of the first map. A server that is being added has no replicas, and does both
-   * when it gets the map.
+   * Makes this server and the servers of {@code before} durably record the cluster id of the first
+   * map. A server that is being added has no replicas, and records the id when it gets the map.
    */
   public void enable(VersionedList before, long clusterId) {
     MemberCall call = new MemberCall.PrepareMap(transport.self().toString(), clusterId);
@@ -89,8 +82,7 @@ public record ShardMapGate(MemberList list, MemberTransport transport, Supplier<
       return transport.heartbeat(server, own.get(), REQUEST_TIMEOUT);
     } catch (IOException e) {
       throw StorageException.refused(
-          "%s must confirm that it can read a shard map, but is unreachable: %s"
-              .formatted(server, e.getMessage()),
+          "%s must confirm the shard map, but is unreachable: %s".formatted(server, e.getMessage()),
           "Start that server. If it is lost, remove it first: './mq cluster member delete %s'."
               .formatted(server),
           e);

@@ -65,7 +65,7 @@ public final class BackupCopyFetcher implements AutoCloseable {
    * @param name the relative path of the shard's store
    */
   public void begin(ReplicaClient client, Path name) {
-    var call = new ReplicaCall.BeginBackup(self, ClusterFormat.NEWEST).to(client.shard());
+    var call = new ReplicaCall.BeginBackup(self, ClusterFormat.LOG_FORMAT).to(client.shard());
     RemoteCopy begun =
         client.first(member ->
             new RemoteCopy(

@@ -7,7 +7,7 @@ import io.escrowmq.storage.raft.members.MemberCall;
 import java.io.IOException;
 import java.util.List;
 
-/** A request to a shard's replica from a server that has none. Release 1.1.0 refuses them all. */
+/** A request to a shard's replica from a server that has none. */
 sealed interface ReplicaCall {
 
   /**
@@ -16,7 +16,10 @@ sealed interface ReplicaCall {
    */
   record Read(long position, Query query) implements ReplicaCall {}
 
-  /** Creates the caller's copy of the shard. The response is a {@link BackupCopy}. */
+  /**
+   * Creates the caller's copy of the shard. The response is a {@link BackupCopy}. {@code format} is
+   * the log format that the caller reads, which other releases check.
+   */
   record BeginBackup(String caller, int format) implements ReplicaCall {}
 
   /** Reads a part of a file. The response is its bytes without the trailing zeros. */

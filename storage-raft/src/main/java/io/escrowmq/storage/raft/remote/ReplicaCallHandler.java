@@ -4,7 +4,6 @@ import io.escrowmq.codec.ByteWriter;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.raft.format.ClusterFormat;
 import io.escrowmq.storage.raft.members.MemberCall;
 import io.escrowmq.storage.raft.members.RowPage;
 import java.io.IOException;
@@ -32,10 +31,8 @@ public record ReplicaCallHandler(
   private byte[] handle(int shard, ReplicaCall call) throws IOException {
     return switch (call) {
       case ReplicaCall.Read read -> read(shard, read);
-      case ReplicaCall.BeginBackup(String caller, int format) -> {
-        ClusterFormat.checkFileReader(format);
-        yield backups.begin(caller, shard, replica(shard)).encode();
-      }
+      case ReplicaCall.BeginBackup(String caller, _) ->
+          backups.begin(caller, shard, replica(shard)).encode();
       case ReplicaCall.ReadBackup read -> backups.read(shard, read);
       case ReplicaCall.KeepBackup(String caller, long copy) -> {
         backups.keep(caller, shard, copy);

@@ -10,7 +10,6 @@ import io.escrowmq.storage.raft.members.RowPage;
 import io.escrowmq.storage.raft.placement.ShardPlacement;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,16 +46,10 @@ public final class ShardTables implements Tables {
     }
   }
 
-  /**
-   * Creates the tables.
-   *
-   * @param witness whether this server is a witness. A witness must also read from members of
-   *     release 1.1.0, which report no positions; it has no broker that depends on them
-   */
-  public ShardTables(ReplicaClient client, LocalReplica.Lookup local, boolean witness) {
+  public ShardTables(ReplicaClient client, LocalReplica.Lookup local) {
     this.client = client;
     this.local = local;
-    this.remote = new RemoteTables(witness ? this::requestAsWitness : this::request);
+    this.remote = new RemoteTables(this::request);
   }
 
   @Override
@@ -125,29 +118,6 @@ public final class ShardTables implements Tables {
               seen.remote().accumulateAndGet(in.int64(), Math::max);
               return RowPage.decode(in.rest());
             }));
-  }
-
-  private RowPage requestAsWitness(ReplicaCall.Query query) {
-    int shard = client.shard();
-    return switch (query) {
-      case ReplicaCall.Names() -> page(new MemberCall.ListTables(shard));
-      case ReplicaCall.Scan(String table, Bytes prefix, Bytes after, int limit) ->
-          page(new MemberCall.ReadRows(shard, table, prefix, after, limit));
-      case ReplicaCall.Get(String table, List<Bytes> keys) -> {
-        List<TableRow> rows = new ArrayList<>();
-        // A scan for one row is enough: a key sorts before all other keys that start with it.
-        for (Bytes key : keys) {
-          page(new MemberCall.ReadRows(shard, table, key, Bytes.EMPTY, 1)).rows().stream()
-              .filter(row -> row.key().equals(key))
-              .forEach(rows::add);
-        }
-        yield new RowPage(rows, false);
-      }
-    };
-  }
-
-  private RowPage page(MemberCall call) {
-    return client.first(member -> RowPage.decode(send(member, call)));
   }
 
   private byte[] send(Endpoint member, MemberCall call) throws IOException {

@@ -74,9 +74,4 @@ public final class OfflineLeader implements LogConsensus {
   public Set<Mishap> survives() {
     return Set.of();
   }
-
-  @Override
-  public boolean allowsRecordBatches() {
-    return false;
-  }
 }

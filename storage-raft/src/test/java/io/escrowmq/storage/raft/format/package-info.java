@@ -1,4 +1,4 @@
-/** Tests of the negotiation of the cluster's log format. */
+/** Tests of the formats of a member's data. */
 @NullMarked
 package io.escrowmq.storage.raft.format;
 

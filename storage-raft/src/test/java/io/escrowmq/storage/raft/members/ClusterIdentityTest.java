@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
-import io.escrowmq.storage.raft.format.FormatReport;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
 import io.escrowmq.storage.raft.placement.ShardMap;
 import io.escrowmq.storage.raft.rescue.RescuedLists;
@@ -48,10 +47,7 @@ final class ClusterIdentityTest {
     ServerState server = new ServerState("", "", "", false);
     return open()
         .identity()
-        .isForeign(
-            SELF,
-            new MemberState(
-                sender, server, List.of(), List.of(), list, FormatReport.FIRST, "", true, id));
+        .isForeign(SELF, new MemberState(sender, server, List.of(), List.of(), list, "", id));
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
-import io.escrowmq.storage.raft.format.FormatReport;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
 import io.escrowmq.storage.raft.placement.ShardMap;
 import java.nio.file.Path;
@@ -35,8 +34,7 @@ final class ConfiguredMembersTest {
         new ServerState("", "", "", false),
         List.of(new MemberState.ShardStatus(0, 0, "", 0), new MemberState.ShardStatus(1, 0, "", 0)),
         List.of(),
-        list,
-        FormatReport.FIRST);
+        list);
   }
 
   @Test
@@ -44,7 +42,7 @@ final class ConfiguredMembersTest {
     ConfiguredMembers configured = withTwelveShards();
     configured.onHeartbeat(withTwoShards(new VersionedList(0, SIX)));
     configured.onHeartbeat(withTwoShards(new VersionedList(0, List.of(new Endpoint("b", 1)))));
-    configured.onHeartbeat(withTwoShards(VersionedList.UNKNOWN));
+
     assertThat(list.current().isProvisional()).isTrue();
     assertThat(configured.shards()).isEqualTo(12);
 

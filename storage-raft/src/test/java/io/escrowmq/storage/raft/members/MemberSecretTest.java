@@ -36,16 +36,12 @@ final class MemberSecretTest {
     return folderOf(member).resolve("member.secret");
   }
 
-  /** Opens a member of a group with the given addresses. */
-  private MemberTransport open(int member, Integer... others) throws IOException {
+  private MemberTransport open(int member) throws IOException {
     return listening(
         member,
         Optional.of(
             MemberSecret.in(
-                folderOf(member),
-                addresses.get(member).toString(),
-                () -> List.of(others).stream().map(it -> addresses.get(it).toString()).toList(),
-                TimeSource.system())));
+                folderOf(member), addresses.get(member).toString(), TimeSource.system())));
   }
 
   private MemberTransport listening(int member, Optional<MemberSecret> secret) {
@@ -57,15 +53,14 @@ final class MemberSecretTest {
     return transport;
   }
 
-  /** Opens a member without authentication, like one of an earlier release. */
-  private MemberTransport earlier(int member) {
+  private MemberTransport unauthenticated(int member) {
     return listening(member, Optional.empty());
   }
 
   @Test
   void membersThatMayReadEachOthersSecretsTalk() throws Exception {
-    try (MemberTransport one = open(0, 1);
-        MemberTransport other = open(1, 0)) {
+    try (MemberTransport one = open(0);
+        MemberTransport other = open(1)) {
       assertThat(one.request(other.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
       assertThat(other.request(one.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
     }
@@ -79,7 +74,7 @@ final class MemberSecretTest {
   @Test
   void whoShowsNothingIsNotHeard() throws Exception {
     try (MemberTransport member = open(0);
-        MemberTransport stranger = earlier(1)) {
+        MemberTransport stranger = unauthenticated(1)) {
       assertThatThrownBy(() -> stranger.request(member.self(), CALL, AWAIT_TIMEOUT))
           .isInstanceOf(IOException.class);
     }
@@ -88,35 +83,25 @@ final class MemberSecretTest {
 
   @Test
   void aSecretThatOthersCouldReadProvesNothing() throws Exception {
-    try (MemberTransport one = open(0, 1);
-        MemberTransport other = open(1, 0)) {
+    try (MemberTransport one = open(0);
+        MemberTransport other = open(1)) {
       Files.setPosixFilePermissions(secretOf(0), PosixFilePermissions.fromString("rw-r--r--"));
       assertThatThrownBy(() -> other.request(one.self(), CALL, AWAIT_TIMEOUT))
           .isInstanceOf(IOException.class);
     }
     assertThat(calls).hasValue(0);
     String open = Files.readString(secretOf(0));
-    open(0, 1).close();
+    open(0).close();
     assertThat(Files.readString(secretOf(0))).isNotEqualTo(open);
   }
 
-  /** Servers are updated one after the other, and talk to each other meanwhile. */
   @Test
-  void membersOfEarlierVersionsTakePartUntilAllAreUpdated() throws Exception {
-    try (MemberTransport updated = open(0, 1)) {
-      try (MemberTransport former = earlier(1)) {
-        assertThat(updated.request(former.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
-        assertThat(former.request(updated.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
-      }
-      try (MemberTransport other = open(1, 0)) {
-        assertThat(other.request(updated.self(), CALL, AWAIT_TIMEOUT)).containsExactly(4, 2);
-      }
-      int before = calls.get();
-      try (MemberTransport former = earlier(1)) {
-        assertThatThrownBy(() -> former.request(updated.self(), CALL, AWAIT_TIMEOUT))
-            .isInstanceOf(IOException.class);
-      }
-      assertThat(calls).hasValue(before);
+  void aListenerWithoutASecretGetsNoRequest() throws Exception {
+    try (MemberTransport member = open(0);
+        MemberTransport stranger = unauthenticated(1)) {
+      assertThatThrownBy(() -> member.request(stranger.self(), CALL, AWAIT_TIMEOUT))
+          .isInstanceOf(IOException.class);
     }
+    assertThat(calls).hasValue(0);
   }
 }

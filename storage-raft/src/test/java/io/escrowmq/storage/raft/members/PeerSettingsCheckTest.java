@@ -8,7 +8,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.storage.raft.FreePorts;
-import io.escrowmq.storage.raft.format.FormatReport;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -25,10 +25,11 @@ final class PeerSettingsCheckTest {
   private final MemberTransport here = new MemberTransport(self, Optional.empty());
   private final MemberTransport there = new MemberTransport(other, Optional.empty());
   private volatile MemberState answer = state(other, members, 3);
+  private volatile int omittedBytes;
 
   @BeforeEach
   void listen() {
-    there.listen(_ -> answer.encode());
+    there.listen(_ -> Arrays.copyOf(answer.encode(), answer.encode().length - omittedBytes));
   }
 
   @AfterEach
@@ -41,6 +42,20 @@ final class PeerSettingsCheckTest {
   void anotherOneWithTheSameSettingsIsWelcome() {
     assertThatCode(this::check).doesNotThrowAnyException();
     assertThat(PeerSettingsCheck.warnings(List.of(state(self, members, 3), answer))).isEmpty();
+  }
+
+  @Test
+  void aRunningMemberOfAnUnsupportedReleaseStopsTheStart() {
+    // A heartbeat of 1.1.0 lacks the cluster id, the zone, the sizes and the map.
+    omittedBytes = Long.BYTES + Short.BYTES + 3 * Long.BYTES + Integer.BYTES;
+    assertThatThrownBy(this::check)
+        .isInstanceOfSatisfying(
+            StorageException.class,
+            it -> assertThat(it.remedy()).contains("Stop all servers for this upgrade"))
+        .hasMessageContaining(other + " runs a release before 1.2.0");
+
+    omittedBytes = 0;
+    assertThat(check()).isEqualTo(3);
   }
 
   @Test
@@ -96,7 +111,6 @@ final class PeerSettingsCheckTest {
             .mapToObj(shard -> new MemberState.ShardStatus(shard, 0, "", 0))
             .toList(),
         List.of(),
-        new MemberList.VersionedList(0, members),
-        FormatReport.FIRST);
+        new MemberList.VersionedList(0, members));
   }
 }

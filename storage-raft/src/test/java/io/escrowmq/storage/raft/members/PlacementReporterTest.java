@@ -6,7 +6,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.placement.PlacementReport.MoveProgress;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
-import io.escrowmq.storage.raft.format.FormatReport;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
 import io.escrowmq.storage.raft.members.MemberState.ShardStatus;
 import io.escrowmq.storage.raft.placement.ReplicaMove;
@@ -58,7 +57,7 @@ final class PlacementReporterTest {
 
   private static MemberState state(String member, List<ShardStatus> shards, VersionedList list) {
     ServerState server = new ServerState("", "", "", false);
-    return new MemberState(member, server, shards, List.of(), list, new FormatReport(2, 2, 2));
+    return new MemberState(member, server, shards, List.of(), list);
   }
 
   /** Reports ten seconds later, and returns whether the move of shard 0 is stalled. */

@@ -7,28 +7,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.storage.raft.FreePorts;
-import io.escrowmq.storage.raft.format.FormatReport;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
 import io.escrowmq.storage.raft.placement.ShardMap;
 import io.escrowmq.storage.raft.placement.ShardPlacement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Release 1.1.0 reads everything until the first shard map, and is refused afterwards. */
+/** The step from a member list without a shard map to the first map. */
 final class ShardMapMigrationTest {
 
   private static final String OLD_LIST = "4 a:1,b:1,c:1,s:1/standby";
-  private static final FormatReport FORMAT = new FormatReport(2, 2, 2);
   private static final List<Endpoint> CONFIGURED = List.of(new Endpoint("a", 1));
   private static final long ID = 255;
   private static final ShardMap MAP =
@@ -46,17 +42,15 @@ final class ShardMapMigrationTest {
     return open();
   }
 
-  private static MemberState state(Endpoint member, VersionedList list, boolean readsMaps) {
+  private static MemberState state(Endpoint member, VersionedList list) {
     return new MemberState(
         member.toString(),
         new ServerState("", "", "", false),
         List.of(new MemberState.ShardStatus(0, 0, "", 9).withSize(7)),
         List.of(),
         list,
-        FORMAT,
         "east",
-        readsMaps,
-        readsMaps ? ID : ShardMap.NO_CLUSTER);
+        ID);
   }
 
   @Test
@@ -67,77 +61,51 @@ final class ShardMapMigrationTest {
 
     list.offer(list.current().withStandbys(List.of()));
     assertThat(folder.resolve("members")).hasContent("5 a:1,b:1,c:1");
-    assertThat(folder.resolve("format")).hasContent("2 2");
-    assertThat(list.format().accept("b:1", FORMAT, false)).isTrue();
   }
 
-  /** Release 1.1.0 refuses to start if the first number in the file {@code format} exceeds 2. */
   @Test
-  void theFirstMapIsStoredTogetherWithAFormatThatEarlierReleasesRefuse() throws IOException {
+  void theFirstMapIsStored() throws IOException {
     MemberList list = openOldFiles();
     VersionedList next = list.current().withMap(MAP);
     assertThat(ISO_8859_1.decode(next.entry()).toString()).startsWith("EML\2" + "5 a:1,");
     assertThat(VersionedList.ofEntry(next.entry())).isEqualTo(next);
     list.offer(next);
 
-    assertThat(folder.resolve("format")).hasContent("3 2");
-    MemberList restarted = open();
-    assertThat(restarted.current()).isEqualTo(next);
-    assertThat(restarted.format().own()).isEqualTo(FORMAT);
-    assertThat(restarted.format().accept("b:1", FORMAT, false)).isFalse();
-    assertThat(restarted.format().accept("b:1", FORMAT, true)).isTrue();
+    assertThat(open().current()).isEqualTo(next);
   }
 
   @Test
-  void theNegotiationOfFormatsKeepsTheRequirementOfAMap() throws IOException {
-    MemberList list = open();
-    list.format().requireShardMap();
-    assertThat(folder.resolve("format")).hasContent("3 1");
-    assertThat(list.format().advance(Set.of("b:1"), Map.of("b:1", FORMAT))).isTrue();
-    assertThat(folder.resolve("format")).hasContent("3 2");
-  }
-
-  /** Release 1.1.0 ignores the bytes after the last field that it knows. */
-  @Test
-  void aHeartbeatBeginsWithTheBytesOfEarlierReleases() throws IOException {
-    VersionedList list = VersionedList.parse(OLD_LIST);
-    byte[] old = state(CONFIGURED.getFirst(), list, false).encode();
-    MemberState state = state(CONFIGURED.getFirst(), list.withMap(MAP).withVersion(4), true);
-
-    assertThat(Arrays.copyOf(state.encode(), old.length)).isEqualTo(old);
+  void aHeartbeatCarriesTheMap() throws IOException {
+    MemberState state = state(CONFIGURED.getFirst(), VersionedList.parse(OLD_LIST).withMap(MAP));
     assertThat(MemberState.decode(state.encode())).isEqualTo(state);
-    assertThat(MemberState.decode(old).readsMaps()).isFalse();
   }
 
   @Test
-  void everyMemberMustReadMapsAndThenRecordThatItRequiresThem() {
+  void everyMemberMustRecordTheClusterId() {
     List<Endpoint> members = FreePorts.find(2);
     MemberList list = MemberList.open(members, folder.resolve("members"));
     VersionedList before = list.current();
     VersionedList next = before.withMap(MAP);
     MemberList theirs = MemberList.open(members, folder.resolve("there/members"));
-    AtomicBoolean updated = new AtomicBoolean();
+
     AtomicReference<MemberList> other = new AtomicReference<>(new MemberList(CONFIGURED));
     try (MemberTransport here = new MemberTransport(members.getFirst(), Optional.empty());
         MemberTransport there = new MemberTransport(members.getLast(), Optional.empty())) {
       there.listen(call ->
           call instanceof MemberCall.PrepareMap prepare
               ? ShardMapGate.handle(other.get(), prepare)
-              : state(there.self(), before, updated.get()).encode());
-      ShardMapGate gate = new ShardMapGate(list, here, () -> state(here.self(), before, true));
+              : state(there.self(), before).encode());
+      ShardMapGate gate = new ShardMapGate(list, here, () -> state(here.self(), before));
 
-      assertThatThrownBy(() -> gate.check(before, next))
-          .hasMessageContaining(there.self() + " runs an older version");
-      updated.set(true);
       gate.check(before, next);
-      assertThat(folder.resolve("format")).doesNotExist();
+      assertThat(folder.resolve("cluster-id")).doesNotExist();
 
       assertThatThrownBy(() -> gate.enable(before, ID))
           .hasMessageContainingAll(there.self() + " could not record", "is not a member");
       other.set(theirs);
       gate.enable(before, ID);
       for (Path server : List.of(folder, folder.resolve("there"))) {
-        assertThat(server.resolve("format")).hasContent("3 1");
+
         assertThat(server.resolve("cluster-id")).hasContent("00000000000000ff");
       }
 

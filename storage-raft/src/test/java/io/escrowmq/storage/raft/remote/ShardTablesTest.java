@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
+import io.escrowmq.spi.storage.TimeSource;
 import io.escrowmq.spi.storage.testkit.Seeds;
 import io.escrowmq.storage.raft.members.MemberCall;
+import io.escrowmq.storage.raft.members.RowPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,8 +20,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 final class ShardTablesTest {
 
@@ -31,7 +31,7 @@ final class ShardTablesTest {
   @BeforeEach
   void createMembers(@TempDir Path folder) {
     members = new FakeMembers(folder);
-    tables = new ShardTables(members.client(), members.d::find, false);
+    tables = new ShardTables(members.client(), members.d::find);
   }
 
   @Test
@@ -102,7 +102,7 @@ final class ShardTablesTest {
             return true;
           }
         };
-    assertThatThrownBy(new ShardTables(members.client(), opening, false)::names)
+    assertThatThrownBy(new ShardTables(members.client(), opening)::names)
         .hasMessageContaining("still being opened");
     assertThat(members.asked).isEmpty();
   }
@@ -124,14 +124,13 @@ final class ShardTablesTest {
     assertThat(tables.names()).containsExactly("t");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void returnsTheReplicasRowsInPagesOfAnySize(boolean witness) {
+  @Test
+  void returnsTheReplicasRowsInPagesOfAnySize() {
     Random random = new Random(Seeds.seed("ShardTablesTest"));
     for (int row = 0; row < 12_000; row++) {
       members.b.put("k" + row, random.nextInt(1_500) == 0 ? Tables.MAX_VALUE_BYTES : 1);
     }
-    Tables remote = new ShardTables(members.client(), members.d::find, witness);
+    Tables remote = new ShardTables(members.client(), members.d::find);
     for (int limit : List.of(0, 1, 128, 129, 10_000, Integer.MAX_VALUE)) {
       for (Bytes prefix : List.of(Bytes.EMPTY, Bytes.utf8("k1"))) {
         Optional<Bytes> after = Optional.of(Bytes.utf8("k10")).filter(_ -> random.nextBoolean());
@@ -140,10 +139,21 @@ final class ShardTablesTest {
       }
     }
     List<Bytes> keys =
-        Stream.generate(() -> Bytes.utf8("k" + random.nextInt(13_000)))
-            .limit(witness ? 20 : 9_000)
-            .toList();
+        Stream.generate(() -> Bytes.utf8("k" + random.nextInt(13_000))).limit(9_000).toList();
     assertThat(remote.getAll("t", keys)).isEqualTo(members.b.getAll("t", keys));
+  }
+
+  @Test
+  void theRequestsOfAWitnessOfTheFormerReleaseAreAnswered() throws IOException {
+    members.b.put("k", 1);
+    var handler = new ReplicaCallHandler(members.b::find, members.b.backups, TimeSource.system());
+    var rows = new MemberCall.ReadRows(0, "t", Bytes.utf8("k"), Bytes.EMPTY, 10);
+    assertThat(RowPage.decode(handler.handle(rows)).rows())
+        .extracting(it -> it.key().asUtf8())
+        .containsExactly("k");
+    assertThat(RowPage.decode(handler.handle(new MemberCall.ListTables(0))).rows())
+        .extracting(it -> it.key().asUtf8())
+        .containsExactly("t");
   }
 
   @Test

@@ -10,7 +10,6 @@ import io.escrowmq.spi.storage.ServerRegister.ServerState;
 import io.escrowmq.spi.storage.ShardLeases.ShardLease;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
-import io.escrowmq.storage.raft.format.FormatReport;
 import io.escrowmq.storage.raft.members.MemberState;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,8 +93,7 @@ final class LeaderLeasesIT {
                     new ServerState("other", "", "", true),
                     List.of(new MemberState.ShardStatus(0, epoch, "there", 0)),
                     List.of(),
-                    shard.settings().list().current(),
-                    FormatReport.FIRST))
+                    shard.settings().list().current()))
             .toList();
     return new LeaderLeases(
         shard.settings().list(),

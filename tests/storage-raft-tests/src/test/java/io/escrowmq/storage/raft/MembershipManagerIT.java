@@ -10,8 +10,6 @@ import io.escrowmq.spi.storage.ShardReplicas.Role;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StoreMembers;
 import io.escrowmq.spi.storage.TimeSource;
-import io.escrowmq.storage.raft.format.ClusterFormat;
-import io.escrowmq.storage.raft.format.FormatReport;
 import io.escrowmq.storage.raft.library.MemberSecret;
 import io.escrowmq.storage.raft.members.MemberCall;
 import io.escrowmq.storage.raft.members.MemberCall.History;
@@ -21,6 +19,7 @@ import io.escrowmq.storage.raft.members.MemberTransport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -259,20 +258,16 @@ final class MembershipManagerIT {
 
   /** Fakes a server that waits to be added, and never catches up. */
   private static MemberTransport newcomer(Endpoint at, String name, int shards) {
-    return newcomer(
-        new MemberTransport(at, Optional.empty()),
-        state(List.of(at), name, shards, ClusterFormat.newest().own()));
+    return newcomer(new MemberTransport(at, Optional.empty()), state(List.of(at), name, shards));
   }
 
-  private static MemberState state(
-      List<Endpoint> members, String name, int shards, FormatReport format) {
+  private static MemberState state(List<Endpoint> members, String name, int shards) {
     return new MemberState(
         name,
         new ServerState("", "", "", false),
         Collections.nCopies(shards, new MemberState.ShardStatus(0, 0, "", 0)),
         List.of(),
-        new MemberList.VersionedList(0, members),
-        format);
+        new MemberList.VersionedList(0, members));
   }
 
   private static MemberTransport newcomer(MemberTransport transport, MemberState state) {
@@ -326,26 +321,52 @@ final class MembershipManagerIT {
   }
 
   @Test
-  void aServerOfAnEarlierVersionIsNotAddedAndGetsNoData() throws IOException {
+  void aServerOfAnUnsupportedReleaseIsNotAddedAndStopsAStartBeforeAnyChange() throws IOException {
     MemberSecret secret =
-        MemberSecret.in(folder.resolve("earlier"), b.toString(), List::of, TimeSource.system());
-    MemberState earlier = state(List.of(a, b, c), b.toString(), 1, FormatReport.FIRST);
+        MemberSecret.in(folder.resolve("earlier"), b.toString(), TimeSource.system());
+    byte[] state = state(List.of(a, b, c), b.toString(), 1).encode();
+    // A heartbeat of 1.1.0 lacks the cluster id, the zone, the size and the map.
+    byte[] outdated =
+        Arrays.copyOf(state, state.length - Long.BYTES - Short.BYTES - Long.BYTES - Integer.BYTES);
     try (TestServers servers = new TestServers(folder, 1);
-        MemberTransport old = newcomer(new MemberTransport(b, Optional.of(secret)), earlier)) {
+        MemberTransport old = new MemberTransport(b, Optional.of(secret))) {
+      old.listen(_ -> outdated);
+      assertRefused(
+          () -> servers.start(c, List.of(a, b, c)),
+          b + " runs a release before 1.2.0",
+          "Stop all servers for this upgrade");
+      assertThat(servers.folderOf(c).resolve("format")).doesNotExist();
+
       servers.start(a, List.of(a));
       servers.write();
+      assertThat(servers.folderOf(a).resolve("format")).hasContent("3 2");
       StoreMembers members = members(servers);
-      assertThat(members.format()).contains(new StoreMembers.Format(2, 2, List.of()));
       assertRefused(() -> members.add(b.toString()), "older version", "Update it");
-      for (MemberCall call :
-          List.of(
-              new MemberCall.Heartbeat(earlier),
-              new MemberCall.ReadLog(0, 0, 1, ClusterFormat.FIRST),
-              new MemberCall.BeginCopy(0, ClusterFormat.FIRST))) {
-        assertThatThrownBy(() -> old.request(a, call, TestGroup.AWAIT_TIMEOUT))
-            .hasMessageContaining("runs an earlier version")
-            .hasMessageContaining("Install");
+    }
+  }
+
+  @Test
+  void aMemberThatReturnsWithAnUnsupportedReleaseIsRefusedUntilItIsUpdated() throws IOException {
+    List<Endpoint> all = List.of(a, b, c);
+    MemberSecret secret =
+        MemberSecret.in(folder.resolve("earlier"), c.toString(), TimeSource.system());
+    byte[] state = state(all, c.toString(), 1).encode();
+    byte[] outdated =
+        Arrays.copyOf(state, state.length - Long.BYTES - Short.BYTES - Long.BYTES - Integer.BYTES);
+    try (TestServers servers = new TestServers(folder, 1)) {
+      all.forEach(member -> servers.start(member, all));
+      servers.write();
+      servers.stop(c);
+      MemberList list = servers.server(a).list();
+      try (MemberTransport old = new MemberTransport(c, Optional.of(secret))) {
+        old.listen(_ -> outdated);
+        boolean _ = servers.await("the refusal", () -> list.isRefused(c.toString()) ? true : null);
+        assertThat(servers.server(a).members().warnings())
+            .extracting(StoreMembers.Warning::text)
+            .anyMatch(it -> it.contains(c + " runs a release before 1.2.0"));
       }
+      servers.start(c, all);
+      boolean _ = servers.await("the acceptance", () -> list.isRefused(c.toString()) ? null : true);
     }
   }
 }

@@ -135,7 +135,7 @@ final class ShardMapIT {
   }
 
   @Test
-  void theFirstMapNeedsEveryServerAndThenShutsOutEarlierReleases() {
+  void theFirstMapNeedsEveryServer() {
     try (TestServers servers = new TestServers(folder, 1)) {
       old.forEach(member -> servers.start(member, old));
       Endpoint standby = added.getFirst();
@@ -145,14 +145,14 @@ final class ShardMapIT {
 
       RaftCluster leader = servers.server(servers.awaitServing(0));
       assertThatThrownBy(() -> leader.committer().commit(first, first.withMap(everywhere(1))))
-          .hasMessageContaining(standby + " must confirm that it can read a shard map");
-      assertThat(old).noneMatch(it -> servers.server(it).list().format().requiresShardMap());
+          .hasMessageContaining(standby + " must confirm the shard map");
+      assertThat(old).noneMatch(it -> Files.exists(servers.folderOf(it).resolve("cluster-id")));
 
       servers.start(standby, old, Map.of("standby", "true"));
       ShardMap grown = everywhere(1).with(1, ShardPlacement.created(names(old)));
       VersionedList _ = servers.commit(list -> list.withMap(grown));
       for (Endpoint server : six.subList(0, 4)) {
-        assertThat(servers.folderOf(server).resolve("format")).content().startsWith("3 ");
+        assertThat(servers.folderOf(server).resolve("cluster-id")).exists();
       }
       assertThatThrownBy(() -> leader.committer().commit(first, first.withMap(everywhere(3))))
           .isInstanceOf(StorageException.Unavailable.class)
