@@ -20,6 +20,9 @@ import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
+import io.escrowmq.spi.storage.WriteBatch;
+import io.escrowmq.spi.storage.WriteReceipt;
+import io.escrowmq.spi.storage.engine.DelegatingStorage;
 import io.escrowmq.spi.storage.placement.PlacementReport;
 import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
@@ -35,6 +38,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /** Several brokers on memory stores, on one thread. Sleeping advances the clock and runs timers. */
@@ -60,6 +65,9 @@ public final class CatalogCluster implements AutoCloseable {
   /** Whether the shards behave like those of a replicated store. */
   public boolean recordsRewindsPerShard;
 
+  /**
+   * While false, no catalog can be stored, so a test can prepare the rows of a cluster without one.
+   */
   public boolean upgraded;
 
   /** Interrupts each shard after it has applied a version, and before it records that. */
@@ -105,6 +113,23 @@ public final class CatalogCluster implements AutoCloseable {
     watcher.start(stores::size);
   }
 
+  private final class UpgradeGate extends DelegatingStorage {
+    UpgradeGate(Storage storage) {
+      super(storage);
+    }
+
+    @Override
+    public CompletionStage<WriteReceipt> write(WriteBatch batch) {
+      if (!upgraded
+          && batch.mutations().stream()
+              .anyMatch(it -> it instanceof Mutation.Put put && put.table().equals("catalog"))) {
+        return CompletableFuture.failedStage(
+            StorageException.retriable("the catalog cannot be stored", "Wait."));
+      }
+      return super.write(batch);
+    }
+  }
+
   private Storage newStore() {
     return InMemoryStorage.openInline(
         StorageSettings.defaults(Path.of("unused")), new StorageContext(manual, Disk.real()));
@@ -134,7 +159,11 @@ public final class CatalogCluster implements AutoCloseable {
     brokers.put(
         shard,
         MessageBroker.startStepped(
-            settings, storage(shard), runtimeOf(shard), RandomBytesSource.system(), links));
+            settings,
+            new UpgradeGate(storage(shard)),
+            runtimeOf(shard),
+            RandomBytesSource.system(),
+            links));
     broker(shard).advertise(BrokerFixture.ADDRESS);
   }
 
@@ -240,11 +269,6 @@ public final class CatalogCluster implements AutoCloseable {
       @Override
       public boolean isServed(int shard) {
         return brokers.containsKey(shard);
-      }
-
-      @Override
-      public boolean areServersUpgraded() {
-        return upgraded;
       }
 
       @Override

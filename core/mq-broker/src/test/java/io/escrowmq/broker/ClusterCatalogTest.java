@@ -309,7 +309,7 @@ final class ClusterCatalogTest {
     MessageBroker added = cluster.addShard();
     assertThat(codeOf(() -> send(2, "payments"))).isEqualTo(ErrorCode.NOT_SERVING);
     assertThatThrownBy(() -> change(it -> it.remove(USER, "ann")))
-        .hasMessageContaining("earlier release");
+        .hasMessageContaining("the catalog cannot be stored");
     assertThat(rows(0, ClusterCatalog.FEATURE_TABLE)).isEmpty();
 
     cluster.upgraded = true;
@@ -322,6 +322,32 @@ final class ClusterCatalogTest {
     assertThat(cluster.catalog().differences()).hasSize(1);
     change(it -> it.copyFrom(ACL, "ann", 1));
     assertThat(cluster.catalog().differences()).isEmpty();
+  }
+
+  @Test
+  void theFirstStartCreatesTheCatalogOnceEveryShardIsReadable() {
+    cluster.close();
+    cluster = new CatalogCluster(2, BrokerSettings.DEFAULT, false);
+    cluster.broker(0).topics().createOrUpdate(PAYMENTS);
+    cluster.broker(1).topics().createOrUpdate(TopicConfig.of("payments", 4));
+    cluster.stop(0);
+    cluster.stop(1);
+
+    cluster.upgraded = true;
+    cluster.unreadable.add(1);
+    cluster.start(0);
+    cluster.settle();
+    assertThat(cluster.catalog().isActive()).as("no guess about the unreadable shard").isFalse();
+    assertThatThrownBy(() -> change(it -> it.put(USER, "ann", ANN)))
+        .hasMessageContaining("shard 1 is unreadable");
+    send(0, "payments");
+
+    cluster.unreadable.clear();
+    cluster.start(1);
+    cluster.settle();
+    assertThat(cluster.broker(1).catalog().isActive()).isTrue();
+    assertThat(queues("payments")).containsExactly(2, 4);
+    assertThat(cluster.broker(0).authority().principal("ann")).isEmpty();
   }
 
   @Test

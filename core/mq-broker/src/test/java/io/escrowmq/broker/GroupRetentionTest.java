@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
-import io.escrowmq.broker.blocks.KeptMessagesMarker;
+import io.escrowmq.broker.blocks.BlockQueue;
 import io.escrowmq.broker.letters.DeadLetterChange;
 import io.escrowmq.broker.operating.GroupAdmin;
+import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Heartbeat;
@@ -16,7 +17,9 @@ import io.escrowmq.spi.protocol.RetentionReport.Unread;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.letters.DeadLetterDesk;
+import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Capability;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.RetentionGuard;
@@ -57,9 +60,9 @@ final class GroupRetentionTest {
     assertThat(report().deleted())
         .extracting(Unread::consumerGroup, Unread::messages)
         .containsExactly(tuple("other", 1L));
+    storeMarkerOfEarlierReleases();
     fixture.restart();
     passDays(6);
-    assertThat(KeptMessagesMarker.isSet(fixture.storage)).isTrue();
 
     assertThat(stored("t")).isEqualTo(new QueueBounds(1, 3));
     assertThat(fixture.storage.log().bounds(QUEUE).size()).isZero();
@@ -79,7 +82,15 @@ final class GroupRetentionTest {
     passDays(1);
     assertThat(stored("t").size()).isZero();
     assertThat(fixture.broker.statistics()).containsEntry("block-messages", 0L);
-    assertThat(KeptMessagesMarker.isSet(fixture.storage)).isFalse();
+  }
+
+  private void storeMarkerOfEarlierReleases() {
+    Bytes key =
+        BlockQueue.keyOf(
+            new QueueId(
+                "messages that groups keep (keep.unfinished, dead.letter.reserve.time)", 0));
+    StoreWrites.atomic(
+        fixture.storage, new Mutation.Put("block-queues", key, Bytes.wrap(new byte[] {2})));
   }
 
   @Test
@@ -122,26 +133,6 @@ final class GroupRetentionTest {
 
       assertThat(unread.offsets().committed("g", QUEUE, true)).hasValue(0);
       assertThat(lag).isOne();
-    }
-  }
-
-  @Test
-  void anEarlierServerIsReportedWhileItRunsAndLockedOutAfterwards() {
-    try (var cluster = new CatalogCluster(1, BrokerSettings.DEFAULT, false)) {
-      MessageBroker broker = cluster.broker(0);
-      broker.topics().createOrUpdate(TopicConfig.of("t", 1));
-      broker.operations().groups().createOrUpdate(GroupConfig.of("g", 1).withAttributes(KEEP));
-      broker.offsets().commit("g", QUEUE, 0);
-      BrokerFixture.get(broker.sending().send(Requests.to("t").body("a").build()));
-      passDays(cluster, 5);
-      assertThat(broker.statistics()).containsEntry("group-retention-unsupported", 1L);
-      assertThat(KeptMessagesMarker.isSet(cluster.storage(0))).isFalse();
-
-      cluster.upgraded = true;
-      passDays(cluster, 1);
-
-      assertThat(broker.statistics()).containsEntry("group-retention-unsupported", 0L);
-      assertThat(KeptMessagesMarker.isSet(cluster.storage(0))).isTrue();
     }
   }
 
@@ -219,7 +210,6 @@ final class GroupRetentionTest {
     assertThat(report().endangered()).containsExactly(new Unread("g", "%RETRY%g", 1, 0));
     assertThat(stored("%RETRY%g")).isEqualTo(new QueueBounds(1, 2));
     assertThat(stored("%DLQ%g").size()).isOne();
-    assertThat(KeptMessagesMarker.isSet(fixture.storage)).isFalse();
 
     passDays(3);
     assertThat(report().deleted())

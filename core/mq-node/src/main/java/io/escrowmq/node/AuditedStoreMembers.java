@@ -43,11 +43,6 @@ record AuditedStoreMembers(SharedStore store, ShardLeaseManager leaseManager, Ti
   }
 
   @Override
-  public Optional<Format> format() {
-    return store.members().format();
-  }
-
-  @Override
   public void add(String member) {
     change("member.add", member, members -> members.add(member));
   }

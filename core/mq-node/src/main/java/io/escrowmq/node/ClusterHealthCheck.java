@@ -1,6 +1,7 @@
 package io.escrowmq.node;
 
 import io.escrowmq.node.isolation.ClusterView;
+import io.escrowmq.node.isolation.OutdatedServerCheck;
 import io.escrowmq.node.placement.PlacementProblem;
 import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.SharedStore;
@@ -112,10 +113,18 @@ final class ClusterHealthCheck {
   private NodeHealth clusterHealth(ClusterView view, Map<String, Boolean> listening) {
     List<Integer> unserved =
         view.shards().stream().filter(shard -> !shard.isServed()).map(ShardState::shard).toList();
-    Optional<String> refusal = leaseManager.unreadableShards().refusal();
-    if (refusal.isPresent()) {
-      StorageHealth outdated =
-          new StorageHealth(StorageHealth.State.DEGRADED, refusal.get(), StoreFeatures.REMEDY);
+    Optional<StorageHealth> conflict =
+        OutdatedServerCheck.refusal(view.servers())
+            .map(it ->
+                new StorageHealth(StorageHealth.State.DEGRADED, it, OutdatedServerCheck.REMEDY))
+            .or(() ->
+                leaseManager
+                    .unreadableShards()
+                    .refusal()
+                    .map(it ->
+                        new StorageHealth(StorageHealth.State.DEGRADED, it, StoreFeatures.REMEDY)));
+    if (conflict.isPresent()) {
+      StorageHealth outdated = conflict.get();
       return new NodeHealth(
           unserved.size() < view.shards().size(),
           outdated.reason(),

@@ -341,7 +341,9 @@ final class ClusterRoutes implements Routes {
     return config.filter(_ -> !awaitsCatalog(image, shard)).flatMap(it -> image.routeOn(shard, it));
   }
 
-  /** A shard that is added during an upgrade must not attract the keys of sagas. */
+  /**
+   * A shard that is added at the first start of a used cluster must not attract the keys of sagas.
+   */
   private boolean awaitsCatalog(CatalogImage image, int shard) {
     return !image.isActive()
         && shard > 0

@@ -4,7 +4,7 @@ import io.escrowmq.archive.ArchiveAdmin;
 import io.escrowmq.broker.StoredAddresses;
 import io.escrowmq.broker.catalog.CatalogReader;
 import io.escrowmq.node.catalog.ServerCatalog;
-import io.escrowmq.node.catalog.UpgradeTracker;
+import io.escrowmq.node.isolation.OutdatedServerCheck;
 import io.escrowmq.node.isolation.ThrottledSharedStore;
 import io.escrowmq.node.placement.PlacementService;
 import io.escrowmq.node.plugin.ProviderRegistry;
@@ -94,9 +94,7 @@ public final class ClusterServer implements RunningServer {
             store,
             context.time(),
             tables -> ClusterAuthority.load(tables, settings.broker(), context.time()),
-            () -> localNodes().findAny().isPresent(),
-            new UpgradeTracker(
-                () -> leaseManager.view().liveServers(), cluster.lease(), context.time()));
+            () -> localNodes().findAny().isPresent());
     this.routes =
         new ClusterRoutes(
             cluster, store, context.time(), this::nodeOf, leaseManager::view, catalog.reader());
@@ -177,6 +175,9 @@ public final class ClusterServer implements RunningServer {
     bootstrap.open(
         settings.storageType(),
         () -> {
+          StartupRetry.run(
+              new OutdatedServerCheck(store.register(), cluster.lease(), context.time())
+                  ::requireNone);
           StartupRetry.run(() ->
               leaseManager.unreadableShards().start(background, this::shards, cluster.lease()));
           StartupRetry.run(() -> KeyUsage.requireKeys(settings, store));

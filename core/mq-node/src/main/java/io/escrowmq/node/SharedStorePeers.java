@@ -78,11 +78,6 @@ final class SharedStorePeers implements PeerShards {
   }
 
   @Override
-  public boolean areServersUpgraded() {
-    return catalog.upgrade().areServersUpgraded();
-  }
-
-  @Override
   public boolean hasServerWithoutShard() {
     return routes.view().hasServerWithoutShard();
   }

@@ -6,17 +6,14 @@ import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.node.catalog.ServerCatalog;
-import io.escrowmq.node.catalog.UpgradeTracker;
 import io.escrowmq.spi.protocol.security.Authority;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,11 +28,7 @@ final class ClusterAuthorityTest {
     BrokerSettings settings = BrokerSettings.DEFAULT;
     ServerCatalog catalog =
         new ServerCatalog(
-            store,
-            time,
-            tables -> ClusterAuthority.load(tables, settings, time),
-            () -> false,
-            new UpgradeTracker(Set::of, Duration.ofSeconds(1), time));
+            store, time, tables -> ClusterAuthority.load(tables, settings, time), () -> false);
     Authority drained =
         new ClusterAuthority(
             settings.security(),

@@ -8,7 +8,6 @@ import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.node.catalog.ServerCatalog;
-import io.escrowmq.node.catalog.UpgradeTracker;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
@@ -22,7 +21,6 @@ import io.escrowmq.spi.storage.rewind.RewindRows;
 import io.escrowmq.spi.storage.rewind.StoreRewind;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -119,8 +117,7 @@ final class RestoredLoginsTest {
             store,
             cluster.time(),
             tables -> ClusterAuthority.load(tables, BrokerSettings.DEFAULT, cluster.time()),
-            () -> false,
-            new UpgradeTracker(Set::of, Duration.ofSeconds(1), cluster.time()));
+            () -> false);
     server.poll();
     return server;
   }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.node.catalog.ServerCatalog;
-import io.escrowmq.node.catalog.UpgradeTracker;
 import io.escrowmq.node.isolation.ThrottledSharedStore;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.Maintenance;
@@ -18,7 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,8 +51,7 @@ final class ShardFencingTest {
             store,
             time,
             tables -> ClusterAuthority.load(tables, BrokerSettings.DEFAULT, time),
-            () -> true,
-            new UpgradeTracker(Set::of, LEASE, time));
+            () -> true);
     ShardNodeOpener opener =
         new ShardNodeOpener(
             settings,

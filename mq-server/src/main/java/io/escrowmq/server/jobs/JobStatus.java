@@ -1,7 +1,5 @@
 package io.escrowmq.server.jobs;
 
-import static java.util.Objects.requireNonNullElse;
-
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.Collections;
@@ -20,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param failed the number of rows that the queries have skipped or turned into dead letters
  * @param late the number of rows that went to the topic of late rows
  * @param unmatched the number of events for which a temporal join or a lookup join found no row
- * @param deadLetters the number of dead letters that a deletion of the job deletes; absent while a
- *     broker runs 1.1.0 or earlier
+ * @param deadLetters the number of dead letters that a deletion of the job deletes
  * @param missingTopics the topics that the job reads and that do not exist
  * @param defects the causes for which the running job can give wrong results, and would be refused
  *     as a new job
@@ -41,23 +38,14 @@ public record JobStatus(
     long lag,
     long failed,
     long late,
-    Long unmatched,
-    @Nullable Long deadLetters,
+    long unmatched,
+    long deadLetters,
     List<String> missingTopics,
     List<String> defects,
     List<DeliveryStatus> deliveries) {
 
   static final String HALF_APPLIED_ERROR =
       "the last change is in progress or was interrupted; if this state persists, repeat the change";
-
-  /**
-   * Accepts the status from a server of a release that reports neither defects nor unmatched
-   * events.
-   */
-  public JobStatus {
-    unmatched = requireNonNullElse(unmatched, 0L);
-    defects = requireNonNullElse(defects, List.of());
-  }
 
   /**
    * The delivery of one table.
@@ -126,22 +114,11 @@ public record JobStatus(
         parts.stream().mapToLong(JobStatus::failed).sum(),
         parts.stream().mapToLong(JobStatus::late).sum(),
         parts.stream().mapToLong(JobStatus::unmatched).sum(),
-        deadLettersOf(parts),
+        parts.stream().mapToLong(JobStatus::deadLetters).sum(),
         newest.missingTopics.stream()
             .filter(topic -> parts.stream().allMatch(it -> it.missingTopics.contains(topic)))
             .toList(),
         parts.stream().flatMap(it -> it.defects.stream()).distinct().toList(),
         List.copyOf(deliveries.values()));
-  }
-
-  private static @Nullable Long deadLettersOf(List<JobStatus> parts) {
-    long sum = 0;
-    for (JobStatus part : parts) {
-      if (part.deadLetters == null) {
-        return null;
-      }
-      sum += part.deadLetters;
-    }
-    return sum;
   }
 }

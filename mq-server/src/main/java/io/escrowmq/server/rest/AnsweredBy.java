@@ -29,10 +29,7 @@ public @interface AnsweredBy {
     CHOSEN_BY_CONTROLLER,
     /** The broker that the request names. Without a name, {@link MergedBy} combines all brokers. */
     ONE_BROKER,
-    /**
-     * The catalog: one broker answers for the whole cluster. For a change, it is the first one.
-     * Until the catalog is active, a change goes to every broker.
-     */
+    /** The catalog: one broker answers for the whole cluster. For a change, it is the first one. */
     CATALOG,
     /** Every broker, because the route concerns each shard's own data. */
     EACH_BROKER,

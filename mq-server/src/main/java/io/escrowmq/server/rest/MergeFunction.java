@@ -1,17 +1,13 @@
 package io.escrowmq.server.rest;
 
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 
 /**
@@ -74,30 +70,8 @@ public interface MergeFunction {
       return result(request.sendToAll(Map.of()), request.method());
     }
 
-    /**
-     * Like {@link #merge}, for a route with the parameter {@code preview}. No broker is changed
-     * unless all have previewed the change.
-     *
-     * @param guard receives the sum of the previews and the parameter {@code expected}, and throws
-     *     to refuse the change
-     */
-    public static <T extends Record> BrokerResponse afterPreviews(
-        ScatterGather request,
-        Class<T> type,
-        Function<Collection<T>, T> sum,
-        BiConsumer<T, @Nullable Long> guard) {
-      BrokerResponses previews =
-          new BrokerResponses(request.sendToAll(Map.of("preview", "true"))).requireAll();
-      T loss = sum.apply(previews.bodies(type).values());
-      if (request.isPreview()) {
-        return previews.merged(loss);
-      }
-      guard.accept(loss, request.parameter("expected").map(MessageLossGuard::parse).orElse(null));
-      return new ShardDataChange().merge(request);
-    }
-
     /** Combines the responses of all brokers to a change. */
-    public static BrokerResponse result(Map<String, BrokerResponse> responses, String method) {
+    private static BrokerResponse result(Map<String, BrokerResponse> responses, String method) {
       Map<String, BrokerResponse> rejected = new LinkedHashMap<>(responses);
       rejected.values().removeIf(response -> response.isInRequestedState(method));
       BrokerResponse first = responses.values().iterator().next();

@@ -15,18 +15,6 @@ public final class MessageLossGuard {
   }
 
   /**
-   * Parses the query parameter {@code expected}. Returns null if the text is not a number; the
-   * controller of each broker then rejects the request.
-   */
-  public static @Nullable Long parse(String text) {
-    try {
-      return Long.valueOf(text);
-    } catch (NumberFormatException _) {
-      return null;
-    }
-  }
-
-  /**
    * Rejects a change that would lose more than the caller expects.
    *
    * @param expected the limit; null for no limit

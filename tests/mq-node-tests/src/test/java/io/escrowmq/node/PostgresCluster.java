@@ -34,7 +34,10 @@ final class PostgresCluster implements AutoCloseable {
   }
 
   ClusterServer start() {
-    String name = "server-" + servers.size();
+    return start("server-" + servers.size());
+  }
+
+  ClusterServer start(String name) {
     NodeSettings settings = settings(name, "broker");
     servers.add(
         ClusterServer.start(

@@ -42,7 +42,8 @@ final class DatabaseCommandsIT {
     eventually(() -> assertThat(findings()).isEmpty());
     assertThat(mq("cluster status")).doesNotContain("DATABASE");
     assertThat(mq("status")).containsPattern("cluster id: [0-9a-f]{16}");
-    assertThat(mq("cluster database add second --yes --reason full")).contains("1.1.0");
+    assertThat(mq("cluster database add second --yes --reason full"))
+        .contains("Database to add: second");
   }
 
   @AfterEach

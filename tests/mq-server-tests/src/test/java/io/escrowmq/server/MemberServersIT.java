@@ -64,11 +64,8 @@ final class MemberServersIT {
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(() ->
               assertThat(mq("cluster grow --shards 2 --preview").out())
-                  .containsPattern("1 +escrowmq-1 +" + only)
-                  .contains("go back to EscrowMQ 1.1.0"));
+                  .containsPattern("1 +escrowmq-1 +" + only));
       assertThat(mq("cluster grow --shards 2").err()).contains("nothing was changed");
-      assertThat(server.request("PUT", "/api/v1/cluster/shards", "{\"shards\":2}").body())
-          .contains("1.1.0 cannot read");
       assertThat(server.json("/api/v1/cluster/placement").path("mapped").asBoolean()).isFalse();
 
       CliRun grown = mq("cluster grow --shards 2 --yes --reason growth");

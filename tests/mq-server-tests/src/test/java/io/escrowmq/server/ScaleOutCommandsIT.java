@@ -95,7 +95,7 @@ final class ScaleOutCommandsIT {
     CliRun added = mq(1, "cluster rebalance --yes --add " + members.get(3));
 
     assertThat(added.code()).as(added.err()).isZero();
-    assertThat(added.out()).contains("1 move", "1.1.0", "The replicas are balanced.");
+    assertThat(added.out()).contains("1 move", "The replicas are balanced.");
     awaitWell(1);
     assertThat(mq(1, "cluster member delete --yes " + members.get(2)).err())
         .contains("would lose the zone west");
@@ -103,7 +103,7 @@ final class ScaleOutCommandsIT {
     CliRun removed = mq(0, "cluster member delete --yes --reason retired " + members.getFirst());
 
     assertThat(removed.code()).as(removed.err()).isZero();
-    assertThat(removed.out()).contains("is no longer a member").doesNotContain("1.1.0");
+    assertThat(removed.out()).contains("is no longer a member");
     awaitWell(3);
     assertThat(mq(3, "cluster status").out())
         .containsPattern(members.get(3) + " +s3\\S* +east +2 ")

@@ -88,8 +88,7 @@ final class SqlShardsIT {
       server.admin("message send sales", "{\"shop\":\"a\",\"n\":21}");
       server.admin("sql apply sums -e", SCRIPT);
       awaitTotal(server, 21);
-      assertThat(server.mq(ADMIN, "cluster grow --shards 2"))
-          .contains("nothing was changed", "way back to 1.1.0");
+      assertThat(server.mq(ADMIN, "cluster grow --shards 2")).contains("nothing was changed");
     }
     try (SqlTestServer server = start(folder, member, 2, false)) {
       SqlTestServer.eventually(() -> server.admin("topic update sales --brokers all --yes"));

@@ -229,7 +229,6 @@ final class AclCommand extends ParentCommand {
         from.isEmpty() ? "everywhere" : String.join(", ", from));
   }
 
-  /** Reads a local user's list through the route that older servers have too. */
   private static JsonNode find(AdminApiClient api, String user) {
     return user.contains("/")
         ? api.get(PATH, RestFields.of("subject", user)).path("permissions").path(0)

@@ -95,9 +95,6 @@ final class AuditCommand implements Callable<Integer> {
     if (entry.path("before").isEmpty() || entry.path("after").isEmpty()) {
       return "";
     }
-    if (!entry.has("changes")) {
-      return "see --json"; // a server of an earlier release
-    }
     String text =
         entry
             .path("changes")

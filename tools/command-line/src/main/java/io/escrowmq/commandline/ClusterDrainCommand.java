@@ -60,9 +60,7 @@ final class ClusterDrainCommand implements Callable<Integer> {
   }
 
   private static boolean mayStop(JsonNode status) {
-    // Servers of 1.1.0 and earlier do not report mayStop.
-    return status.path("mayStop").asBoolean(false)
-        || (status.path("well").asBoolean() && servedHere(status).isEmpty());
+    return status.path("mayStop").asBoolean();
   }
 
   private static List<Integer> servedHere(JsonNode status) {

@@ -50,7 +50,7 @@ final class ClusterGrowCommand implements Callable<Integer> {
     if (database != null) {
       return runner.grow(shards, database);
     }
-    JsonNode placement = PlacementSource.current(api);
+    JsonNode placement = api.get(PlacementSource.PATH);
     int databases = placement.path("databases").size();
     return options.preview || placement.path("movable").asBoolean() || databases > 1
         ? runner.grow(shards, databases > 0 ? PlacementReport.HOME_DATABASE : null)

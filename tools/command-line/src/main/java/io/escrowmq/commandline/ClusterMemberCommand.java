@@ -109,7 +109,7 @@ final class ClusterMemberCommand extends ParentCommand {
       @Parameters(paramLabel = "HOST:PORT", arity = "1..*", description = ADDRESS)
           List<String> members,
       @Mixin PlacementOptions options) {
-    JsonNode placement = PlacementSource.current(api);
+    JsonNode placement = api.get(PlacementSource.PATH);
     if (placement.path("mapped").asBoolean() && !isOneStandby(api, members, placement)) {
       return new PlacementChangeRunner(api, options).removeMembers(members);
     }

@@ -141,7 +141,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
                   + " --undo'.%n"),
           answer.path("server").asString());
     }
-    printFormat(answer.path("format"), out);
+
     JsonText.printProblems(answer.path("troubles"), out);
     List<String> troubles = answer.path("troubles").findValuesAsString("text");
     for (JsonNode problem : placement.path("problems")) {
@@ -155,19 +155,6 @@ final class ClusterStatusCommand implements Callable<Integer> {
           placement.path("mapped").asBoolean()
               ? mayStop(placement)
               : allIsWell(answer.path("shards")));
-    }
-  }
-
-  private static void printFormat(JsonNode format, PrintWriter out) {
-    if (!format.isObject()) {
-      return;
-    }
-    List<String> members = JsonText.list(format.path("waitingFor"));
-    out.printf("The members write log format %s.%n", format.path("written").asInt());
-    if (!members.isEmpty()) {
-      out.printf(
-          "  Format %s begins when these members are updated and running: %s%n",
-          format.path("newest").asInt(), String.join(", ", members));
     }
   }
 

@@ -2,7 +2,6 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ConfirmationOption;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.messages.MaskingWarning;
 import io.escrowmq.commandline.rest.AdminApiClient;
@@ -123,12 +122,6 @@ final class DeadLetterCommand extends ParentCommand {
       @Mixin FilterOptions filterOptions,
       @Parameters(paramLabel = "GROUP") String group) {
     JsonNode answer = api.get(path(group) + "/reasons", filterOptions.query());
-    if (!answer.has("exceptions")) {
-      throw new CliException(
-          ExitCode.FAILED,
-          "a server runs a release that does not count exceptions",
-          "Upgrade all servers, or use 'dead-letter show' with --error.");
-    }
     return api.print(
         answer,
         out -> {
@@ -360,16 +353,11 @@ final class DeadLetterCommand extends ParentCommand {
     body.putAll(members);
     body.putAll(selection.member());
     JsonNode preview = api.send("POST", path, body);
-    boolean toGroup = preview.path("to").asString("").equals("GROUP");
+
     String groups = JsonText.joined(preview.path("groups"));
     String target =
         switch (change) {
-              // A server of an earlier release resends the dead letters of a POP group to their
-              // topic.
-              case RESEND ->
-                  toGroup
-                      ? " again to group " + selection.group
-                      : " again to every group of the topic";
+              case RESEND -> " again to group " + selection.group;
               case MOVE -> " to topic " + members.get("targetTopic");
               case PURGE -> " of group " + selection.group;
             }
@@ -378,7 +366,7 @@ final class DeadLetterCommand extends ParentCommand {
     if (options.preview) {
       return api.print(preview, "would " + planned);
     }
-    if (selection.all || !toGroup) {
+    if (selection.all || change != Change.RESEND) {
       options.confirmation.require(
           "This will " + planned + ". Continue?", "nothing was " + change.pastTense);
     }

@@ -154,7 +154,7 @@ final class GroupCommand extends ParentCommand {
         });
   }
 
-  /** Confirms only on the server's request, because earlier servers refuse that member. */
+  /** Confirms only on the server's request. */
   private static JsonNode sendUpdate(
       AdminApiClient api, ConfirmationOption confirmation, String group, Map<String, Object> body) {
     try {

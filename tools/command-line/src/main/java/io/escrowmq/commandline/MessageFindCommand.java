@@ -31,9 +31,6 @@ final class MessageFindCommand implements Callable<Integer> {
       "The message was not sent, has expired, or has no key. A sender sets keys with @OutgoingMessage.Key on a"
           + " member of the payload, or with its client's call for keys. To search bodies, use"
           + " './mq message browse TOPIC --search TEXT'.";
-  private static final String EARLIER_RELEASE =
-      "The server runs an earlier release, which shows no sagas and cancellations; use"
-          + " './mq saga list --key KEY'.";
 
   @Mixin private AdminApiClient api = new AdminApiClient();
 
@@ -66,9 +63,7 @@ final class MessageFindCommand implements Callable<Integer> {
             && !answer.path("more").asBoolean();
     if (complete && !hasMatches(answer)) {
       throw new CliException(
-          ExitCode.NOT_FOUND,
-          "no message has the key or id " + key,
-          answer.has("sagas") ? HOW_TO_FIND : EARLIER_RELEASE + " " + HOW_TO_FIND);
+          ExitCode.NOT_FOUND, "no message has the key or id " + key, HOW_TO_FIND);
     }
     int exitCode = api.print(answer, out -> print(answer, out));
     // Scripts ask whether a message exists, so a saga or a cancellation alone is no success.
@@ -93,9 +88,6 @@ final class MessageFindCommand implements Callable<Integer> {
         .forEach(match -> printMatch(match, out));
     if (!hasMatches(answer)) {
       out.println("No match in the places that were searched. " + HOW_TO_FIND);
-    }
-    if (!answer.has("sagas")) {
-      out.println(EARLIER_RELEASE);
     }
     if (answer.path("more").asBoolean()) {
       out.println("There are older matches: raise --limit, or name a --topic.");

@@ -219,7 +219,6 @@ final class RecoveryCommand extends ParentCommand {
     return messages == 0 ? "unknown" : messages + "+unknown";
   }
 
-  /** A server of an earlier release does not state the loss. */
   private static String lossOf(JsonNode event) {
     long messages =
         Math.max(event.path("unresolvedMessages").asLong(), event.path("heldMessages").asLong(0));

@@ -54,10 +54,7 @@ final class StatusCommand implements Callable<Integer> {
     return isHealthy ? exitCode : ExitCode.FAILED;
   }
 
-  /**
-   * Returns empty if the server lacks the route, or if the first broker does not answer, which that
-   * broker's overview reports.
-   */
+  /** Returns empty if the first broker does not answer, which that broker's overview reports. */
   private Optional<String> clusterId() {
     try {
       return api.get("/api/v1/cluster/id").path("clusterId").stringValueOpt();

@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /**
  * The configuration of one broker, through that broker's services and their permission checks. The
- * catalog adopts a change as a difference. Works before the catalog is active.
+ * catalog adopts a change as a difference.
  */
 public final class BrokerConfiguration implements ConfigurationAdmin {
   private final BrokerServices broker;

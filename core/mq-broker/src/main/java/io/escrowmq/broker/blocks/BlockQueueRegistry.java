@@ -21,6 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockQueueRegistry {
 
+  /**
+   * The key of a row that releases up to 1.2.0 stored while groups kept expired messages. It
+   * describes no queue.
+   */
+  private static final Bytes MARKER_KEY =
+      BlockQueue.keyOf(
+          new QueueId("messages that groups keep (keep.unfinished, dead.letter.reserve.time)", 0));
+
   private final Storage engine;
   private final Map<QueueId, BlockQueue> queues = new ConcurrentHashMap<>();
   private final NavigableMap<Integer, QueueId> byNumber = new ConcurrentSkipListMap<>();
@@ -28,7 +36,7 @@ final class BlockQueueRegistry {
   BlockQueueRegistry(Storage engine) {
     this.engine = engine;
     TableScan.all(engine.tables(), BlockQueue.TABLE).stream()
-        .filter(row -> !row.key().equals(KeptMessagesMarker.KEY))
+        .filter(row -> !row.key().equals(MARKER_KEY))
         .forEach(row -> publish(BlockQueue.decode(row)));
     TrimRow.scan(engine.tables(), Bytes.EMPTY).forEach(this::publish);
   }

@@ -66,15 +66,10 @@ final class CatalogChangeRunner {
   CatalogResult run(Consumer<CatalogDraft> edits) {
     List<StartedChange> started = new ArrayList<>();
     if (!await(START_TIMEOUT, () -> tryStart(edits).map(started::add).isPresent())) {
-      throw shards.peers().areServersUpgraded()
-          ? new BrokerException(
-              ErrorCode.OVERLOADED,
-              "nothing was changed, because other changes of the catalog are under way",
-              "Repeat the request.")
-          : new BrokerException(
-              ErrorCode.NOT_SERVING,
-              "nothing was changed: the cluster's catalog is not active, because a server of an earlier release is running",
-              "Finish the rolling update. Until then, change each broker with --broker or mqadmin.");
+      throw new BrokerException(
+          ErrorCode.OVERLOADED,
+          "nothing was changed, because other changes of the catalog are under way",
+          "Repeat the request.");
     }
     CatalogDraft draft = started.getFirst().draft;
     CatalogImage written = started.getFirst().written;
@@ -90,7 +85,7 @@ final class CatalogChangeRunner {
   private Optional<StartedChange> tryStart(Consumer<CatalogDraft> edits) {
     synchronized (worker) {
       worker.step();
-      if (!owner.image().isActive() || owner.isChecking()) {
+      if (owner.isChecking()) {
         return Optional.empty();
       }
       CatalogDraft draft = new CatalogDraft(owner, tables);

@@ -46,7 +46,7 @@ public final class CatalogImage {
     this.recent = recent;
   }
 
-  /** Whether all servers are upgraded, and the shards' configuration is in the catalog. */
+  /** Whether this is a stored version, and not {@link #NONE}. */
   public boolean isActive() {
     return head.id() != 0;
   }

@@ -84,8 +84,11 @@ final class CatalogOwner {
    */
   void step(CatalogImage elsewhere) {
     CatalogImage stored = store.read();
-    established = established || establish(stored);
-    if (!established || checking) {
+    if (!established) {
+      establish(stored);
+      established = true;
+    }
+    if (checking) {
       return;
     }
     statuses.clear();
@@ -106,17 +109,14 @@ final class CatalogOwner {
     }
   }
 
-  private boolean establish(CatalogImage stored) {
+  private void establish(CatalogImage stored) {
     int count = shards.peers().count();
     // A shard that was copied out of its cluster carries that cluster's catalog.
     boolean foreign =
         (stored.head().shards() > count && stored.head().shards() > shards.peers().readCount())
             || ShardStatus.read(shards.tables(0)).filter(it -> it.shard() != 0).isPresent();
     if (stored.isActive() && !foreign) {
-      return true;
-    }
-    if (!shards.peers().areServersUpgraded()) {
-      return false;
+      return;
     }
     Optional<CatalogImage> copy =
         IntStream.range(1, count)
@@ -138,7 +138,6 @@ final class CatalogOwner {
           "the catalog is active; {} objects differ between brokers",
           entries.stream().filter(CatalogEntry::differs).count());
     }
-    return true;
   }
 
   /**

@@ -136,13 +136,10 @@ public final class ClusterCatalog implements BrokerFeature {
     boolean _ =
         changes.await(
             ACTIVATION_TIMEOUT,
-            () ->
-                (isActive() && !worker.isFailing())
-                    || shards.peers().count() == 1
-                    || !shards.peers().areServersUpgraded());
+            () -> (isActive() && !worker.isFailing()) || shards.peers().count() == 1);
   }
 
-  /** Whether all servers are upgraded, and this shard follows the catalog. Does not block. */
+  /** Whether this shard has applied a version since its start. Does not block. */
   public boolean isActive() {
     return image().isActive();
   }

@@ -7,10 +7,7 @@ package io.escrowmq.broker.lookup;
  */
 public record SearchGap(Place place, String detail) {
 
-  /**
-   * A place where a message can be. A server of release 1.1.0 fails on a further constant in a
-   * broker's response, so sagas count as transactions.
-   */
+  /** A place where a message can be. Sagas count as transactions. */
   public enum Place {
     OUTBOXES,
     TRANSACTIONS,

@@ -1,7 +1,6 @@
 package io.escrowmq.broker.retention;
 
 import io.escrowmq.broker.blocks.BlockStorage;
-import io.escrowmq.broker.blocks.KeptMessagesMarker;
 import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.messages.MessageStateMachine;
@@ -11,12 +10,10 @@ import io.escrowmq.broker.recovery.QueueHoldRow;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.broker.runtime.MessageLookups;
-import io.escrowmq.broker.runtime.PeerShards;
 import io.escrowmq.broker.runtime.QueueMessages;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.broker.topics.TopicManager;
-import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.storage.Message;
@@ -48,7 +45,6 @@ public final class GroupRetention {
   private final FailedMessages failed;
   private final RetentionClock clock;
   private final ClusterReaders cluster;
-  private final PeerShards peers;
   private Set<GroupTopic> missingInLastPass = Set.of();
 
   public GroupRetention(
@@ -67,7 +63,6 @@ public final class GroupRetention {
     this.clock = clock;
     this.cluster =
         new ClusterReaders(runtime.peers(), runtime.time(), ClusterReaders.MAX_AGE_FOR_RETENTION);
-    this.peers = runtime.peers();
   }
 
   /**
@@ -111,28 +106,6 @@ public final class GroupRetention {
         topics.readQueues(reader.topic()).stream()
             .collect(Collectors.toMap(it -> it, it -> storage.log().bounds(it).min()));
     offsets.initialize(reader.group(), reader.topic(), first);
-  }
-
-  /**
-   * Updates the {@link KeptMessagesMarker}, given the topics whose expired messages are needed.
-   * Only a group's setting may prevent a rollback, and an earlier server that still runs must be
-   * able to take over the shard.
-   */
-  void markKept(Set<String> neededTopics) {
-    boolean requested =
-        neededTopics.stream()
-            .anyMatch(it ->
-                !MessageOrigin.isRetryOrDeadLetter(it)
-                    || registry.table().retentionPolicy(TopicNames.groupOf(it)).isCustom());
-    if (!requested || peers.areServersUpgraded()) {
-      KeptMessagesMarker.set(storage, requested);
-    }
-  }
-
-  /** Adds the values for metrics. Served from memory. */
-  void addTo(Map<String, Long> statistics) {
-    statistics.put(
-        BrokerStatistics.GROUP_RETENTION_UNSUPPORTED, peers.areServersUpgraded() ? 0L : 1L);
   }
 
   /**

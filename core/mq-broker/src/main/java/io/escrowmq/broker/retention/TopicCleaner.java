@@ -70,9 +70,6 @@ public final class TopicCleaner implements BrokerFeature {
   /** The queues that wait for compaction, in order. The order is kept from one pass to the next. */
   private final SequencedSet<QueueId> waiting = new LinkedHashSet<>();
 
-  /** The topics in which groups needed expired messages when retention last succeeded there. */
-  private final Set<String> neededTopics = new HashSet<>();
-
   private final Set<String> failedInPass = new HashSet<>();
   private volatile Set<String> failedInLastPass = Set.of();
   private final LongAdder removedMessages = new LongAdder();
@@ -260,25 +257,18 @@ public final class TopicCleaner implements BrokerFeature {
       }
     });
     sizes.retainOnly(measured);
-    neededTopics.retainAll(queues.keySet());
-    runIsolated("marking the messages that groups keep", () -> groups.markKept(neededTopics));
   }
 
   private void enforce(String topic, List<QueueId> queues, CleanupPolicy policy) {
     Optional<Duration> maxAge =
         policy.effectiveMaxAge(storage.archive().defaultPolicy(topic, store));
-    if (maxAge.isPresent() && expire(topic, queues, maxAge.get(), policy)) {
-      neededTopics.add(topic);
-    } else {
-      neededTopics.remove(topic);
-    }
+    maxAge.ifPresent(age -> expire(topic, queues, age, policy));
     if (policy.maxBytes().isPresent()) {
       limitSize(topic, queues, policy);
     }
   }
 
-  /** Returns whether groups need expired messages of the topic. */
-  private boolean expire(String topic, List<QueueId> queues, Duration age, CleanupPolicy policy) {
+  private void expire(String topic, List<QueueId> queues, Duration age, CleanupPolicy policy) {
     long beforeMs = clock.storedBefore(age);
     Map<QueueId, Long> offsets = new HashMap<>();
     queues.forEach(queue ->
@@ -286,7 +276,6 @@ public final class TopicCleaner implements BrokerFeature {
     Map<QueueId, Long> needed = policy.maxAge().isEmpty() ? groups.neededFrom(offsets) : Map.of();
     offsets.putAll(needed);
     trim(topic, policy, offsets);
-    return !needed.isEmpty();
   }
 
   private void limitSize(String topic, List<QueueId> queues, CleanupPolicy policy) {
@@ -351,6 +340,5 @@ public final class TopicCleaner implements BrokerFeature {
     statistics.put("compaction-removed-messages-total", removedMessages.sum());
     statistics.put("topic-cleanup-failures", (long) failedInLastPass.size());
     sizes.addTo(statistics);
-    groups.addTo(statistics);
   }
 }

@@ -43,7 +43,7 @@ public final class BrokerAdmissionControl implements BrokerFeature {
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
           "this broker has not applied the cluster's catalog yet",
-          "Retry the request. An added broker serves only once all servers are upgraded, and a"
+          "Retry the request. An added broker serves only once it has read the catalog, and a"
               + " restored one once it has read another of the cluster's databases.");
     }
     if (!mayServe.getAsBoolean()) {

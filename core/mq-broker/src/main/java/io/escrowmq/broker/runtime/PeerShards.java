@@ -86,11 +86,6 @@ public interface PeerShards {
   /** Registers a listener for {@link #signal}. The listener must not block. */
   Registration onSignal(String subject, Runnable listener);
 
-  /** Whether no known server runs a release without the catalog. Does not block. */
-  default boolean areServersUpgraded() {
-    return true;
-  }
-
   /** Whether a server follows the catalog only by polling. Does not block. */
   default boolean hasServerWithoutShard() {
     return false;

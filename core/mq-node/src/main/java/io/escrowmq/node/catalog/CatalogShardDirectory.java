@@ -109,7 +109,7 @@ public final class CatalogShardDirectory implements ShardDirectory {
     if (!isCatalogActive()) {
       throw new BrokerException(
           ErrorCode.NOT_SERVING,
-          "messages are not routed until all servers are upgraded and all shards have started",
+          "messages are not routed until all shards have started",
           "Retry later, or use a shard's own port.");
     }
     return knownPlacement(topic).orElseGet(() -> ofNewTopic(topic));

@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the catalog for a server, and derives the users who may log in. Until the catalog is
- * active, those are the users of shard 0. While shard 0 is unreadable, the other shards' copies of
- * the catalog take its place. Thread-safe.
+ * Follows the catalog for a server, and derives the users who may log in. Until the first start has
+ * created the catalog, those are the users of shard 0. While shard 0 is unreadable, the other
+ * shards' copies of the catalog take its place. Thread-safe.
  */
 public final class ServerCatalog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCatalog.class);
@@ -43,7 +43,6 @@ public final class ServerCatalog implements AutoCloseable {
   private final Function<Tables, Authority> authorities;
   private final BooleanSupplier hasShard;
   private final CatalogReader reader;
-  private final UpgradeTracker upgrade;
   private volatile @Nullable LoadedLogins logins;
   private volatile long copiesReadNanos;
   private volatile boolean failing;
@@ -62,9 +61,8 @@ public final class ServerCatalog implements AutoCloseable {
       SharedStore store,
       TimeSource time,
       Function<Tables, Authority> authorities,
-      BooleanSupplier hasShard,
-      UpgradeTracker upgrade) {
-    this.upgrade = upgrade;
+      BooleanSupplier hasShard) {
+
     this.store = store;
     this.time = time;
     this.authorities = authorities;
@@ -78,10 +76,6 @@ public final class ServerCatalog implements AutoCloseable {
         .filter(shard -> !store.databaseOf(shard).equals(store.databaseOf(0)))
         .mapToObj(store::tables)
         .toList();
-  }
-
-  public UpgradeTracker upgrade() {
-    return upgrade;
   }
 
   public CatalogReader reader() {
@@ -113,7 +107,7 @@ public final class ServerCatalog implements AutoCloseable {
 
   /** Reads the changes. After a failure, the last state stays in force. Blocks. */
   public void poll() {
-    boolean _ = upgrade.areServersUpgraded();
+
     try {
       try {
         reader.refresh();

@@ -93,7 +93,7 @@ public final class PlacementService implements StorePlacement {
     if (change instanceof PlacementChange.AddDatabase && !hasCatalog.getAsBoolean()) {
       throw StorageException.refused(
           "no database was added, because the cluster has no catalog yet",
-          "Upgrade all servers, wait until every shard is served, and try again.");
+          "Wait until every shard is served, and try again.");
     }
   }
 
@@ -111,8 +111,8 @@ public final class PlacementService implements StorePlacement {
             .filter(move -> move.phase() != PlacementReport.Phase.SWITCHING)
             .map(move -> new PlacementPlan.Move(number, move.from(), move.to(), 0))
             .toList();
-    PlacementPlan plan = action.apply(change);
-    return new PlacementPlan(List.of(), List.of(), List.of(), cancelled, plan.endsRollback());
+    PlacementPlan _ = action.apply(change);
+    return new PlacementPlan(List.of(), List.of(), List.of(), cancelled);
   }
 
   /** Returns the plan of a growth without replicas, or throws if the cluster cannot grow so. */
@@ -126,13 +126,13 @@ public final class PlacementService implements StorePlacement {
     if (shards > before && !hasCatalog.getAsBoolean()) {
       throw StorageException.refused(
           "no shard was added, because the cluster has no catalog yet, so keys would move",
-          "Upgrade all servers, wait until every shard is served, and try again.");
+          "Wait until every shard is served, and try again.");
     }
     List<PlacementPlan.NewShard> added =
         IntStream.range(before, shards)
             .mapToObj(shard -> new PlacementPlan.NewShard(shard, List.of()))
             .toList();
-    return new PlacementPlan(List.of(), List.of(), added, List.of(), false);
+    return new PlacementPlan(List.of(), List.of(), added, List.of());
   }
 
   private int leasedShards() {

@@ -52,11 +52,11 @@ final class PlacementServiceTest {
     assertThatThrownBy(() -> service.start(new Grow(9))).hasMessageContaining("cannot have 9");
     hasCatalog = false;
     assertThatThrownBy(() -> service.plan(new Grow(2))).hasMessageContaining("no catalog");
-    assertThat(service.start(new Grow(1)).endsRollback()).isFalse();
+    assertThat(service.start(new Grow(1)).newShards()).isEmpty();
     assertThat(started).isEmpty();
 
     hasCatalog = true;
-    assertThat(service.start(new Grow(2)).endsRollback()).isTrue();
+    PlacementPlan _ = service.start(new Grow(2));
     assertThat(started).containsExactly(new Grow(2));
     assertThat(leasedShards).isOne();
   }
@@ -103,7 +103,7 @@ final class PlacementServiceTest {
 
     @Override
     public PlacementPlan plan(PlacementChange change) {
-      return new PlacementPlan(List.of(), List.of(), List.of(), List.of(), true);
+      return new PlacementPlan(List.of(), List.of(), List.of(), List.of());
     }
 
     @Override

@@ -119,8 +119,7 @@ public final class NodeSettingsFactory {
     return new ClusterSettings(
         cluster.shards(),
         // The random suffix keeps a restarted server from being mistaken for its previous process.
-        // Its length tells other servers that this release follows the catalog (UpgradeTracker),
-        // and can use several databases (ServerCheck).
+        // Its length tells other servers that this release is 1.2.0 or later.
         readable + "/" + HexFormat.of().formatHex(RandomBytesSource.system().bytes(6)),
         cluster.lease(),
         new ShardNodes(settings, node),

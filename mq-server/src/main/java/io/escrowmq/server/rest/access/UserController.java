@@ -6,7 +6,6 @@ import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
-import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
@@ -211,7 +210,6 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
   @PostMapping("/{name}")
   @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.CREATED)
-  @MergedBy(UserCreationMerge.class)
   UserView create(@PathVariable String name, @RequestBody UserRequest request) {
     if (request.version() != null) {
       throw ApiException.invalid("A new user has no version", "Omit 'version'.");

@@ -2,7 +2,6 @@ package io.escrowmq.server.rest.configuration;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,19 +32,5 @@ record ConfigurationChange(
   /** Returns a text such as {@code delete topics/orders}. */
   String title() {
     return action + " " + object;
-  }
-
-  /** Combines the same change of several brokers. */
-  static ConfigurationChange merge(Map<String, ConfigurationChange> byBroker, int allBrokers) {
-    List<ConfigurationChange> all = List.copyOf(byBroker.values());
-    return new ConfigurationChange(
-        all.getFirst().action,
-        all.getFirst().object,
-        all.stream().flatMap(it -> it.removed.stream()).distinct().toList(),
-        all.stream().flatMap(it -> it.added.stream()).distinct().toList(),
-        all.stream().anyMatch(ConfigurationChange::needsConfirmation),
-        all.stream().mapToLong(ConfigurationChange::messages).sum(),
-        all.stream().mapToLong(ConfigurationChange::unread).sum(),
-        all.size() == allBrokers ? null : List.copyOf(byBroker.keySet()));
   }
 }

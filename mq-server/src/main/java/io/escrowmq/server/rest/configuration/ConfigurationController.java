@@ -4,12 +4,7 @@ import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
-import io.escrowmq.server.rest.BrokerResponse;
-import io.escrowmq.server.rest.BrokerResponses;
-import io.escrowmq.server.rest.MergeFunction;
-import io.escrowmq.server.rest.MergedBy;
 import io.escrowmq.server.rest.RequiresRole;
-import io.escrowmq.server.rest.ScatterGather;
 import io.escrowmq.server.rest.access.PermissionController;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.rest.scope.ScopeResolver;
@@ -19,7 +14,6 @@ import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.RetentionPolicy;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.List;
-import java.util.Map;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
@@ -60,32 +54,11 @@ final class ConfigurationController {
    */
   @GetMapping
   @RequiresRole(Role.LOOK)
-  @MergedBy(ExportWithoutCatalog.class)
   ConfigurationFile export(@RequestParam(defaultValue = "false") boolean roles) {
     ConfigurationScope scope = scopes.current();
     return ConfigurationFile.export(
         scope,
         sections(scope).stream().filter(it -> roles || !(it instanceof RoleSection)).toList());
-  }
-
-  /** Until the catalog is active, exports the first broker, and names the brokers that differ. */
-  static final class ExportWithoutCatalog implements MergeFunction {
-    @Override
-    public BrokerResponse merge(ScatterGather request) {
-      BrokerResponses responses = request.gather().requireAll();
-      Map<String, ConfigurationFile> files = responses.bodies(ConfigurationFile.class);
-      ConfigurationFile first = files.values().iterator().next();
-      return responses.merged(
-          new ConfigurationFile(
-              first.yaml(),
-              files.keySet().stream()
-                  .filter(it -> !first.equals(files.get(it)))
-                  .map(it ->
-                      "the file has only the first broker's configuration, from which "
-                          + it
-                          + " differs; export that broker with --broker, or finish the rolling update")
-                  .toList()));
-    }
   }
 
   /**
@@ -96,7 +69,6 @@ final class ConfigurationController {
    */
   @PutMapping
   @RequiresRole(Role.OPERATE)
-  @MergedBy(ApplyMerge.class)
   ConfigurationDiff apply(
       @RequestParam(defaultValue = "false") boolean preview,
       @RequestBody ConfigurationRequest request) {
@@ -114,7 +86,6 @@ final class ConfigurationController {
    */
   @PostMapping("/comparisons")
   @RequiresRole(Role.LOOK)
-  @MergedBy(ApplyMerge.Comparison.class)
   ConfigurationDiff compare(@RequestBody ConfigurationRequest request) {
     ConfigurationScope scope = scopes.current();
     boolean prune = Boolean.TRUE.equals(request.prune());

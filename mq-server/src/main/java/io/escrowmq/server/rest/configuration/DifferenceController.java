@@ -202,6 +202,6 @@ record DifferenceController(
     throw ApiException.conflict(
         "CATALOG_NEEDED",
         "Only the catalog knows the differences between brokers",
-        "Omit ?broker= (command line: --broker), and finish any rolling update.");
+        "Omit ?broker= (command line: --broker).");
   }
 }

@@ -1,10 +1,8 @@
 package io.escrowmq.server.rest.forwarding;
 
 import io.escrowmq.node.ClusterServer;
-import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.BrokerStreams;
-import io.escrowmq.spi.storage.StorageException;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -26,18 +24,6 @@ public final class CatalogRouting {
   /** Whether a request to a server of a cluster concerns all brokers. */
   public static boolean isForCatalog(HttpServletRequest request) {
     return request.getAttribute(MARKER) != null || request.getHeader(MARKER) != null;
-  }
-
-  /** Whether the cluster's catalog is active. Reads the store until it is. */
-  public static boolean isActive(ClusterServer cluster) {
-    try {
-      return cluster.catalog().image().isActive() || cluster.catalog().refresh().isActive();
-    } catch (StorageException e) {
-      throw ApiException.unavailable(
-          "NOT_SERVING",
-          "The catalog cannot be read: " + e.getMessage(),
-          "Retry in a few seconds.");
-    }
   }
 
   /**

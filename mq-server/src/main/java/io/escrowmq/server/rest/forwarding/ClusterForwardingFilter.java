@@ -102,16 +102,8 @@ public final class ClusterForwardingFilter extends OncePerRequestFilter {
       chain.doFilter(request, response);
     } else if (broker != null) {
       routeToBroker(cluster, broker, route, request, response, chain);
-    } else if (CatalogRouting.isActive(cluster)) {
-      CatalogRouting.route(cluster, client, request, response, chain);
     } else {
-      // During a rolling update, each broker still owns its configuration.
-      write(
-          response,
-          route.merge().isEmpty() && CatalogRouting.isRead(request)
-              ? forward(cluster, cluster.brokerOf(0), request, new byte[0])
-              : scatter(
-                  cluster, route.merge().orElse(MergeFunction.ShardDataChange.class), request));
+      CatalogRouting.route(cluster, client, request, response, chain);
     }
   }
 

@@ -24,7 +24,7 @@ import org.springframework.web.method.HandlerMethod;
 
 /**
  * Runs the {@link DestructiveRequestCheck} after authentication and before forwarding, because
- * merge functions rewrite requests, and servers of earlier releases lack the check.
+ * merge functions rewrite requests.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE + 20)

@@ -96,13 +96,7 @@ public final class NewDatabaseCheck extends InternalRouteFilter {
           response.text("detail"),
           response.text("hint"));
     }
-    if (response.status() >= HttpServletResponse.SC_INTERNAL_SERVER_ERROR) {
-      throw unanswered(server, "responded with the status " + response.status());
-    }
-    throw ApiException.conflict(
-        "OLDER_SERVER",
-        "The server " + server.name() + " runs an older version, which has only one database",
-        "Update all servers first: docs/operating/cluster.md#update-without-interruption.");
+    throw unanswered(server, "responded with the status " + response.status());
   }
 
   @Override

@@ -15,7 +15,6 @@ import io.escrowmq.server.rest.groups.GroupController.GroupQuery;
 import io.escrowmq.server.rest.groups.GroupController.GroupView;
 import io.escrowmq.server.rest.groups.GroupController.Groups;
 import io.escrowmq.server.rest.groups.GroupController.QueueLag;
-import io.escrowmq.server.rest.groups.GroupWriteController.GroupLoss;
 import io.escrowmq.server.rest.groups.GroupWriteController.MessageSkip;
 import io.escrowmq.server.rest.groups.GroupWriteController.QueueMove;
 import io.escrowmq.server.rest.groups.GroupWriteController.Reset;
@@ -323,22 +322,5 @@ final class GroupMerges {
 
   private static List<String> union(List<String> a, List<String> b) {
     return Stream.concat(a.stream(), b.stream()).distinct().sorted().toList();
-  }
-
-  /** Until the catalog is active, changes a group on each broker. */
-  static final class ChangeMerge implements MergeFunction {
-    @Override
-    public BrokerResponse merge(ScatterGather request) {
-      return ShardDataChange.result(sendCreating(request), request.method());
-    }
-  }
-
-  /** Until the catalog is active, deletes a group on each broker. */
-  static final class DeleteMerge implements MergeFunction {
-    @Override
-    public BrokerResponse merge(ScatterGather request) {
-      return ShardDataChange.afterPreviews(
-          request, GroupLoss.class, GroupLoss::ofAll, GroupLoss::requireAccepted);
-    }
   }
 }

@@ -22,7 +22,6 @@ import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -313,7 +312,6 @@ record GroupWriteController(
   /** Changes a group's settings. A retry limit or delay that a client sends takes precedence. */
   @PutMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
-  @MergedBy(GroupMerges.ChangeMerge.class)
   GroupSettingsView update(
       @PathVariable String name, GroupCreation options, @RequestBody GroupUpdate request) {
     requireGroup(name, options);
@@ -334,7 +332,6 @@ record GroupWriteController(
   /** Pauses or resumes a group. Its consumers stay connected, and wait without errors. */
   @PutMapping("/paused")
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
-  @MergedBy(GroupMerges.ChangeMerge.class)
   GroupPause setPaused(
       @PathVariable String name, GroupCreation options, @RequestBody GroupPause request) {
     requireGroup(name, options);
@@ -399,15 +396,6 @@ record GroupWriteController(
           effect.unstarted() ? (Boolean) true : null);
     }
 
-    static GroupLoss ofAll(Collection<GroupLoss> parts) {
-      return of(
-          parts.stream()
-              .map(GroupLoss::effect)
-              .reduce(
-                  new GroupAdmin.DeletionEffect(0, 0, 0, GroupUse.NONE, true),
-                  GroupAdmin.DeletionEffect::plus));
-    }
-
     GroupAdmin.DeletionEffect effect() {
       return new GroupAdmin.DeletionEffect(
           deadLetters,
@@ -431,7 +419,6 @@ record GroupWriteController(
    */
   @DeleteMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
-  @MergedBy(GroupMerges.DeleteMerge.class)
   ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion request) {
     requireGroup(name, new GroupCreation(false));
     GroupWriteService service = new GroupWriteService(scopes.current());

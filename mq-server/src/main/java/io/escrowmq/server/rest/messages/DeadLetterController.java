@@ -137,13 +137,12 @@ record DeadLetterController(BrokerResolver brokers, TimeSource time) {
    * The causes of dead letters, most frequent first. An incomplete result covers only the newest
    * dead letters.
    *
-   * @param exceptions the same dead letters by exception; absent if a broker runs a release that
-   *     does not count them
+   * @param exceptions the same dead letters by exception
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Causes(
       List<Cause> reasons,
-      @Nullable List<DeadLetterExceptionCount> exceptions,
+      List<DeadLetterExceptionCount> exceptions,
       long scanned,
       boolean complete,
       @Nullable String nextCursor) {}

@@ -93,21 +93,10 @@ final class DeadLetterListMerges {
               causes.values().stream()
                   .sorted(Comparator.comparingLong(Cause::messages).reversed())
                   .toList(),
-              exceptions(parts),
+              DeadLetterExceptionCount.sum(parts.stream().flatMap(it -> it.exceptions().stream())),
               parts.stream().mapToLong(Causes::scanned).sum(),
               next == null,
               next));
-    }
-
-    private static @Nullable List<DeadLetterExceptionCount> exceptions(Collection<Causes> parts) {
-      List<DeadLetterExceptionCount> counts = new ArrayList<>();
-      for (Causes part : parts) {
-        if (part.exceptions() == null) {
-          return null;
-        }
-        counts.addAll(part.exceptions());
-      }
-      return DeadLetterExceptionCount.sum(counts.stream());
     }
 
     private static Cause sum(Cause a, Cause b) {

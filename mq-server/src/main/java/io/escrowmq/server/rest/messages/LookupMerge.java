@@ -16,22 +16,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Combines the lookups of all brokers. Lists a missing broker as not searched, and likewise the
- * parts that a broker of an earlier release does not search.
- */
+/** Combines the lookups of all brokers. Lists a missing broker as not searched. */
 final class LookupMerge implements MergeFunction {
-  private static final SearchGap EARLIER_RELEASE =
-      new SearchGap(
-          SearchGap.Place.BROKER,
-          "The broker runs release 1.1.0, which shows no sagas, cancellations, exceptions of attempts or handled letters."
-              + " Use './mq saga list --key KEY' and './mq dead-letter show GROUP'.");
 
   @Override
   public BrokerResponse merge(ScatterGather request) {
@@ -59,11 +49,9 @@ final class LookupMerge implements MergeFunction {
   }
 
   private static <T> List<T> newestFirst(
-      Collection<LookupView> parts,
-      Function<LookupView, @Nullable List<T>> list,
-      Function<T, Instant> time) {
+      Collection<LookupView> parts, Function<LookupView, List<T>> list, Function<T, Instant> time) {
     return parts.stream()
-        .flatMap(it -> Objects.requireNonNullElse(list.apply(it), List.<T>of()).stream())
+        .flatMap(it -> list.apply(it).stream())
         .sorted(Comparator.comparing(time).reversed())
         .toList();
   }
@@ -76,9 +64,6 @@ final class LookupMerge implements MergeFunction {
       gaps.put(new SearchGap(SearchGap.Place.BROKER, detail), List.of(broker));
     }
     byBroker.forEach((broker, part) -> {
-      if (part.sagas() == null) {
-        gaps.computeIfAbsent(EARLIER_RELEASE, _ -> new ArrayList<>()).add(broker);
-      }
       for (GapView gap : part.notSearched()) {
         gaps.computeIfAbsent(new SearchGap(gap.place(), gap.detail()), _ -> new ArrayList<>())
             .addAll(gap.brokers());

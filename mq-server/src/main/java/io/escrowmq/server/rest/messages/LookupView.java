@@ -12,18 +12,15 @@ import org.jspecify.annotations.Nullable;
  * The messages and sagas with a key or id.
  *
  * @param matches the messages, except for the cancelled ones; newest first
- * @param cancellations the delayed messages that were cancelled or recalled, newest first; absent
- *     from a server of release 1.1.0
- * @param sagas the sagas with the key or id, and those of the matches, newest first; absent from a
- *     server of release 1.1.0
+ * @param cancellations the delayed messages that were cancelled or recalled, newest first
+ * @param sagas the sagas with the key or id, and those of the matches, newest first
  * @param more true if the limit has cut off further matches
  * @param notSearched the places that can have further matches
  */
 record LookupView(
     List<MatchView> matches,
-    // A server of release 1.1.0 fails on the state CANCELLED in a broker's matches.
-    @Nullable List<MatchView> cancellations,
-    @Nullable List<SagaMatchView> sagas,
+    List<MatchView> cancellations,
+    List<SagaMatchView> sagas,
     boolean more,
     List<GapView> notSearched) {
 

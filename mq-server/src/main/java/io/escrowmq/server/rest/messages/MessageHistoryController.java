@@ -148,7 +148,6 @@ record MessageHistoryController(BrokerResolver brokers) {
         popped.complete() ? null : true);
   }
 
-  /** The exception is part of the detail, so that a server of release 1.1.0 passes it on. */
   private static StepView view(String group, MessageDesk.Step step, @Nullable Integer attempt) {
     ConsumerFailure failure = step.failure();
     String detail =

@@ -1,6 +1,5 @@
 package io.escrowmq.server.rest.messages;
 
-import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.BrokerResponses;
 import io.escrowmq.server.rest.ClusterCursor;
@@ -47,10 +46,6 @@ final class MessagePageMerge implements MergeFunction {
     BrokerResponses responses =
         ClusterCursor.of(request).gather(request).havingQueue(request.parameters().apply("queue"));
     Map<String, Messages> pages = responses.bodies(Messages.class);
-    if (request.parameter("where").isPresent()
-        && pages.values().stream().anyMatch(it -> it.remaining() == null)) {
-      throw ApiException.invalid("A broker does not support 'where'", "Upgrade all servers.");
-    }
     return responses.merged(newest(pages, request.limit(defaultLimit), responses.missing()));
   }
 
@@ -60,11 +55,8 @@ final class MessagePageMerge implements MergeFunction {
     List<MessageView> found =
         candidates.stream()
             .filter(it -> id.equals(it.uniqueId()) || id.equalsIgnoreCase(it.offsetMessageId()))
-            .findFirst()
-            .map(List::of)
-            // A server of an earlier release does not report the id.
-            .orElseGet(
-                () -> candidates.stream().filter(it -> it.offsetMessageId() == null).toList());
+            .limit(1)
+            .toList();
     if (found.isEmpty()) {
       BrokerResponses _ = responses.requireAll();
       throw NotFoundErrors.message("the id " + id);

@@ -50,7 +50,7 @@ record MessageView(
     @Nullable String bodyEncoding,
     @Nullable String body,
     BodyPreview preview,
-    @Nullable String offsetMessageId,
+    String offsetMessageId,
     @Nullable String broker) {
 
   /** Returns the short form for lists, with enough of the body to tell messages apart. */

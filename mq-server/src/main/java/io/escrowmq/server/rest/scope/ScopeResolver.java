@@ -43,8 +43,7 @@ public record ScopeResolver(
     return scope(
         broker,
         !(brokers.lifecycle().require() instanceof ClusterServer cluster)
-            || (cluster.brokerOf(0).equals(broker.identity().name())
-                && CatalogRouting.isActive(cluster)));
+            || cluster.brokerOf(0).equals(broker.identity().name()));
   }
 
   /** Whether the request's broker or the catalog has a topic. Checks no permissions. */

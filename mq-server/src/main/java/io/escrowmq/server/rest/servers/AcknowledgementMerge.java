@@ -1,7 +1,6 @@
 package io.escrowmq.server.rest.servers;
 
 import io.escrowmq.server.overview.ClusterFindings;
-import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.BrokerResponses;
 import io.escrowmq.server.rest.MergeFunction;
@@ -25,7 +24,7 @@ final class AcknowledgementMerge implements MergeFunction {
     BrokerResponses previews =
         BrokerResponses.gather(
             request.brokers(), it -> uncounted.send(it, Map.of("preview", "true")));
-    previews.byBroker().forEach(AcknowledgementMerge::requireRoute);
+
     ObjectNode sum = sumOf(previews.requireAll());
     body.requireSeen(sum.path("count").asLong(0));
     if (request.isPreview()) {
@@ -42,15 +41,6 @@ final class AcknowledgementMerge implements MergeFunction {
                     .send(broker)));
     BrokerResponses results = new BrokerResponses(responses).requireAll();
     return results.merged(sumOf(results));
-  }
-
-  private static void requireRoute(String broker, BrokerResponse preview) {
-    if (preview.status() == 404 && !preview.isNotFound()) {
-      throw ApiException.conflict(
-          "FINDING_NOT_ACKNOWLEDGEABLE",
-          "Broker " + broker + " runs an earlier release, which cannot acknowledge findings",
-          "Finish the rolling update, and repeat the request.");
-    }
   }
 
   private static ObjectNode sumOf(BrokerResponses responses) {

@@ -6,7 +6,6 @@ import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.spi.protocol.security.Role;
-import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.placement.PlacementChange;
 import java.util.List;
 import java.util.Map;
@@ -49,12 +48,6 @@ record ClusterShardsController(NodeLifecycle lifecycle, ServerAuditRecorder audi
           "Copy the store to the first shard of a cluster: docs/operating/moving-data.md.");
     }
     PlacementChange growth = new PlacementChange.Grow(request.shards());
-    // Clients of this route ask for no confirmation, so the route must not end the way back.
-    if (cluster.placement().plan(growth).endsRollback()) {
-      throw StorageException.refused(
-          "no shard was added, because that creates the shard map, which 1.1.0 cannot read",
-          "Run this release's './mq cluster grow', or use POST /api/v1/cluster/placement/changes.");
-    }
     List<String> added =
         cluster.placement().start(growth).newShards().stream()
             .map(it -> cluster.brokerOf(it.shard()))

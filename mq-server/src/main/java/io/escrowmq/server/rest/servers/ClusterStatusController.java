@@ -45,7 +45,6 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
    * @param drained whether this server is handing its shards over to the others
    * @param mayStop true if this server's drain is complete, and no problem remains except shards
    *     that have long been unserved
-   * @param format the format of the replicated log; absent unless the servers replicate it
    * @param placement the zones, databases, sizes and moves; absent if the store reports none
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -56,18 +55,7 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
       boolean drained,
       boolean mayStop,
       List<Shard> shards,
-      @Nullable LogFormat format,
       @Nullable PlacementView placement) {}
-
-  /**
-   * The format version of the replicated log. The members switch to a newer version automatically
-   * once all of them can read it.
-   *
-   * @param written the format that the members write; 2 and higher have record batches
-   * @param newest the newest format that this server can read
-   * @param waitingFor the members that must be updated or started before that switch
-   */
-  record LogFormat(int written, int newest, List<String> waitingFor) {}
 
   /** A problem and its remedy. */
   record Trouble(String text, String remedy) {}
@@ -133,7 +121,7 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
     }
     if (!(node instanceof ClusterServer cluster)) {
       return new StatusView(
-          troubles.isEmpty(), List.copyOf(troubles), "", false, false, List.of(), null, null);
+          troubles.isEmpty(), List.copyOf(troubles), "", false, false, List.of(), null);
     }
     for (ReplicaTrouble trouble : cluster.replicaTroubles()) {
       troubles.add(new Trouble(trouble.text(), trouble.remedy()));
@@ -146,11 +134,6 @@ record ClusterStatusController(NodeLifecycle lifecycle, ServerAuditRecorder audi
         cluster.isDrained(),
         cluster.mayStop(),
         shards(cluster),
-        cluster
-            .members()
-            .format()
-            .map(it -> new LogFormat(it.written(), it.newest(), it.waitingFor()))
-            .orElse(null),
         placement.movable() || !placement.databases().isEmpty() ? placement : null);
   }
 

@@ -37,7 +37,6 @@ record PlacementController(
    * @param moves the replicas that are copied or deleted; for {@code CANCEL_MOVES}, the moves that
    *     are cancelled
    * @param bytesToCopy the bytes of all moves
-   * @param endsRollback whether the change creates the shard map, which 1.1.0 cannot read
    */
   record Plan(
       List<String> addedMembers,
@@ -46,8 +45,7 @@ record PlacementController(
       List<String> removedDatabases,
       List<NewShard> newShards,
       List<PlannedMove> moves,
-      long bytesToCopy,
-      boolean endsRollback) {
+      long bytesToCopy) {
 
     static Plan of(PlacementPlan plan, ClusterServer cluster) {
       boolean onDatabases =
@@ -63,8 +61,7 @@ record PlacementController(
           plan.moves().stream()
               .map(it -> new PlannedMove(it.shard(), it.from(), it.to(), it.bytes()))
               .toList(),
-          plan.bytesToCopy(),
-          plan.endsRollback());
+          plan.bytesToCopy());
     }
   }
 
@@ -121,7 +118,7 @@ record PlacementController(
   /**
    * Commits a change. The servers then move the replicas, and the placement shows the progress.
    * Repeating a change is safe. The first change of a replicated store, and the first added
-   * database, create the shard map, which 1.1.0 cannot read.
+   * database, create the shard map.
    */
   @PostMapping("/changes")
   StartedChange start(@RequestBody PlacementRequest request) {
@@ -152,9 +149,6 @@ record PlacementController(
     } else if (request.database() == null) {
       details.put("moves", plan.moves().size());
       details.put("bytes", plan.bytesToCopy());
-    }
-    if (plan.endsRollback()) {
-      details.put("endsRollback", true);
     }
     String shard = "shard " + request.shard();
     switch (request.kind()) {

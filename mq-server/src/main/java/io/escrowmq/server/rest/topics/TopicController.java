@@ -368,7 +368,6 @@ final class TopicController {
   @RequiresRole(Role.OPERATE)
   @PutMapping("/{name}")
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
-  @MergedBy(TopicChangeMerge.class)
   ResponseEntity<TopicAnswer> put(
       @PathVariable String name,
       TopicChangeOptions options,
@@ -393,7 +392,6 @@ final class TopicController {
   @RequiresRole(Role.OPERATE)
   @DeleteMapping("/{name}")
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
-  @MergedBy(TopicChangeMerge.class)
   ResponseEntity<TopicLoss> delete(@PathVariable String name, TopicChangeOptions options) {
     if (options.isPreview()) {
       return ResponseEntity.ok(writes().previewDeletion(name));

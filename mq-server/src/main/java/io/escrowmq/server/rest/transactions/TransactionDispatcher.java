@@ -45,7 +45,7 @@ record TransactionDispatcher(BrokerResolver brokers, BrokerHttpClient peers, Tim
             .orElseThrow(() ->
                 ApiException.unavailable(
                     "NOT_SERVING",
-                    "Transactions are not routed until all servers are upgraded and all shards have started",
+                    "Transactions are not routed until all shards have started",
                     "Retry later, or name a broker with ?broker=: " + cluster.brokers() + "."));
     RestTransport transport =
         new RestTransport(

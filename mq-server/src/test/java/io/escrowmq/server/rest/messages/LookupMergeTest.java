@@ -18,8 +18,7 @@ final class LookupMergeTest {
       {"state":"REJECTED","broker":"NAME","topic":"t","uniqueId":"row","keys":[],"at":"2025-01-01T00:00:00Z","outbox":{"source":"s"}}]}
       """;
 
-  /** The members that a broker of release 1.1.0 lacks. */
-  private static final String SINCE_1_2 =
+  private static final String SAGAS_AND_CANCELLATIONS =
       """
       {"cancellations":[{"state":"CANCELLED","broker":"2","topic":"t","uniqueId":"c","keys":[],"at":"2026-01-01T00:00:00Z"}],
       "sagas":[{"id":"s","saga":"wire","key":"k","broker":"2","status":"UNDONE","startedAt":"2026-01-01T00:00:00Z","steps":[],"notes":[]}],
@@ -27,7 +26,8 @@ final class LookupMergeTest {
 
   private static String part(String broker) {
     String part = PART.replace("NAME", broker);
-    return broker.equals("1") ? part : SINCE_1_2 + part.substring(1);
+    return (broker.equals("1") ? "{\"cancellations\":[],\"sagas\":[]," : SAGAS_AND_CANCELLATIONS)
+        + part.substring(1);
   }
 
   private static LookupView merge(String limit) {
@@ -51,15 +51,14 @@ final class LookupMergeTest {
     assertThat(merged.more()).isFalse();
     assertThat(merged.notSearched())
         .map(it -> it.place() + " " + it.brokers())
-        .containsExactly("BROKER [3]", "BROKER [1]", "ARCHIVE [1, 2]");
+        .containsExactly("BROKER [3]", "ARCHIVE [1, 2]");
   }
 
   @Test
-  void namesWhatABrokerOfAnEarlierReleaseDoesNotShow() {
+  void listsTheSagasAndCancellationsOfAllBrokers() {
     LookupView merged = merge("3");
     assertThat(merged.sagas()).map(SagaMatchView::id).containsExactly("s");
     assertThat(merged.cancellations()).map(MatchView::uniqueId).containsExactly("c");
-    assertThat(merged.notSearched().get(1).detail()).contains("1.1.0", "sagas", "cancellations");
   }
 
   @Test

@@ -14,7 +14,6 @@ import io.grpc.CallOptions;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -42,7 +41,6 @@ final class ShardPollClient implements AutoCloseable {
 
   /**
    * Waits like a receive, but leases nothing; the status is OK if the receive would find messages.
-   * Servers up to 1.1.0 answer UNIMPLEMENTED.
    */
   static final MethodDescriptor<ReceiveMessageRequest, ReceiveMessageResponse> HAS_MESSAGES =
       MessagingServiceGrpc.getReceiveMessageMethod().toBuilder()
@@ -81,10 +79,8 @@ final class ShardPollClient implements AutoCloseable {
               receive)
           .forEachRemaining(parts::add);
     } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-        // The channel's own backoff would outlast the restart of the other server.
-        drop(broker, peer);
-      }
+      // The channel's own backoff would outlast the restart of the other server.
+      drop(broker, peer);
       throw e;
     }
     Code code = parts.getFirst().getStatus().getCode();

@@ -159,15 +159,15 @@ final class ShardedLongPollTest {
   }
 
   @Test
-  void aServerOfAnEarlierReleaseLeavesTheWaitAsItWas() throws Exception {
+  void aFailingPollOfAnotherShardLeavesTheWaitAsItWas() throws Exception {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    Server earlier =
+    Server failing =
         NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0))
             .addService(new MessagingServiceGrpc.MessagingServiceImplBase() {})
             .build()
             .start();
     try {
-      InetSocketAddress address = new InetSocketAddress(loopback, earlier.getPort());
+      InetSocketAddress address = new InetSocketAddress(loopback, failing.getPort());
       routed.set(1, routed.get(1).with(GrpcProtocolProvider.ID, address));
       CompletableFuture<List<String>> receive = receiveAtZero(receiving());
       await().atMost(AWAIT_TIMEOUT).until(() -> waiting(0) > 0);
@@ -176,7 +176,7 @@ final class ShardedLongPollTest {
 
       assertThat(receive).succeedsWithin(EARLY).isEqualTo(List.of("here"));
     } finally {
-      earlier.shutdownNow();
+      failing.shutdownNow();
     }
   }
 

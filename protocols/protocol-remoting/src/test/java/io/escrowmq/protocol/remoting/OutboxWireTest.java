@@ -169,7 +169,8 @@ final class OutboxWireTest {
                 "0001" + "000169" + "000174" + "00016b" + "0000" + "0000000000000007" + "000172");
     assertThat(OutboxBatchDecoder.decodeRejectedRows(ByteBuffer.wrap(valid)))
         .containsExactly(new OutboxReport.RejectedRow("i", "t", "k", "", 7, "r"));
-    assertThat(OutboxBatchDecoder.decodeRejectedRows(ByteBuffer.allocate(0))).isEmpty();
+    assertThatThrownBy(() -> OutboxBatchDecoder.decodeRejectedRows(ByteBuffer.allocate(0)))
+        .isInstanceOf(ProtocolException.class);
     long seed = Long.getLong("escrowmq.seed", 1);
     Random random = new Random(seed);
     for (int round = 0; round < 500; round++) {

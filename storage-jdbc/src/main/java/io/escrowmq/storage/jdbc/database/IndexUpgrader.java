@@ -37,9 +37,6 @@ public final class IndexUpgrader implements AutoCloseable {
       "select set_config(name, case name when 'idle_session_timeout' then '60000' else '0' end, false) from pg_settings"
           + " where name in ('idle_session_timeout', 'statement_timeout', 'lock_timeout', 'transaction_timeout')";
 
-  private static final String CONVERSION_CAUTION =
-      ". Upgrade all servers first, because earlier releases cannot write to mq_row after the change";
-
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
   private static final ExponentialBackoff BACKOFF = ExponentialBackoff.ofMillis(2_000, 600_000);
 
@@ -95,21 +92,18 @@ public final class IndexUpgrader implements AutoCloseable {
     if (known == null || known.statements().isEmpty() || reason.isEmpty()) {
       return Optional.empty();
     }
-    String caution = known.conversion().isEmpty() ? "" : CONVERSION_CAUTION;
     JdbcOptions options = connectionFactory.options();
     String where =
         options.isHome() ? "" : "the shard is in the database " + options.name() + ", and ";
-    return Optional.of(new SchemaChange(where + reason + caution, known.statements()));
+    return Optional.of(new SchemaChange(where + reason, known.statements()));
   }
 
   /**
-   * Returns the statements that the server runs itself. It converts no shard, which may return to
-   * an earlier server, and no store without retention, such as the source of a copy.
+   * Returns the statements that the server runs itself. It converts no store without retention,
+   * such as the source of a copy, which must stay usable for its own release.
    */
   private List<String> automaticStatements(PostgresIndexes known) {
-    boolean converts =
-        connectionFactory.shard().isEmpty()
-            && connectionFactory.options().retentionIntervalMs() > 0;
+    boolean converts = connectionFactory.options().retentionIntervalMs() > 0;
     return converts ? known.statements() : known.compatibleStatements();
   }
 
@@ -125,7 +119,7 @@ public final class IndexUpgrader implements AutoCloseable {
       } else if (connectionFactory.options().schema() == JdbcOptions.SchemaPolicy.VALIDATE) {
         report("escrowmq.storage.jdbc.schema is validate");
       } else if (automaticStatements(known).isEmpty()) {
-        report("servers of an earlier release may still use the store");
+        report("the store was opened without retention");
       } else if (time.nanos() - retryAtNs >= 0) {
         upgrade();
       }

@@ -28,7 +28,7 @@ record MapChanger(DatabaseMapManager maps) {
   private static final Logger LOG = LoggerFactory.getLogger(MapChanger.class);
   private static final int MAX_ATTEMPTS = 5;
   private static final PlacementPlan NO_CHANGE =
-      new PlacementPlan(List.of(), List.of(), List.of(), List.of(), false);
+      new PlacementPlan(List.of(), List.of(), List.of(), List.of());
 
   /** Returns the plan, or empty if another change came first. */
   private interface Attempt {
@@ -52,13 +52,12 @@ record MapChanger(DatabaseMapManager maps) {
     MapTables added = survey.require(name).database();
     maps.requireNoHiddenMap(survey);
     DatabaseMap base = map.isStored() ? map : firstMap(home, map);
-    ServerCheck.requireUpgraded(home);
+
     requireSameProduct(home, added);
     IdentityCheck.requireUnused(added, added.content(), base);
     new DatabasePreparer(added, maps.time()).check();
     new DatabasePreparer(home, maps.time()).check();
-    PlacementPlan plan =
-        new PlacementPlan(List.of(name), List.of(), List.of(), List.of(), !map.isStored());
+    PlacementPlan plan = new PlacementPlan(List.of(name), List.of(), List.of(), List.of());
     if (!commits) {
       return Optional.of(plan);
     }
@@ -66,7 +65,7 @@ record MapChanger(DatabaseMapManager maps) {
       return Optional.empty();
     }
     String id = claim(added, base);
-    ServerCheck.requireUpgraded(home);
+
     return commit(survey, map, base.with(new DatabaseMap.Database(name, id)), plan);
   }
 
@@ -144,8 +143,7 @@ record MapChanger(DatabaseMapManager maps) {
                 "Only a database without shards can be deleted, because a shard never leaves its"
                     + " database. To retire its machine, move the database by its own replication.");
           }
-          PlacementPlan plan =
-              new PlacementPlan(List.of(), List.of(name), List.of(), List.of(), false);
+          PlacementPlan plan = new PlacementPlan(List.of(), List.of(name), List.of(), List.of());
           return commits ? commit(survey, map, map.without(name), plan) : Optional.of(plan);
         });
   }
@@ -167,7 +165,7 @@ record MapChanger(DatabaseMapManager maps) {
               IntStream.range(map.shardCount(), shards)
                   .mapToObj(shard -> new PlacementPlan.NewShard(shard, List.of(name)))
                   .toList();
-          PlacementPlan plan = new PlacementPlan(List.of(), List.of(), added, List.of(), false);
+          PlacementPlan plan = new PlacementPlan(List.of(), List.of(), added, List.of());
           return commits ? tryGrow(survey, map, map.grown(shards, name), plan) : Optional.of(plan);
         });
   }
@@ -190,7 +188,7 @@ record MapChanger(DatabaseMapManager maps) {
       return growUnmapped(home, next.shardCount()) ? Optional.of(plan) : Optional.empty();
     }
     MapTables target = survey.require(next.shardDatabases().getLast()).database();
-    ServerCheck.requireUpgraded(home);
+
     ServerCheck.awaitRegistration(home, target, maps.time());
     ShardCreator creator = new DatabasePreparer(target, maps.time()).lock();
     ShardLayoutCheck layout = new ShardLayoutCheck(target.connections(), target.handle());

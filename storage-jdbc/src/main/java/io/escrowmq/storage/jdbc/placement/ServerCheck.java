@@ -7,15 +7,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Checks that the running servers can follow a change of the map. */
 final class ServerCheck {
-
-  /**
-   * Releases up to 1.1.0 end a server's name with eight or ten random digits, later ones with 12.
-   */
-  private static final Pattern EARLIER_RELEASE = Pattern.compile(".*/([0-9a-f]{8}|[0-9a-f]{10})");
 
   /** Enough for a server to find a new database, and for the row of a killed one to expire. */
   private static final Duration REGISTRATION_TIMEOUT = Duration.ofSeconds(15);
@@ -23,16 +17,6 @@ final class ServerCheck {
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   private ServerCheck() {}
-
-  static void requireUpgraded(MapTables home) throws SQLException {
-    List<String> earlier = live(home).stream().filter(EARLIER_RELEASE.asMatchPredicate()).toList();
-    if (!earlier.isEmpty()) {
-      throw StorageException.refused(
-          "nothing was changed, because the servers %s run a release that knows only one database"
-              .formatted(earlier),
-          "Upgrade or stop those servers, and try again.");
-    }
-  }
 
   /** A server that does not reach a database could not route clients to its new shards. */
   static void awaitRegistration(MapTables home, MapTables target, TimeSource time)

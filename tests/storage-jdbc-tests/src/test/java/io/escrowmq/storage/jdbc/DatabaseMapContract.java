@@ -82,7 +82,6 @@ abstract class DatabaseMapContract {
     server.grow(2, "home");
     PlacementPlan plan = server.placement().plan(new PlacementChange.AddDatabase("east"));
 
-    assertThat(plan.endsRollback()).isTrue();
     assertThat(home.version()).isEqualTo(1);
     assertThatThrownBy(() -> home.numbers("select 1 from mq_map")).hasMessageContaining("mq_map");
     assertThatThrownBy(east::version).hasMessageContaining("mq_cluster");
@@ -184,15 +183,10 @@ abstract class DatabaseMapContract {
   }
 
   @Test
-  void anAdditionWaitsForTheUpgradeAndAGrowthForAllServers() {
+  void aGrowthWaitsForAllServers() {
     String register = "insert into mq_server values ('%s', '', '', true, 9000000000000)";
     Server server = new Server(both(), NO_DIRECTORY, new FastTime(() -> {}), 1);
-    home.run(register.formatted("old/0123456789"));
-
-    assertRefused(() -> server.add("east"), "old/0123456789", "Upgrade");
-    assertThat(home.version()).isEqualTo(1);
-
-    home.run("delete from mq_server;" + register.formatted("new/0123456789ab"));
+    home.run(register.formatted("new/0123456789ab"));
     server.add("east");
     assertRefused(() -> server.grow(2, "east"), "new/0123456789ab", "databases.east.url");
     east.run(register.formatted("new/0123456789ab"));

@@ -123,14 +123,13 @@ final class IndexUpgradeIT {
   }
 
   @Test
-  void aShardAcceptsTheUpsertsOfEarlierServersUntilTheAdministratorConvertsIt() {
+  void aShardIsConvertedWhileItServes() {
     String cluster = PostgresServer.urlFor(directory.resolve("cluster"));
     String shard = PostgresServer.schemaOf(directory.resolve("cluster")) + "_0";
     administrator.execute(
         "alter schema %1$s rename to %2$s; set search_path to %2$s"
             .formatted(PostgresServer.schemaOf(directory), shard));
-    String upsert =
-        "insert into mq_row values ('t', 'k', 'old', 1) on conflict (table_name, row_key) do update set row_value = excluded.row_value";
+    assertThat(number("select max(version) from mq_schema")).isEqualTo(1);
     StorageSettings settings =
         StorageSettings.defaults(directory)
             .withOptions(Map.of("url", cluster, "write-deadline-ms", "600000"));
@@ -139,24 +138,14 @@ final class IndexUpgradeIT {
                 .share(settings, new StorageContext(time, Disk.real()), 1)
                 .orElseThrow();
         Storage storage = shared.open(shared.leases().acquire(0, "a", TIMEOUT).orElseThrow())) {
-      awaitUntil(() -> storage.maintenance().pendingSchemaChange().isPresent());
-      SchemaChange change = storage.maintenance().pendingSchemaChange().orElseThrow();
-      assertThat(change.describe()).contains("Upgrade all servers first");
-      assertThat(change.statements()).allMatch(statement -> statement.contains("mq_row"));
-      assertThat(number("select max(version) from mq_schema")).isEqualTo(1);
-      administrator.execute(upsert);
       assertPutReplacesRow(storage, "before");
 
-      for (String statement : change.statements()) {
-        administrator.execute(statement);
-        assertPutReplacesRow(storage, statement);
-      }
-      assertThat(number("select max(version) from mq_schema")).isEqualTo(2);
+      awaitUntil(() -> {
+        assertPutReplacesRow(storage, "meanwhile");
+        return number("select max(version) from mq_schema") == 2;
+      });
 
-      // The manual's statements for a rollback.
-      administrator.execute(
-          "alter table mq_row add primary key (table_name, row_key), replica identity default; drop index mq_row_newest; delete from mq_schema where version = 2");
-      administrator.execute(upsert);
+      assertThat(storage.maintenance().pendingSchemaChange()).isEmpty();
       assertPutReplacesRow(storage, "after");
     }
   }

@@ -1,10 +1,7 @@
 package io.escrowmq.commandline.configuration;
 
-import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
-import java.net.HttpURLConnection;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,20 +22,9 @@ public final class DiffCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    JsonNode diff = compare(file.request(api.environment()));
+    JsonNode diff =
+        api.send("POST", FileOptions.PATH + "/comparisons", file.request(api.environment()));
     api.print(diff, out -> DiffPrinter.print(diff, out));
     return exitCode && !diff.path("changes").isEmpty() ? ExitCode.FAILED : ExitCode.OK;
-  }
-
-  /** Tries the preview first, because earlier servers lack the route for read-only users. */
-  private JsonNode compare(Map<String, Object> request) {
-    try {
-      return api.send("PUT", FileOptions.PATH + "?preview=true", request);
-    } catch (CliException e) {
-      if (e.httpStatus() != HttpURLConnection.HTTP_FORBIDDEN) {
-        throw e;
-      }
-      return api.send("POST", FileOptions.PATH + "/comparisons", request);
-    }
   }
 }

@@ -71,8 +71,7 @@ public final class ConsumeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     try (MessageOutput output = options.open(api, topic)) {
-      new ReadLoop(api, options)
-          .run((broker, max) -> read(output, broker, max), () -> api.err().println(summary()));
+      new ReadLoop(api, options).run(max -> read(output, max), () -> api.err().println(summary()));
     } catch (CliException e) {
       throw consumed == 0
           ? e
@@ -89,7 +88,7 @@ public final class ConsumeCommand implements Callable<Integer> {
         .formatted(consumed, consumed == 1 ? "message" : "messages", topic, group);
   }
 
-  private ReadLoop.Batch read(MessageOutput output, String broker, long max) {
+  private ReadLoop.Batch read(MessageOutput output, long max) {
     Map<String, Object> request =
         RestFields.of(
             "topic",
@@ -102,23 +101,23 @@ public final class ConsumeCommand implements Callable<Integer> {
             ordered ? true : null,
             "join",
             join);
-    JsonNode received = post("receive", broker, request);
+    JsonNode received = post("receive", request);
     JsonNode messages = received.path("messages");
     if (messages.isEmpty()) {
       return new ReadLoop.Batch(0, true);
     }
     Map<String, Object> receipts = Map.of("topic", topic, "receipts", received.path("receipts"));
     try {
-      output.write(messages, broker);
+      output.write(messages);
       output.sync();
     } catch (IOException e) {
       String message = "cannot write the output (" + e.getMessage() + ")";
       String hint =
           "The last %s messages were not acknowledged, and the group gets them again %s."
-              .formatted(messages.size(), release(broker, receipts));
+              .formatted(messages.size(), release(receipts));
       throw api.environment().outputFailure(output.isStream(), message, hint);
     }
-    acknowledge(broker, receipts, messages.size());
+    acknowledge(receipts, messages.size());
     consumed += messages.size();
     int largest =
         messages
@@ -134,19 +133,19 @@ public final class ConsumeCommand implements Callable<Integer> {
    * Returns the unacknowledged messages to the broker for redelivery. The result is a phrase that
    * tells the user when the group gets them again.
    */
-  private String release(String broker, Map<String, Object> receipts) {
+  private String release(Map<String, Object> receipts) {
     try {
-      JsonNode _ = api.send("POST", path("release", broker), receipts);
+      JsonNode _ = api.send("POST", path("release"), receipts);
       return "at once";
     } catch (CliException e) {
       return "when their lease ends (releasing them failed: " + e.getMessage() + ")";
     }
   }
 
-  private void acknowledge(String broker, Map<String, Object> receipts, int count) {
+  private void acknowledge(Map<String, Object> receipts, int count) {
     JsonNode outcomes;
     try {
-      outcomes = post("ack", broker, receipts).path("outcomes");
+      outcomes = post("ack", receipts).path("outcomes");
     } catch (CliException e) {
       throw new CliException(
           e.exitCode(),
@@ -163,11 +162,11 @@ public final class ConsumeCommand implements Callable<Integer> {
     }
   }
 
-  private JsonNode post(String action, String broker, Map<String, Object> request) {
-    return retrier.call(() -> api.send("POST", path(action, broker), request), api.err()::println);
+  private JsonNode post(String action, Map<String, Object> request) {
+    return retrier.call(() -> api.send("POST", path(action), request), api.err()::println);
   }
 
-  private String path(String action, String broker) {
-    return ReadLoop.at("/api/v1/groups/" + AdminApiClient.encode(group) + "/" + action, broker);
+  private String path(String action) {
+    return "/api/v1/groups/" + AdminApiClient.encode(group) + "/" + action;
   }
 }

@@ -72,10 +72,10 @@ final class MessageOutput implements Closeable {
   }
 
   /** Writes messages, and passes them to the operating system. */
-  void write(Iterable<JsonNode> messages, String broker) throws IOException {
+  void write(Iterable<JsonNode> messages) throws IOException {
     OutputStream buffered = new BufferedOutputStream(out, 1 << 16);
     for (JsonNode message : messages) {
-      buffered.write(formatter.format(message, message.path("broker").asString(broker)));
+      buffered.write(formatter.format(message, message.path("broker").asString("")));
     }
     buffered.flush();
   }

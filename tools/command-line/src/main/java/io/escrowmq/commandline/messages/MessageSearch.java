@@ -57,12 +57,6 @@ public final class MessageSearch {
       do {
         request.put("limit", Math.min(limit - found.size(), MAX_PAGE_SIZE));
         ObjectNode page = (ObjectNode) api.get("/api/v1/messages", request);
-        if (query.containsKey("where") && !page.has("remaining")) {
-          throw new CliException(
-              ExitCode.FAILED,
-              "the server does not support --where",
-              "Upgrade the server, or use --search.");
-        }
         add(page);
         request.put("cursor", page.path("nextCursor").asString(""));
       } while (found.size() < limit && last.hasNonNull("nextCursor"));

@@ -8,8 +8,6 @@ import io.escrowmq.commandline.text.JsonText;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.TerminalText;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +61,7 @@ public final class TailCommand implements Callable<Integer> {
         description = "With --queue: start at this offset")
     @Nullable Long offset;
 
-    /** Returns the fields that set the start position in the first request to each broker. */
+    /** Returns the fields that set the start position in the first request. */
     Map<String, Object> fields(boolean exitAtEnd) {
       long given =
           Stream.of(from, last, offset).filter(Objects::nonNull).count() + (fromBeginning ? 1 : 0);
@@ -93,12 +91,10 @@ public final class TailCommand implements Callable<Integer> {
   @Parameters(paramLabel = "TOPIC")
   private String topic = "";
 
-  /**
-   * The next offset to read in each queue, by broker, as the broker's last response returned them.
-   */
-  private final Map<String, JsonNode> offsets = new HashMap<>();
+  /** The next offset to read in each queue, as the last response returned them. */
+  private @Nullable JsonNode offsets;
 
-  private final BrokerPageMerger merger = new BrokerPageMerger();
+  private final KeyOrderCheck order = new KeyOrderCheck();
   private final Set<String> shownNotes = new HashSet<>();
   private boolean incomplete;
 
@@ -108,20 +104,22 @@ public final class TailCommand implements Callable<Integer> {
     try (MessageOutput output = options.open(api, topic)) {
       try {
         MaskingWarning masking = new MaskingWarning(api.err());
-        ReadLoop loop = new ReadLoop(api, options);
-        loop.run(
-            (broker, max) -> {
-              if (merger.needsPage(broker)) {
-                JsonNode page = read(first, broker, max);
-                masking.check(page.path("messages"));
-                merger.add(broker, page);
-              }
-              List<BrokerPageMerger.BrokerMessage> ready = merger.drain(loop.brokerCount(), max);
-              write(ready, output);
-              return new ReadLoop.Batch(ready.size(), merger.isAtEnd(broker));
-            },
-            () ->
-                merger.unorderedKey().filter(_ -> options.exitAtEnd).ifPresent(this::warnOfOrder));
+        new ReadLoop(api, options)
+            .run(
+                max -> {
+                  JsonNode page = read(first, max);
+                  masking.check(page.path("messages"));
+                  List<JsonNode> messages = page.path("messages").valueStream().limit(max).toList();
+                  messages.forEach(
+                      it -> order.check(it, page.path("approximateOrder").asBoolean()));
+                  output.write(messages);
+                  return new ReadLoop.Batch(messages.size(), page.path("atEnd").asBoolean());
+                },
+                () ->
+                    order
+                        .unorderedKey()
+                        .filter(_ -> options.exitAtEnd)
+                        .ifPresent(this::warnOfOrder));
       } catch (IOException e) {
         // A write to a pipe fails when its reader, such as 'head', has exited. That is a normal end
         // of the command.
@@ -133,23 +131,9 @@ public final class TailCommand implements Callable<Integer> {
     return incomplete ? ExitCode.INCOMPLETE : ExitCode.OK;
   }
 
-  /** Writes each run of messages from one broker together. */
-  private static void write(List<BrokerPageMerger.BrokerMessage> messages, MessageOutput output)
-      throws IOException {
-    List<JsonNode> run = new ArrayList<>();
-    for (int i = 0; i < messages.size(); i++) {
-      String broker = messages.get(i).broker();
-      run.add(messages.get(i).json());
-      if (i + 1 == messages.size() || !messages.get(i + 1).broker().equals(broker)) {
-        output.write(run, broker);
-        run.clear();
-      }
-    }
-  }
-
   private void warnOfOrder(String key) {
     // Only in a compacted topic does the order decide which message is a key's value.
-    incomplete = incomplete || offsets.keySet().stream().anyMatch(this::isCompacted);
+    incomplete = incomplete || isCompacted();
     api.err()
         .println(
             ("mq: all messages were printed, but some with the same key (for example %s) were stored in one millisecond in different queues,"
@@ -157,13 +141,13 @@ public final class TailCommand implements Callable<Integer> {
                 .formatted(TerminalText.singleLine(key)));
   }
 
-  private boolean isCompacted(String broker) {
-    String path = ReadLoop.at("/api/v1/topics/" + AdminApiClient.encode(topic), broker);
+  private boolean isCompacted() {
+    String path = "/api/v1/topics/" + AdminApiClient.encode(topic);
     JsonNode details = retrier.call(() -> api.get(path), api.err()::println);
     return details.at("/topic/retention/compact").asBoolean(false);
   }
 
-  private JsonNode read(Map<String, Object> first, String broker, long max) {
+  private JsonNode read(Map<String, Object> first, long max) {
     Map<String, Object> request =
         RestFields.of(
             "queue",
@@ -171,16 +155,14 @@ public final class TailCommand implements Callable<Integer> {
             "limit",
             selection.fields().isEmpty() ? Math.min(max, MAX_PAGE_SIZE) : MAX_PAGE_SIZE);
     request.putAll(selection.fields());
-    request.putAll(offsets.containsKey(broker) ? Map.of("offsets", offsets.get(broker)) : first);
-    String path = ReadLoop.at("/api/v1/topics/" + AdminApiClient.encode(topic) + "/tail", broker);
+    request.putAll(offsets == null ? first : Map.of("offsets", offsets));
+    String path = "/api/v1/topics/" + AdminApiClient.encode(topic) + "/tail";
     JsonNode page = retrier.call(() -> api.send("POST", path, request), api.err()::println);
-    if (offsets.isEmpty()
-        && !options.exitAtEnd
-        && api.environment().isTerminal(StandardStream.ERR)) {
+    if (offsets == null && !options.exitAtEnd && api.environment().isTerminal(StandardStream.ERR)) {
       api.err().println("following " + topic + "; Ctrl-C stops");
     }
-    offsets.put(broker, page.path("offsets"));
-    page.path("jumps").forEach(jump -> warn(jump, jump.path("broker").asString(broker)));
+    offsets = page.path("offsets");
+    page.path("jumps").forEach(jump -> warn(jump, jump.path("broker").asString("")));
     incomplete |= page.has("leftOut");
     JsonText.list(page.path("notes")).stream()
         .filter(shownNotes::add)

@@ -181,11 +181,7 @@ public final class PlacementChangeRunner {
     printer.accept(plan, out);
     out.flush();
     if (!PlanPrinter.isEmpty(plan)) {
-      options.confirmation.require(
-          plan.path("endsRollback").asBoolean()
-              ? "Carry out this plan, and give up the way back to 1.1.0?"
-              : "Carry out this plan?",
-          "nothing was changed");
+      options.confirmation.require("Carry out this plan?", "nothing was changed");
     }
     JsonNode result =
         api.send("POST", PlacementSource.PATH + "/changes" + options.reason.query(), request);

@@ -1,7 +1,6 @@
 package io.escrowmq.commandline.placement;
 
 import io.escrowmq.commandline.common.CliException;
-import io.escrowmq.commandline.common.ExitCode;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /**
  * Reads the placement during a change from any member that responds, because the change can remove
@@ -17,7 +15,7 @@ import tools.jackson.databind.node.MissingNode;
  */
 public final class PlacementSource {
 
-  static final String PATH = "/api/v1/cluster/placement";
+  public static final String PATH = "/api/v1/cluster/placement";
 
   private static final Pattern LOOPBACK =
       Pattern.compile("https?://(localhost|127\\.[\\d.]+|\\[[0:]+1])([:/].*)?");
@@ -40,18 +38,6 @@ public final class PlacementSource {
     this.version = started.path("version").asLong();
     servers.add(api.base());
     addServers(started);
-  }
-
-  /** Returns the server's report; a missing node if the server's release has no such route. */
-  public static JsonNode current(AdminApiClient api) {
-    try {
-      return api.get(PATH);
-    } catch (CliException e) {
-      if (e.exitCode() == ExitCode.NOT_FOUND) {
-        return MissingNode.getInstance();
-      }
-      throw e;
-    }
   }
 
   /** Returns an up-to-date report; empty if no server has one now. */

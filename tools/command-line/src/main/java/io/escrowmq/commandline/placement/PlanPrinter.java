@@ -34,7 +34,6 @@ final class PlanPrinter {
               + JsonText.size(plan.path("bytesToCopy"))
               + " to copy.");
     }
-    printRollback(plan, out);
   }
 
   /** Prints the databases and shards of a plan for a cluster on databases. */
@@ -49,14 +48,6 @@ final class PlanPrinter {
     }
     if (isEmpty(plan)) {
       out.println("No database or shard needs to change.");
-    }
-    printRollback(plan, out);
-  }
-
-  private static void printRollback(JsonNode plan, PrintWriter out) {
-    if (plan.path("endsRollback").asBoolean()) {
-      out.println(
-          "This change creates the shard map. Afterwards, no server can go back to EscrowMQ 1.1.0.");
     }
   }
 
@@ -126,8 +117,7 @@ final class PlanPrinter {
             plan.path("newShards").valueStream().map(JsonNode::toString),
             plan.path("moves")
                 .valueStream()
-                .map(it -> it.path("shard") + " " + from(it) + " " + to(it)),
-            plan.path("endsRollback").asBoolean() ? Stream.of("map") : Stream.<String>empty())
+                .map(it -> it.path("shard") + " " + from(it) + " " + to(it)))
         .flatMap(steps -> steps)
         .sorted()
         .toList();

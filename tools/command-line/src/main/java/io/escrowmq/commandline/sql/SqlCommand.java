@@ -325,8 +325,7 @@ public final class SqlCommand extends ParentCommand {
     if (confirmation.prompts()) {
       JsonNode letters = api.get(JOBS + "/" + AdminApiClient.encode(job.name)).path("deadLetters");
       confirmation.require(
-          "Delete job %s with its state and %s dead letters?"
-              .formatted(job.name, letters.asString("its")),
+          "Delete job %s with its state and %s dead letters?".formatted(job.name, letters.asLong()),
           "job " + job.name + " was not deleted");
     }
     api.send("DELETE", job.path(""), null);

@@ -8,11 +8,8 @@ public final class RetentionText {
 
   private RetentionText() {}
 
-  /** Returns the retention in a few words; a dash for a server that does not report it. */
+  /** Returns the retention in a few words. */
   public static String summary(JsonNode retention) {
-    if (retention.isMissingNode()) {
-      return "-";
-    }
     return retention.path("maxAge").asString()
         + (retention.path("defaultAge").asBoolean() ? " (default)" : "")
         + (retention.has("maxSize") ? ", at most " + retention.path("maxSize").asString() : "")

@@ -76,7 +76,7 @@ public final class TopicListOptions {
       if (sort != SortColumn.NAME) {
         throw e;
       }
-      // The names are still useful if a broker is down, or the server is of an earlier release.
+      // The names are still useful if a broker is down.
       api.err().println("Sizes and rates are unavailable: " + e.getMessage());
     }
   }

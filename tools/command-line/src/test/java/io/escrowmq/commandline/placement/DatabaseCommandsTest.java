@@ -50,7 +50,7 @@ final class DatabaseCommandsTest {
 
   @Test
   void addingAndDeletingADatabaseNeedConfirmation() {
-    plans("{'addedDatabases':['second'],'endsRollback':true}", placement(SECOND, "A", ""));
+    plans("{'addedDatabases':['second']}", placement(SECOND, "A", ""));
     assertThat(mq("database add second")).isOne();
     assertThat(mq("database add second --yes --reason full")).isZero();
     plans("{'removedDatabases':['third']}", placement(SECOND, "A", ""));
@@ -58,7 +58,7 @@ final class DatabaseCommandsTest {
     assertThat(mq("database delete third --yes")).isZero();
 
     assertThat(out.toString())
-        .contains("Database to add: second", "1.1.0", "--database second", "to remove: third");
+        .contains("Database to add: second", "--database second", "to remove: third");
     assertThat(server.changes())
         .containsExactly(
             "POST placement/changes?reason=full {\"kind\":\"ADD_DATABASE\",\"database\":\"second\"}",

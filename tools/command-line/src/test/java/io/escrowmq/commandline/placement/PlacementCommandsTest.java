@@ -24,7 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class PlacementCommandsTest {
 
   private static final String MOVE = "{'shard':0,'from':'a:1','to':'d:1','bytes':3145728}";
-  private static final String NO_PLAN = "{'moves':[],'bytesToCopy':0,'endsRollback':false}";
+  private static final String NO_PLAN = "{'moves':[],'bytesToCopy':0}";
 
   private final FakeAdminServer first = new FakeAdminServer();
   private final FakeAdminServer other = new FakeAdminServer();
@@ -79,8 +79,8 @@ final class PlacementCommandsTest {
     return Cli.run(command, new PrintWriter(out), new PrintWriter(err), words);
   }
 
-  private static String plan(String move, boolean endsRollback) {
-    return "{'moves':[%s],'bytesToCopy':3145728,'endsRollback':%s}".formatted(move, endsRollback);
+  private static String plan(String move) {
+    return "{'moves':[%s],'bytesToCopy':3145728}".formatted(move);
   }
 
   private String report(int version, String memberA, String replica, String moves) {
@@ -120,30 +120,30 @@ final class PlacementCommandsTest {
 
   @Test
   void aPlanShowsItsBytesAndNeedsConfirmation() {
-    plans(plan(MOVE, true));
+    plans(plan(MOVE));
 
     assertThat(mq("rebalance --add d:1,e:1")).isOne();
 
     assertThat(out.toString())
         .containsPattern("0 +a:1 +d:1 +3.0 MB")
-        .contains("1 move: 3.0 MB to copy.", "no server can go back to EscrowMQ 1.1.0");
+        .contains("1 move: 3.0 MB to copy.");
     assertThat(err.toString()).contains("nothing was changed", "--yes");
     assertThat(first.changes()).isEmpty();
   }
 
   @Test
   void aPreviewChangesNothing() {
-    plans(plan(MOVE, false));
+    plans(plan(MOVE));
 
     assertThat(mq("shard move 0 --from a:1 --to d:1 --preview --yes")).isZero();
 
-    assertThat(out.toString()).contains("3.0 MB to copy").doesNotContain("1.1.0");
+    assertThat(out.toString()).contains("3.0 MB to copy");
     assertThat(first.changes()).isEmpty();
   }
 
   @Test
   void withoutWaitingTheChangeIsOnlyStarted() {
-    plans(plan(MOVE, false));
+    plans(plan(MOVE));
 
     assertThat(mq("rebalance --add d:1,e:1 --replicas 3 --yes --no-wait --reason load")).isZero();
 
@@ -156,7 +156,7 @@ final class PlacementCommandsTest {
 
   @Test
   void theProgressSurvivesOutdatedReportsFailuresAndTheLossOfTheServer() {
-    plans(plan(MOVE, false));
+    plans(plan(MOVE));
     first.on("GET placement", before(4), copying(1 << 20, false), UNAVAILABLE);
     other.on("GET placement", UNAVAILABLE, copying(2 << 20, false), before(4), done());
 
@@ -169,7 +169,7 @@ final class PlacementCommandsTest {
 
   @Test
   void aRemovedServerThatNeverSeesTheEndIsNotFollowed() {
-    plans(plan(MOVE, false));
+    plans(plan(MOVE));
     first.on("GET placement", copying(1, false));
     other.on("GET placement", done());
 
@@ -182,8 +182,8 @@ final class PlacementCommandsTest {
 
   @Test
   void aPlanThatDiffersFromTheConfirmedOneIsPrinted() {
-    plans(plan(MOVE.replace("d:1", "e:1"), false));
-    starts(plan(MOVE, false), done());
+    plans(plan(MOVE.replace("d:1", "e:1")));
+    starts(plan(MOVE), done());
 
     assertThat(remove("--yes")).isZero();
 
@@ -192,8 +192,8 @@ final class PlacementCommandsTest {
 
   @Test
   void aShardThatGrewSinceThePlanIsNoDifference() {
-    plans(plan(MOVE.replace("3145728", "1"), false));
-    starts(plan(MOVE, false), done());
+    plans(plan(MOVE.replace("3145728", "1")));
+    starts(plan(MOVE), done());
 
     assertThat(remove("--yes")).isZero();
 
@@ -212,7 +212,7 @@ final class PlacementCommandsTest {
 
   @Test
   void aCancelledMoveIsNoSuccess() {
-    plans(plan(MOVE, false));
+    plans(plan(MOVE));
     first.on("GET placement", before(6));
 
     assertThat(remove("--yes")).isOne();
@@ -222,7 +222,7 @@ final class PlacementCommandsTest {
 
   @Test
   void aStalledMoveEndsTheWait() {
-    plans(plan(MOVE, false));
+    plans(plan(MOVE));
     first.on("GET placement", copying(0, true));
 
     assertThat(remove("--yes")).isOne();
@@ -233,7 +233,7 @@ final class PlacementCommandsTest {
 
   @Test
   void aLongCopyIsFollowedToItsEnd() {
-    plans(plan(MOVE, false));
+    plans(plan(MOVE));
     List<String> tenMinutes = new ArrayList<>(Collections.nCopies(60, copying(0, false)));
     tenMinutes.add(done());
     first.on("GET placement", UNAVAILABLE);
@@ -244,7 +244,7 @@ final class PlacementCommandsTest {
 
   @Test
   void aClusterThatNeverAnswersEndsTheWait() {
-    plans(plan(MOVE, false));
+    plans(plan(MOVE));
     first.on("GET placement", UNAVAILABLE);
     other.on("GET placement", UNAVAILABLE);
 
@@ -298,8 +298,8 @@ final class PlacementCommandsTest {
 
   @Test
   void aCancellationListsItsMoves() {
-    plans(plan(MOVE, false));
-    starts(plan(MOVE, false), before(6));
+    plans(plan(MOVE));
+    starts(plan(MOVE), before(6));
 
     assertThat(mq("shard cancel 0 --yes")).isZero();
 
@@ -321,15 +321,14 @@ final class PlacementCommandsTest {
   }
 
   @Test
-  void growthOnADatabaseOrAnEarlierServerAsksNothing() {
+  void growthOnADatabaseAsksNothing() {
     first.on("PUT shards", "{'shards':1,'addedBrokers':['b-0']}");
     first.on("GET status", "{'shards':[{'broker':'b-0','address':'h:1'}]}");
 
-    assertThat(mq("grow --shards 1")).isZero();
     first.on("GET placement", "{'movable':false}");
     assertThat(mq("grow --shards 1")).isZero();
 
-    assertThat(first.changes()).hasSize(2).containsOnly("PUT shards {\"shards\":1}");
+    assertThat(first.changes()).containsExactly("PUT shards {\"shards\":1}");
   }
 
   @Test
@@ -352,7 +351,7 @@ final class PlacementCommandsTest {
         "GET members",
         "{'members':[{'member':'a:1','state':'VOTES'},{'member':'s:1','state':'SILENT'}]}");
     first.on("DELETE members/s:1", "{'members':[]}");
-    plans(plan(MOVE, false));
+    plans(plan(MOVE));
 
     assertThat(mq("member delete s:1")).isZero();
     assertThat(mq("member delete a:1 --yes --no-wait")).isZero();

@@ -104,7 +104,7 @@ public final class KeyValueRelay {
     try {
       RemotingCommand response = frame.command();
       if (response.code() != ResponseCodes.SUCCESS) {
-        return refusal(response);
+        return RemotingResponse.error(response.code(), response.remark());
       }
       ByteReader result =
           new ByteReader(
@@ -139,21 +139,11 @@ public final class KeyValueRelay {
     }
   }
 
-  /** Servers up to 1.1.0 refuse the relay itself, as unknown or unsigned, and name its code. */
-  private static RemotingResponse refusal(RemotingCommand response) {
-    String remark = String.valueOf(response.remark());
-    if (response.code() == ResponseCodes.REQUEST_CODE_NOT_SUPPORTED
-        || remark.startsWith("request " + RELAY_CODE + " refused")) {
-      throw unavailable("its server has an earlier release");
-    }
-    return RemotingResponse.error(response.code(), response.remark());
-  }
-
   private static BrokerException unavailable(String why) {
     return new BrokerException(
         ErrorCode.NOT_SERVING,
         "shard 0 stores the key-value configuration, but " + why,
-        "Repeat the request when all servers are updated and './mq cluster status' is healthy.");
+        "Repeat the request when './mq cluster status' is healthy.");
   }
 
   /** Executes a request that a name server has forwarded. Blocks. */

@@ -108,14 +108,14 @@ public final class OutboxBatchDecoder {
   }
 
   /**
-   * Returns the rejected rows of a report. Earlier libraries send no body.
+   * Returns the rejected rows of a report.
    *
    * @throws ProtocolException if the body is malformed
    */
   public static List<RejectedRow> decodeRejectedRows(ByteBuffer body) {
     ByteReader in = new ByteReader(body);
     try {
-      int count = in.hasMore() ? in.uint16() : 0;
+      int count = in.uint16();
       if (count > OutboxReport.MAX_LISTED_ROWS) {
         throw in.malformed(count + " rows exceed the limit of " + OutboxReport.MAX_LISTED_ROWS);
       }
