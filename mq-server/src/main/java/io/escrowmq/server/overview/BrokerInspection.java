@@ -112,7 +112,7 @@ public final class BrokerInspection {
     new LinkInspection(broker, inspection).run();
     CatalogInspection.run(broker, statistics, inspection);
     OutboxInspection.run(broker, inspection);
-    new GroupRetentionInspection(broker, inspection).inspectServers(statistics);
+
     losses.deletions();
     losses.retention();
     losses.transactionConflicts(nowMs);

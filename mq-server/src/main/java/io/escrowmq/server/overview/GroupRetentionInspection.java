@@ -2,7 +2,6 @@ package io.escrowmq.server.overview;
 
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.spi.protocol.BrokerServices;
-import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import java.util.List;
 import java.util.Map;
@@ -46,25 +45,6 @@ record GroupRetentionInspection(BrokerServices broker, BrokerInspection inspecti
                 it.group(),
                 null,
                 DetailsLink.deadLetters(it.group())));
-  }
-
-  /** Reports the groups whose retention a server of an earlier release would ignore. */
-  void inspectServers(Map<String, Long> statistics) {
-    if (statistics.getOrDefault(BrokerStatistics.GROUP_RETENTION_UNSUPPORTED, 0L) > 0) {
-      VisibleGroups.names(broker).stream()
-          .filter(group -> policyOf(group).isCustom())
-          .limit(BrokerInspection.MAX_FINDINGS_PER_CODE)
-          .forEach(group ->
-              inspection.add(
-                  Finding.Code.GROUP_NOT_KEEPING,
-                  null,
-                  group,
-                  null,
-                  "A server of an earlier release deletes the expired messages that "
-                      + group
-                      + " should keep: upgrade all servers",
-                  DetailsLink.CLUSTER));
-    }
   }
 
   private GroupRetentionPolicy policyOf(String group) {

@@ -35,7 +35,6 @@ public final class BrokerStatistics {
   public static final String FORWARD_WAITING_MESSAGES = "forward-waiting-messages";
   public static final String FORWARD_OLDEST_MS = "forward-oldest-ms";
   public static final String CATALOG_FAILING_MS = "catalog-failing-ms";
-  public static final String GROUP_RETENTION_UNSUPPORTED = "group-retention-unsupported";
 
   public static final String LINK_SITES = "link-sites";
   public static final String LINK_SITES_CONNECTED = "link-sites-connected";

@@ -60,21 +60,6 @@ public interface StoreMembers {
   record Warning(String text, String remedy) {}
 
   /**
-   * The format version of the replicated data. The version is raised when all members can read a
-   * newer format.
-   *
-   * @param written the format that the members write
-   * @param newest the newest format that this server can read
-   * @param waitingFor the members that run an earlier version or are unreachable, while {@code
-   *     written} is below {@code newest}
-   */
-  record Format(int written, int newest, List<String> waitingFor) {
-    public Format {
-      waitingFor = List.copyOf(waitingFor);
-    }
-  }
-
-  /**
    * Returns the addresses that the members use to communicate. The member at index n is the
    * preferred leader of shard n.
    */
@@ -86,11 +71,6 @@ public interface StoreMembers {
   /** Returns the membership problems that {@link SharedStore#replicas} does not show. */
   default List<Warning> warnings() {
     return List.of();
-  }
-
-  /** Returns the format of the replicated data, or empty if the members do not negotiate one. */
-  default Optional<Format> format() {
-    return Optional.empty();
   }
 
   /**

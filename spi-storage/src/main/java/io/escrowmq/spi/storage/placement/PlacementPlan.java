@@ -10,14 +10,12 @@ import java.util.List;
  *     removed databases
  * @param newShards the shards that are created
  * @param moves the replicas that are copied or deleted
- * @param endsRollback whether this change is the first that earlier releases cannot read
  */
 public record PlacementPlan(
     List<String> addedMembers,
     List<String> removedMembers,
     List<NewShard> newShards,
-    List<Move> moves,
-    boolean endsRollback) {
+    List<Move> moves) {
 
   public PlacementPlan {
     addedMembers = List.copyOf(addedMembers);
