@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,7 +63,7 @@ public final class MemberList {
 
   /** Loads the list that an earlier run stored in the file, or else uses the configured list. */
   public static MemberList open(List<Endpoint> configured, Path file) {
-    ClusterFormat.requireReadable(file.toAbsolutePath().getParent());
+    ClusterFormat.requireReadable(Objects.requireNonNull(file.toAbsolutePath().getParent()));
     MemberList list = new MemberList(configured, Optional.of(file));
     if (Files.exists(file)) {
       try {
