@@ -223,9 +223,7 @@ final class BrokerSession {
   }
 
   private boolean needsClaim(CompletableFuture<Comparison> answer) {
-    return answer.isCompletedExceptionally()
-        || answer.join() == NotCompared.FENCED
-        || (answer.join() == NotCompared.UNSUPPORTED && sent.kept().isEnabled());
+    return answer.isCompletedExceptionally() || answer.join() == NotCompared.FENCED;
   }
 
   private void onAppended(Appending batch) throws SQLException {

@@ -107,10 +107,9 @@ final class ClaimReconciler {
   /** Does a bounded amount of work, and signals the context if more work is ready. */
   Outcome advance() throws SQLException {
     if (phase instanceof Comparing comparing && comparing.answer().isDone()) {
-      Comparison answer = comparing.answer().join();
-      return answer == NotCompared.FENCED
-          ? Outcome.CLAIM_AGAIN
-          : onCompared(comparing.page(), answer);
+      return comparing.answer().join() instanceof Compared compared
+          ? onCompared(comparing.page(), compared)
+          : Outcome.CLAIM_AGAIN;
     }
     if (phase instanceof Reporting reporting && reporting.answer().isDone()) {
       return reporting.answer().join() == NotCompared.FENCED
@@ -135,7 +134,7 @@ final class ClaimReconciler {
             new Reconciliation(sequence, lease.origin(), sent.kept().keepMs(), batches, losses)));
   }
 
-  private Outcome onCompared(List<KeptBatch> page, Comparison answer) throws SQLException {
+  private Outcome onCompared(List<KeptBatch> page, Compared answer) throws SQLException {
     if (!search.accept(page, lostOf(search.batchesOf(page), answer))) {
       phase =
           compare(
@@ -171,15 +170,11 @@ final class ClaimReconciler {
         .toList();
   }
 
-  private Set<SentBatch> lostOf(List<SentBatch> batches, Comparison answer) {
+  private static Set<SentBatch> lostOf(List<SentBatch> batches, Compared answer) {
     Set<SentBatch> lost = new HashSet<>();
     for (int index = 0; index < batches.size(); index++) {
-      SentBatch batch = batches.get(index);
-      // A server of an earlier release reveals only the position of the claimed source.
-      boolean beyondPosition =
-          batch.source().equals(claimed.source()) && batch.sequence() > stored.batch().sequence();
-      if (answer instanceof Compared compared ? compared.lost().get(index) : beyondPosition) {
-        lost.add(batch);
+      if (answer.lost().get(index)) {
+        lost.add(batches.get(index));
       }
     }
     return lost;

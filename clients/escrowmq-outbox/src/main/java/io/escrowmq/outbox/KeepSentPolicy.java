@@ -33,7 +33,6 @@ final class KeepSentPolicy {
   private boolean tableMissing;
 
   private long nextRaiseMs;
-  private long nextDisplacementMs;
 
   KeepSentPolicy(
       RelayConnection connection, OutboxTable table, RelayLease lease, RelayContext context) {
@@ -98,20 +97,6 @@ final class KeepSentPolicy {
           context.name(),
           Duration.ofMillis(table.keepSentMs()));
     }
-  }
-
-  /**
-   * Whether to take the lease from a live holder of an earlier release, which obeys only its own
-   * setting. A relay that then reaches no broker returns the lease, and leaves it for a minute.
-   */
-  boolean displacesHolder() {
-    if (nextKeepMs() == 0
-        || !lease.isHeldByEarlierRelease()
-        || context.nowMs() < nextDisplacementMs) {
-      return false;
-    }
-    nextDisplacementMs = context.nowMs() + RETRY_INTERVAL_MS;
-    return true;
   }
 
   /** Fails, and leaves the lease to other instances, if this relay cannot keep the batches. */

@@ -361,11 +361,6 @@ final class OutboxOwnership {
     return List.of("", cluster).contains(comparison.recorded.cluster());
   }
 
-  /** Whether the brokers accept this relay's user for the table, as far as the table shows. */
-  boolean isRelayingUser() {
-    return List.of("", brokers.login().user()).contains(lease.attribute(USER));
-  }
-
   /** Returns the reason why {@link #admits} has returned false, if an operator should know it. */
   @Nullable String problem() {
     return comparison.problem;

@@ -53,7 +53,7 @@ final class RelayLease {
    * A row. In a broker's row, the holder is the last relay that was allowed to append.
    *
    * @param inheritedBatch the fingerprint of the broker's last batch before that relay's appends;
-   *     in the lease's row, the holder again, unless the holder is of an earlier release
+   *     in the lease's row, the holder again, or a relay of 1.2.0 would displace the holder
    */
   private record Entry(
       String source,
@@ -113,15 +113,6 @@ final class RelayLease {
       vacantAtMs = context.nowMs();
     }
     return !foreign || context.nowMs() - unchangedSinceMs >= TIMEOUT_MS;
-  }
-
-  /** Whether this relay could replace a holder that ignores the table's time for sent batches. */
-  boolean isHeldByEarlierRelease() {
-    Entry current = entries.get(LEASE);
-    return holder != NO_HOLDER
-        && current != null
-        && current.holder() > NO_HOLDER
-        && current.inheritedBatch() != current.holder();
   }
 
   /** Begins a new epoch, unless the lease has changed since the last read. */

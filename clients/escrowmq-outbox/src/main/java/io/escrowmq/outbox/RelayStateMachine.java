@@ -139,7 +139,7 @@ final class RelayStateMachine {
     if (!lease.read(() -> ownership.admits() && !copies.isRefused())) {
       return false;
     }
-    if (!lease.isAvailable() && !(ownership.isRelayingUser() && keepSent.displacesHolder())) {
+    if (!lease.isAvailable()) {
       keepSent.raiseIfDue();
       return false;
     }

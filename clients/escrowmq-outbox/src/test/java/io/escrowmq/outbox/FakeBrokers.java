@@ -47,7 +47,6 @@ final class FakeBrokers implements OutboxBrokers {
   volatile boolean inApplication = true;
   volatile Optional<Boolean> sourceInUse = Optional.of(false);
   final Map<String, String> formerNames = new HashMap<>();
-  volatile boolean reconciles = true;
   volatile long keepSentMs;
   volatile Runnable beforeReconciliation = () -> {};
   final List<Loss> losses = Collections.synchronizedList(new ArrayList<>());
@@ -271,9 +270,7 @@ final class FakeBrokers implements OutboxBrokers {
         broker,
         () -> {
           Position position = positions.getOrDefault(broker + lease.source(), UNCLAIMED);
-          if (!reconciles) {
-            return NotCompared.UNSUPPORTED;
-          }
+
           if (!position.isHeldBy(lease) || position.sequence() != request.sequence()) {
             return NotCompared.FENCED;
           }

@@ -133,22 +133,6 @@ class KeepSentPolicyTest {
     assertThat(keptBatches()).hasSize(1);
   }
 
-  @Test
-  void aRelayTakesTheLeaseFromAnEarlierReleaseOnlyIfTheTableKeepsBatches() throws Exception {
-    start(PLAIN).machine.resign();
-    // An earlier release leaves the column inherited_batch of the lease unchanged.
-    database.execute(
-        "update escrow_outbox_relay set holder = 987654321, epoch = epoch + 1 where name = 'lease'");
-    for (OutboxTable table : List.of(PLAIN, DAY)) {
-      SteppedRelay relay = new SteppedRelay(database.pool(Callable::call), table, brokers);
-      relay.run(100);
-      assertThat(relay.machine.isLeader()).isEqualTo(table == DAY);
-    }
-    SteppedRelay next = new SteppedRelay(database.pool(Callable::call), DAY, brokers);
-    next.run(100);
-    assertThat(next.machine.isLeader()).isFalse();
-  }
-
   /** Starts a relay, and waits until the lease of a former relay has expired. */
   private SteppedRelay start(OutboxTable table) throws InterruptedException {
     SteppedRelay relay = new SteppedRelay(database.pool(Callable::call), table, brokers);

@@ -336,16 +336,6 @@ abstract class RecoveryContract {
   }
 
   @Test
-  void replaysToAServerOfAnEarlierRelease() throws Exception {
-    brokers.reconciles = false;
-    send("1");
-    Runnable restore = brokers.backup();
-    send("2");
-    restore.run();
-    assertDelivered("1", "2");
-  }
-
-  @Test
   void deletesExpiredBatchesAndReportsTheirLossAsAPeriod() throws Exception {
     send("1");
     Runnable restore = brokers.backup();

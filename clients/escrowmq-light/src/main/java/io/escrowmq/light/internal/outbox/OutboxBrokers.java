@@ -249,9 +249,7 @@ public interface OutboxBrokers {
   /** The reason why a broker has compared nothing. */
   enum NotCompared implements Comparison {
     /** The broker has another lease or sequence. */
-    FENCED,
-    /** The server is of an earlier release. */
-    UNSUPPORTED
+    FENCED
   }
 
   /** Returns the sorted names of all brokers from the cached route, reachable or not. */

@@ -265,15 +265,11 @@ public final class RemoteOutboxBrokers implements OutboxBrokers {
     OutboundRequest encoded =
         request(ProtocolCodes.OUTBOX_RECONCILE, lease)
             .withBody(OutboxCodec.encodeReconciliation(request));
-    return wire.ask(broker, encoded, "comparing the outbox's sent batches", HANDLED_CODES)
-        .thenApply(response -> {
-          if (response.code() == ProtocolCodes.NOT_SUPPORTED) {
-            return NotCompared.UNSUPPORTED;
-          }
-          return response.field("result").equals("COMPARED")
-              ? new Compared(response.field("lost").chars().mapToObj(it -> it == '1').toList())
-              : NotCompared.FENCED;
-        });
+    return ask(broker, encoded, "comparing the outbox's sent batches", HANDLED_CODES)
+        .thenApply(response ->
+            response.field("result").equals("COMPARED")
+                ? new Compared(response.field("lost").chars().mapToObj(it -> it == '1').toList())
+                : NotCompared.FENCED);
   }
 
   @Override
