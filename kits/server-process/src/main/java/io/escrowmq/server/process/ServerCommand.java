@@ -23,12 +23,7 @@ public final class ServerCommand {
   public static String run(Path jar, String... words) {
     List<String> command =
         new ArrayList<>(
-            List.of(
-                ServerRuntimeLocator.program(),
-                "-XX:TieredStopAtLevel=1",
-                "-jar",
-                jar.toString(),
-                "cli"));
+            List.of(ServerProcess.JAVA, "-XX:TieredStopAtLevel=1", "-jar", jar.toString(), "cli"));
     command.addAll(List.of(words));
     try {
       Process process =

@@ -62,7 +62,9 @@ public final class ServerProcess implements AutoCloseable {
     ServerJvm launch(Path log, List<String> arguments);
   }
 
-  private final boolean hasMqtt;
+  /** The program of this process's own runtime, on which servers run too. */
+  static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
   private Launcher launcher;
   private final Path dataDir;
   private final Path log;
@@ -72,8 +74,8 @@ public final class ServerProcess implements AutoCloseable {
   private Ports ports;
   private ServerJvm jvm;
 
-  private ServerProcess(Path jar, Launcher launcher, Path dataDir, List<String> settings) {
-    this.hasMqtt = ServerRuntimeLocator.hasMqtt(jar);
+  private ServerProcess(Launcher launcher, Path dataDir, List<String> settings) {
+
     this.launcher = launcher;
     this.dataDir = dataDir.toAbsolutePath();
     this.log = this.dataDir.resolveSibling(this.dataDir.getFileName() + ".log");
@@ -181,10 +183,9 @@ public final class ServerProcess implements AutoCloseable {
   /** Starts a server, reusing an idle JVM with these options if there is one. */
   static ServerProcess startWarm(
       Path jar, Path dataDir, List<String> jvmOptions, List<String> settings, boolean controlled) {
-    List<String> java = command(ServerRuntimeLocator.program(), jvmOptions);
+    List<String> java = command(JAVA, jvmOptions);
     ServerProcess server =
         new ServerProcess(
-            jar,
             (log, arguments) -> ReusableServerJvm.start(java, jar, log, arguments, controlled),
             dataDir,
             settings);
@@ -195,8 +196,7 @@ public final class ServerProcess implements AutoCloseable {
   /** Starts a jar with the given JVM options, and waits until the server accepts messages. */
   public static ServerProcess start(
       Path jar, Path dataDir, List<String> jvmOptions, List<String> settings) {
-    ServerProcess server =
-        launch(Path.of(ServerRuntimeLocator.program()), jar, dataDir, jvmOptions, settings);
+    ServerProcess server = launch(Path.of(JAVA), jar, dataDir, jvmOptions, settings);
     server.awaitReady();
     return server;
   }
@@ -207,7 +207,7 @@ public final class ServerProcess implements AutoCloseable {
    */
   public static ServerProcess launch(
       Path java, Path jar, Path dataDir, List<String> jvmOptions, List<String> settings) {
-    return new ServerProcess(jar, dedicated(java.toString(), jar, jvmOptions), dataDir, settings);
+    return new ServerProcess(dedicated(java.toString(), jar, jvmOptions), dataDir, settings);
   }
 
   private static Launcher dedicated(String java, Path jar, List<String> jvmOptions) {
@@ -261,7 +261,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Restarts the server from the jar of another release, which later restarts also use. */
   public void restart(Path otherJar) {
-    launcher = dedicated(ServerRuntimeLocator.program(), otherJar, QUICK_JVM);
+    launcher = dedicated(JAVA, otherJar, QUICK_JVM);
     restart();
   }
 
@@ -450,7 +450,7 @@ public final class ServerProcess implements AutoCloseable {
     arguments.add("--escrowmq.remoting.port=" + ports.remoting());
     arguments.add("--escrowmq.grpc.port=" + ports.grpc());
     arguments.add("--server.port=" + ports.http());
-    if (hasMqtt && settings.stream().noneMatch(it -> it.startsWith("--escrowmq.mqtt."))) {
+    if (settings.stream().noneMatch(it -> it.startsWith("--escrowmq.mqtt."))) {
       // MQTT would bind its default port, which other servers on this machine may need.
       arguments.add("--escrowmq.mqtt.enabled=false");
     }

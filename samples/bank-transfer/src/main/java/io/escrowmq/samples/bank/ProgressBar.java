@@ -2,8 +2,8 @@ package io.escrowmq.samples.bank;
 
 import java.io.Console;
 import java.io.PrintStream;
-import java.lang.reflect.InvocationTargetException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -41,24 +41,10 @@ final class ProgressBar implements AutoCloseable {
    * Whether ANSI sequences may be used: the output is a terminal, and plain text was not requested
    * (the NO_COLOR convention).
    */
-  @SuppressWarnings(
-      "SystemConsoleNull") // This runs on Java 17 too, where null means that there is no terminal.
   private static boolean isTerminal(Map<String, String> environment) {
-    Console console = System.console();
-    if (console == null
-        || !environment.getOrDefault("NO_COLOR", "").isEmpty()
-        || "dumb".equals(environment.get("TERM"))) {
-      return false;
-    }
-    try {
-      // Since Java 22, a console can exist without a terminal, and this method tells the
-      // difference. Before, a console implied a terminal.
-      return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-    } catch (NoSuchMethodException e) {
-      return true;
-    } catch (IllegalAccessException | InvocationTargetException e) {
-      return false;
-    }
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()
+        && environment.getOrDefault("NO_COLOR", "").isEmpty()
+        && !"dumb".equals(environment.get("TERM"));
   }
 
   /** Prints a line of text above the bar. */
