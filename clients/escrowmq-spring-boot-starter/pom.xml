@@ -40,6 +40,10 @@
     </dependency>
     <dependency>
       <groupId>io.escrowmq</groupId>
+      <artifactId>json-reader</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
       <artifactId>escrowmq-sql</artifactId>
       <version>${project.version}</version>
       <optional>true</optional>

@@ -44,7 +44,6 @@ public final class Bench {
         devices  memory per idle MQTT session, with and without TLS, and the time for all sessions to catch up on a backlog
         delay    how late delayed messages arrive at the official client while many more are pending
         light    memory per connected gRPC client, and the latency from producer to consumer
-        enqueue  transfers in PostgreSQL with and without an enqueued message, and the latency until a consumer receives it
         transfer  transfers from debit to credit in a Spring Boot application, compared with a hand-written outbox and Kafka
         outbox   an alias of transfer
         spring   the overhead of the Spring template over the official client, and the latency of an application's first messages
@@ -176,7 +175,6 @@ public final class Bench {
     all.put("engine", () -> engine(setup));
     all.put("ignite", () -> configured(() -> new IgniteBenchmark(setup)).run());
     all.put("soak", () -> new JdbcSoakBenchmark(setup).run());
-    all.put("enqueue", () -> new EnqueueBenchmark(setup).run());
     ThrowingRunnable transfer = () -> configured(() -> new TransferBenchmark(setup)).run();
     all.put("transfer", transfer);
     all.put("outbox", transfer);

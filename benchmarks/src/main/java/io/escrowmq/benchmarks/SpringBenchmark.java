@@ -10,6 +10,8 @@ import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.OutboxSettings;
+import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import io.escrowmq.spring.Outboxes;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
@@ -47,8 +49,15 @@ record SpringBenchmark(BenchmarkSetup setup) {
       try (Outbox outbox =
           Outboxes.create(
               ServerAddress.of(server.nameServer()),
-              "bench",
-              TransactionMode.HALF,
+              new OutboxSettings(
+                  Optional.of("bench"),
+                  TransactionMode.OUTBOX,
+                  OutboxSettings.DEFAULT_COMMIT_TIMEOUT,
+                  false,
+                  Optional.empty(),
+                  true,
+                  WithoutTransaction.DIRECT,
+                  Optional.empty()),
               Optional.of(database))) {
         EscrowTemplate template = new EscrowTemplate(outbox, new ByteArrayMessageConverter());
         ThrowingRunnable within =

@@ -9,7 +9,6 @@ import io.escrowmq.light.Subscription;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.spring.PayloadConverter;
-import io.escrowmq.spring.internal.messages.LossPolicy;
 import io.escrowmq.spring.internal.messages.SentPayload;
 import io.escrowmq.tables.ApplicationTable;
 import java.time.Duration;
@@ -29,13 +28,9 @@ import tools.jackson.databind.json.JsonMapper;
 final class LightTransferService implements TransferService {
 
   private static final JsonMapper JSON = new JsonMapper();
-  private static final LossPolicy REFUSE_LOSSES = new LossPolicy(true);
 
-  /** Has the strictness of the defaults 1.2. */
   private static final PayloadConverter CONVERTER =
-      PayloadConverter.of(List.of(), new JacksonJsonMessageConverter(JSON))
-          .requiringPrimitives()
-          .requiringCompleteMessages();
+      PayloadConverter.of(List.of(), new JacksonJsonMessageConverter(JSON));
 
   private final BankLedger ledger;
   private final HandWrittenTables tables;
@@ -107,7 +102,7 @@ final class LightTransferService implements TransferService {
 
   private void insertMessage(BankTransfer transfer) {
     if (converts) {
-      SentPayload payload = SentPayload.of(transfer, null, CONVERTER, REFUSE_LOSSES);
+      SentPayload payload = SentPayload.of(transfer, null, CONVERTER);
       tables.insertMessage(transfer, payload.body().array(), payload.headers().properties());
     } else {
       tables.insertMessage(transfer, JSON.writeValueAsBytes(transfer), Map.of());

@@ -16,7 +16,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
-/** The README's example: a Spring Boot application with the defaults 1.2. */
+/** The README's example: a Spring Boot application with the default settings. */
 final class StarterTransferService implements TransferService {
 
   private final BankLedger ledger;
@@ -95,7 +95,6 @@ final class StarterTransferService implements TransferService {
             .properties(
                 "spring.application.name=" + name,
                 "escrowmq.client.servers=" + nameServer,
-                "escrowmq.client.defaults=1.2",
                 "escrowmq.client.create-tables=always")
             .properties(settings)
             .run();

@@ -25,8 +25,7 @@ public final class TransferBenchmark {
         --what PARTS         spread (10,000 accounts), hot (one debited account), latency, drain; on request also bytes
                              (the growth of the tables on PostgreSQL), and ladder (the cost of each part of the product)
         --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-batch, outbox-shared, half, half-jdbc
-                             and outbox-jdbc (the broker's store is in the database); on request also enqueue on
-                             PostgreSQL, and outbox-no-repairs (no kept batches and checkpoints). All use the defaults 1.2
+                             and outbox-jdbc (the broker's store is in the database)
         --rung NAMES         ladder: hand-written, inbox-table, outbox-table, client, relay, kept-batches, conversion,
                              send-hooks, container, listener-hooks, checkpoints, round-trips, observations
         --seconds N          measured time of each side in each part, in five turns (default 8); a ratio is their median
@@ -83,9 +82,6 @@ public final class TransferBenchmark {
             "side",
             "local,kafka,kafka-batch,outbox,outbox-batch,outbox-shared,half,half-jdbc,outbox-jdbc");
     this.sideNames = BenchmarkSetup.chosen(Map.of("side", sides), "side", TransferSides.NAMES);
-    if (!postgres && sideNames.contains("enqueue")) {
-      throw new IllegalArgumentException("--side enqueue needs --database postgresql");
-    }
   }
 
   /** Fails if a recount finds a lost or repeated transfer. */
@@ -156,8 +152,7 @@ public final class TransferBenchmark {
 
   /** Fails if a side that is measured with the repairs does not write their tables. */
   private static void requireRepairs(RunningSide side) {
-    if (side.name().startsWith("outbox")
-        && !side.name().endsWith(TransferSides.NO_REPAIRS_SUFFIX)) {
+    if (side.name().startsWith("outbox")) {
       for (String table : List.of("escrow_outbox_sent", "escrow_inbox_checkpoint")) {
         if (side.ledger().number("select count(*) from " + table) == 0) {
           throw new IllegalStateException(side.name() + " has written no row to " + table);

@@ -71,7 +71,6 @@ final class TransferRounds {
     }
     setup.print("%n");
     printVariants(setup, TransferSides.JDBC_SUFFIX, "the store in the database to the commitlog");
-    printVariants(setup, TransferSides.NO_REPAIRS_SUFFIX, "no repairs to both");
     printCosts(setup);
   }
 

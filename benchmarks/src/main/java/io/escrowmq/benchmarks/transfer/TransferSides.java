@@ -14,7 +14,6 @@ import io.escrowmq.benchmarks.transfer.StarterTransferService.SharingCreditListe
 import io.escrowmq.benchmarks.transfer.shared.PeerBroker;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.server.process.ServerProcess;
-import io.escrowmq.storage.jdbc.intake.IntakeSchema;
 import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,17 +39,12 @@ final class TransferSides implements AutoCloseable {
           "outbox",
           "outbox-batch",
           "outbox-shared",
-          "outbox-no-repairs",
           "half",
           "half-jdbc",
-          "outbox-jdbc",
-          "enqueue");
+          "outbox-jdbc");
 
   /** Marks a side whose broker has its store in the banks' database. */
   static final String JDBC_SUFFIX = "-jdbc";
-
-  /** Marks a side without kept batches and checkpoints. */
-  static final String NO_REPAIRS_SUFFIX = "-no-repairs";
 
   private static final String CHECKPOINTS = "escrowmq.client.recovery.checkpoints";
   private static final String SAVE_ROUND_TRIPS = "escrowmq.client.commit.save-round-trips";
@@ -202,9 +196,6 @@ final class TransferSides implements AutoCloseable {
           List.of(
               "--escrowmq.storage.type=jdbc",
               "--escrowmq.storage.jdbc.url=" + database.url("store"));
-    } else if (name.equals("enqueue")) {
-      bank.ledger().sql().execute(IntakeSchema.script("postgresql", "bank_enqueue"));
-      settings = List.of("--escrowmq.intake.bank.url=" + database.url("bank_enqueue"));
     }
     Object listener =
         switch (name) {
@@ -234,11 +225,9 @@ final class TransferSides implements AutoCloseable {
         () -> BrokerRequestCounts.of(server));
   }
 
-  /** Returns the settings that differ from the defaults 1.2. */
+  /** Returns the settings that differ from the defaults. */
   private static Map<String, Object> settingsOf(String name) {
-    if (name.endsWith(NO_REPAIRS_SUFFIX)) {
-      return Map.of("escrowmq.client.recovery.keep-sent", "0", CHECKPOINTS, false);
-    }
+
     return name.startsWith("outbox")
         ? Map.of()
         : Map.of("escrowmq.client.transactions", name.split("-", -1)[0]);

@@ -190,14 +190,6 @@ public final class EscrowTransactions implements AutoCloseable {
     }
 
     /**
-     * @deprecated Use {@link #retryTimeout(Duration)}.
-     */
-    @Deprecated
-    public Builder patience(Duration retryTimeout) {
-      return retryTimeout(retryTimeout);
-    }
-
-    /**
      * Starts the client and connects to the servers.
      *
      * @throws MQClientException if the official client fails to start

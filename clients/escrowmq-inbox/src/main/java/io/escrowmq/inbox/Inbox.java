@@ -44,11 +44,6 @@ public final class Inbox {
   /** The maximum length of a group name and of a message key, in characters. */
   public static final int MAX_CHARACTERS = 255;
 
-  /**
-   * @deprecated Use {@link #MAX_CHARACTERS}.
-   */
-  @Deprecated public static final int MOST_CHARACTERS = MAX_CHARACTERS;
-
   /** The maximum number of messages for {@link #onceEach}. */
   public static final int MAX_BATCH_SIZE = 1024;
 
@@ -106,20 +101,6 @@ public final class Inbox {
     return once(database, InboxEntry.of(group, messageKey, content), work);
   }
 
-  /**
-   * Runs the work in a new transaction without comparing content. Only the key identifies a
-   * duplicate, so a different message with the same key has no effects.
-   *
-   * @return false if the key was already known; acknowledge the message in either case
-   * @throws SQLException if the database fails; the message must be redelivered
-   * @deprecated Message ids can repeat (see {@link ReusedKeyException}), so pass the content too.
-   */
-  @Deprecated
-  public <X extends Exception> boolean once(
-      DataSource database, String group, String messageKey, Work<X> work) throws X, SQLException {
-    return once(database, new InboxEntry(group, messageKey, null), work);
-  }
-
   private <X extends Exception> boolean once(DataSource database, InboxEntry entry, Work<X> work)
       throws X, SQLException {
     try (Connection connection = database.getConnection()) {
@@ -160,21 +141,6 @@ public final class Inbox {
       Connection connection, String group, String messageKey, byte[] content, Work<X> work)
       throws X, SQLException {
     return once(connection, InboxEntry.of(group, messageKey, content), work);
-  }
-
-  /**
-   * Runs the work in the connection's open transaction without comparing content. Only the key
-   * identifies a duplicate, so a different message with the same key has no effects.
-   *
-   * @return false if the key was already known
-   * @throws IllegalStateException if the connection is in auto-commit mode
-   * @throws IllegalArgumentException if the group or the key is empty or too long
-   * @deprecated Message ids can repeat (see {@link ReusedKeyException}), so pass the content too.
-   */
-  @Deprecated
-  public <X extends Exception> boolean once(
-      Connection connection, String group, String messageKey, Work<X> work) throws X, SQLException {
-    return once(connection, new InboxEntry(group, messageKey, null), work);
   }
 
   private <X extends Exception> boolean once(Connection connection, InboxEntry entry, Work<X> work)

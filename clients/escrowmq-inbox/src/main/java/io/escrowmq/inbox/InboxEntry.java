@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The values of a message's row in the inbox.
  *
- * @param contentHash the SHA-256 of the message's content in hexadecimal; null if the caller gave
- *     no content
+ * @param contentHash the SHA-256 of the message's content in hexadecimal; null in a stored row that
+ *     was written without content
  */
 record InboxEntry(String group, String messageKey, @Nullable String contentHash) {
 

@@ -62,7 +62,7 @@ final class InboxWriter {
         insert(part);
       }
     } catch (SQLException e) {
-      if (hasHash(entries) && NO_COLUMN.contains(String.valueOf(e.getSQLState()))) {
+      if (NO_COLUMN.contains(String.valueOf(e.getSQLState()))) {
         throw new SQLException(
             "the table has no column for the content of messages; add it with: alter table "
                 + table
@@ -75,7 +75,7 @@ final class InboxWriter {
     InboxRow firstRow = null;
     for (InboxEntry entry : sorted) {
       if (!newKeys.contains(entry.messageKey())) {
-        compareIfReadable(entry);
+        compare(entry);
       } else if (firstRow == null) {
         firstRow = new InboxRow(table, entry, nowMs, mark);
       }
@@ -148,36 +148,24 @@ final class InboxWriter {
   }
 
   private String into(List<InboxEntry> entries) {
-    String columns =
-        "consumer_group, message_key, processed_at_ms" + (hasHash(entries) ? ", content_hash" : "");
-    String row = hasHash(entries) ? "?, ?, ?, ?" : "?, ?, ?";
+
     // Before version 23, Oracle accepts only one row after "values".
     String rows =
         dialect == Dialect.ORACLE && entries.size() > 1
             ? String.join(" union all ", Collections.nCopies(entries.size(), ORACLE_ROW))
-            : "values " + Sql.repeat("(" + row + ")", entries);
-    return " into " + table + " (" + columns + ") " + rows;
-  }
-
-  private static boolean hasHash(List<InboxEntry> entries) {
-    return entries.get(0).contentHash() != null;
+            : "values " + Sql.repeat("(?, ?, ?, ?)", entries);
+    return " into "
+        + table
+        + " (consumer_group, message_key, processed_at_ms, content_hash) "
+        + rows;
   }
 
   private Object[] values(List<InboxEntry> entries) {
     List<Object> values = new ArrayList<>();
     for (InboxEntry entry : entries) {
-      Collections.addAll(values, entry.group(), entry.messageKey(), nowMs);
-      if (entry.contentHash() != null) {
-        values.add(entry.contentHash());
-      }
+      Collections.addAll(values, entry.group(), entry.messageKey(), nowMs, entry.contentHash());
     }
     return values.toArray();
-  }
-
-  private void compareIfReadable(InboxEntry entry) throws SQLException {
-    if (!(needsNoComparison(entry) && mayOnlyInsert())) {
-      compare(entry);
-    }
   }
 
   /**
@@ -185,26 +173,18 @@ final class InboxWriter {
    * locking read, which also sees a row that is newer than the transaction's snapshot.
    */
   private void compare(InboxEntry entry) throws SQLException {
-    String hash = entry.contentHash();
+
     String sql =
-        "select consumer_group, message_key"
-            + (hash == null ? "" : ", content_hash")
-            + " from "
+        "select consumer_group, message_key, content_hash from "
             + table
             + " where consumer_group = ? and message_key = ?"
             + dialect.withoutSnapshot();
     Sql.Mapper<ResultSet, InboxEntry> reader =
-        row ->
-            new InboxEntry(
-                StoredKeys.read(row, 1),
-                StoredKeys.read(row, 2),
-                hash == null ? null : row.getString(3));
+        row -> new InboxEntry(StoredKeys.read(row, 1), StoredKeys.read(row, 2), row.getString(3));
     List<InboxEntry> rows =
         Sql.on(connection).query(sql, reader, entry.group(), entry.messageKey());
     if (rows.isEmpty()) {
-      if (needsNoComparison(entry)) {
-        return; // the row is newer than the snapshot
-      }
+
       throw new SQLException(
           "the row of the message "
               + entry.messageKey()
@@ -213,25 +193,9 @@ final class InboxWriter {
     }
     requireSameKey(entry, rows.get(0));
     String known = rows.get(0).contentHash();
-    if (known != null && !known.equals(hash) && !entry.isSagaEnd()) {
+    if (known != null && !known.equals(entry.contentHash()) && !entry.isSagaEnd()) {
       throw new ReusedKeyException(entry.group(), entry.messageKey());
     }
-  }
-
-  /**
-   * The default collations of these databases distinguish all keys. Db2 ignores trailing spaces.
-   */
-  private boolean needsNoComparison(InboxEntry entry) {
-    return entry.contentHash() == null
-        && (dialect == Dialect.POSTGRESQL || dialect == Dialect.H2 || dialect == Dialect.ORACLE);
-  }
-
-  /** Asks in advance, because a denied query would abort the transaction on PostgreSQL. */
-  private boolean mayOnlyInsert() throws SQLException {
-    return dialect == Dialect.POSTGRESQL
-        && Sql.on(connection)
-            .query("select has_table_privilege(?::text, 'select')", row -> row.getBoolean(1), table)
-            .contains(false);
   }
 
   private void requireSameKey(InboxEntry entry, InboxEntry row) throws SQLException {

@@ -35,11 +35,6 @@ public final class Journal {
   /** The maximum length of a key, in characters. */
   public static final int MAX_CHARACTERS = 64;
 
-  /**
-   * @deprecated Use {@link #MAX_CHARACTERS}.
-   */
-  @Deprecated public static final int MOST_CHARACTERS = MAX_CHARACTERS;
-
   private final TableSchema schema;
 
   private Journal(TableSchema schema) {

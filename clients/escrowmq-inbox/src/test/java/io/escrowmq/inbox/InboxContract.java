@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Test;
  * Tests that effects happen once, despite duplicate deliveries and crashes. Extended for each
  * database.
  */
-@SuppressWarnings("deprecation") // The calls of the first release go on working.
 abstract class InboxContract {
 
   private static final String GROUP = "credit-service";
@@ -155,8 +154,8 @@ abstract class InboxContract {
     }
 
     assertThat(inbox.clean(source, GROUP, Duration.ofDays(7))).isEqualTo(1011);
-    assertThat(inbox.once(source, GROUP, "young", c -> {})).isFalse();
-    assertThat(inbox.once(source, "other", "m1", c -> {})).isFalse();
+    assertThat(inbox.once(source, GROUP, "young", new byte[1], c -> {})).isFalse();
+    assertThat(inbox.once(source, "other", "m1", new byte[1], c -> {})).isFalse();
   }
 
   @Test
@@ -171,9 +170,9 @@ abstract class InboxContract {
     Fence fence = Fence.inSchema("messaging");
     Work<SQLException> step = c -> assertThat(fence.databaseId(c, "7")).isEqualTo("7");
 
-    assertThat(Inbox.inSchema("messaging").once(source, GROUP, "m1", step)).isTrue();
-    assertThat(Inbox.inSchema("messaging").once(source, GROUP, "m1", step)).isFalse();
-    assertThatThrownBy(() -> inbox.once(source, GROUP, "m1", step))
+    assertThat(Inbox.inSchema("messaging").once(source, GROUP, "m1", new byte[1], step)).isTrue();
+    assertThat(Inbox.inSchema("messaging").once(source, GROUP, "m1", new byte[1], step)).isFalse();
+    assertThatThrownBy(() -> inbox.once(source, GROUP, "m1", new byte[1], step))
         .isInstanceOfSatisfying(
             SQLException.class, e -> assertThat(SqlErrors.isMissingTable(e)).isTrue());
   }
@@ -247,8 +246,8 @@ abstract class InboxContract {
       }
     }
     run(source, "create table effect (message varchar(100), worker varchar(100))");
-    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "a"))).isTrue();
-    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "b"))).isFalse();
+    assertThat(inbox.once(source, GROUP, "m1", new byte[1], c -> effect(c, "m1", "a"))).isTrue();
+    assertThat(inbox.once(source, GROUP, "m1", new byte[1], c -> effect(c, "m1", "b"))).isFalse();
     run(source, "insert into escrow_tx (tx_id, state) values ('t', 'c')");
   }
 
@@ -270,10 +269,11 @@ abstract class InboxContract {
   void aMessageThatComesAgainHasNoEffectsAgain() throws Exception {
     DataSource source = fresh();
 
-    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "a"))).isTrue();
-    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "b"))).isFalse();
-    assertThat(inbox.once(source, "other-group", "m1", c -> effect(c, "m1", "c"))).isTrue();
-    assertThat(inbox.once(source, GROUP, "M1", c -> effect(c, "M1", "d"))).isTrue();
+    assertThat(inbox.once(source, GROUP, "m1", new byte[1], c -> effect(c, "m1", "a"))).isTrue();
+    assertThat(inbox.once(source, GROUP, "m1", new byte[1], c -> effect(c, "m1", "b"))).isFalse();
+    assertThat(inbox.once(source, "other-group", "m1", new byte[1], c -> effect(c, "m1", "c")))
+        .isTrue();
+    assertThat(inbox.once(source, GROUP, "M1", new byte[1], c -> effect(c, "M1", "d"))).isTrue();
 
     assertThat(effects(source)).containsExactlyInAnyOrder("m1/a", "m1/c", "M1/d");
   }
@@ -301,20 +301,18 @@ abstract class InboxContract {
         .isInstanceOf(ReusedKeyException.class)
         .hasMessageContaining("m1")
         .hasMessageContaining("Use a business key");
-    // Who does not tell the content is told nothing about it.
-    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "d"))).isFalse();
-    assertThat(inbox.once(source, GROUP, "m2", c -> effect(c, "m2", "e"))).isTrue();
+    assertThat(inbox.once(source, GROUP, "m2", new byte[1], c -> effect(c, "m2", "e"))).isTrue();
+    run(source, "update escrow_inbox set content_hash = null"); // a row without content matches any
     assertThat(inbox.once(source, GROUP, "m2", content, c -> effect(c, "m2", "f"))).isFalse();
     assertThat(effects(source)).containsExactlyInAnyOrder("m1/a", "m2/e");
   }
 
   @Test
-  void aTableOfTheFirstReleaseGoesOnAndGetsTheColumnWhenItIsWanted() throws Exception {
+  void aTableWithoutTheContentColumnKeepsItsRowsAndNamesTheRemedy() throws Exception {
     DataSource source = fresh();
+    assertThat(inbox.once(source, GROUP, "m1", new byte[1], c -> effect(c, "m1", "a"))).isTrue();
     run(source, "alter table escrow_inbox drop column content_hash");
 
-    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "a"))).isTrue();
-    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "b"))).isFalse();
     String add = "alter table escrow_inbox add content_hash varchar(64)";
     assertThatThrownBy(() -> inbox.once(source, GROUP, "m2", new byte[1], c -> {}))
         .isInstanceOf(SQLException.class)
@@ -330,7 +328,7 @@ abstract class InboxContract {
     List<String> keys =
         List.of("k", "k ", "K", "\u00e9", "e\u0301", "\u4ed8".repeat(255), "\u4ed8".repeat(254));
     for (String key : keys) {
-      assertThat(inbox.once(source, GROUP, key, c -> {})).as(key).isTrue();
+      assertThat(inbox.once(source, GROUP, key, new byte[1], c -> {})).as(key).isTrue();
     }
     for (String key : keys) {
       assertThat(inbox.once(source, GROUP, key, new byte[1], c -> {})).as(key).isFalse();
@@ -346,13 +344,15 @@ abstract class InboxContract {
                 source,
                 GROUP,
                 "m1",
+                new byte[1],
                 c -> {
                   effect(c, "m1", "failed");
                   throw new IllegalStateException("the account is closed");
                 }))
         .isInstanceOf(IllegalStateException.class);
     assertThat(effects(source)).isEmpty();
-    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "again"))).isTrue();
+    assertThat(inbox.once(source, GROUP, "m1", new byte[1], c -> effect(c, "m1", "again")))
+        .isTrue();
     assertThat(effects(source)).containsExactly("m1/again");
   }
 
@@ -374,7 +374,8 @@ abstract class InboxContract {
       connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
       assertThatThrownBy(() -> inbox.once(connection, GROUP, "m1", new byte[1], careless))
           .hasMessageContaining("was rolled back");
-      assertThat(inbox.once(connection, GROUP, "m1", c -> effect(c, "m1", "again"))).isTrue();
+      assertThat(inbox.once(connection, GROUP, "m1", new byte[1], c -> effect(c, "m1", "again")))
+          .isTrue();
       connection.commit();
     }
     assertThat(effects(source)).containsExactly("m1/again");
@@ -387,12 +388,14 @@ abstract class InboxContract {
     Work<SQLException> overtaken =
         c -> {
           c.rollback();
-          assertThat(later.once(source, GROUP, "m1", other -> effect(other, "m1", "second")))
+          assertThat(
+                  later.once(
+                      source, GROUP, "m1", new byte[1], other -> effect(other, "m1", "second")))
               .isTrue();
           effect(c, "m1", "rest of the first");
         };
 
-    assertThatThrownBy(() -> inbox.once(source, GROUP, "m1", overtaken))
+    assertThatThrownBy(() -> inbox.once(source, GROUP, "m1", new byte[1], overtaken))
         .hasMessageContaining("was rolled back");
     assertThat(effects(source)).containsExactly("m1/second");
   }
@@ -406,10 +409,12 @@ abstract class InboxContract {
           throw new IllegalStateException("after the first effect");
         };
 
-    assertThatThrownBy(() -> inbox.once(withFailingRollbacks(source), GROUP, "m1", failing))
+    assertThatThrownBy(
+            () -> inbox.once(withFailingRollbacks(source), GROUP, "m1", new byte[1], failing))
         .hasMessage("after the first effect");
 
-    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "again"))).isTrue();
+    assertThat(inbox.once(source, GROUP, "m1", new byte[1], c -> effect(c, "m1", "again")))
+        .isTrue();
     assertThat(effects(source)).containsExactly("m1/again");
   }
 
@@ -445,18 +450,22 @@ abstract class InboxContract {
                   connection,
                   GROUP,
                   "m1",
+                  new byte[1],
                   c -> {
                     throw new IllegalStateException("before any effect");
                   }))
           .isInstanceOf(IllegalStateException.class);
       connection.commit();
-      assertThatThrownBy(() -> inbox.once(connection, GROUP, "m2", c -> run(c, "select no_such")))
+      assertThatThrownBy(
+              () -> inbox.once(connection, GROUP, "m2", new byte[1], c -> run(c, "select no_such")))
           .isInstanceOf(SQLException.class);
       connection.commit();
     }
 
-    assertThat(inbox.once(source, GROUP, "m1", c -> effect(c, "m1", "later"))).isTrue();
-    assertThat(inbox.once(source, GROUP, "m2", c -> effect(c, "m2", "later"))).isTrue();
+    assertThat(inbox.once(source, GROUP, "m1", new byte[1], c -> effect(c, "m1", "later")))
+        .isTrue();
+    assertThat(inbox.once(source, GROUP, "m2", new byte[1], c -> effect(c, "m2", "later")))
+        .isTrue();
   }
 
   @Test
@@ -467,12 +476,13 @@ abstract class InboxContract {
       ExecutorService second = Executors.newSingleThreadExecutor();
       try (Connection first = source.getConnection()) {
         first.setAutoCommit(false);
-        assertThat(inbox.once(first, GROUP, key, c -> effect(c, key, "first"))).isTrue();
+        assertThat(inbox.once(first, GROUP, key, new byte[1], c -> effect(c, key, "first")))
+            .isTrue();
         CountDownLatch begun = new CountDownLatch(1);
         Future<Boolean> answer =
             second.submit(() -> {
               begun.countDown();
-              return inbox.once(source, GROUP, key, c -> effect(c, key, "second"));
+              return inbox.once(source, GROUP, key, new byte[1], c -> effect(c, key, "second"));
             });
         begun.await();
         assertThatThrownBy(() -> answer.get(300, TimeUnit.MILLISECONDS))
@@ -532,28 +542,28 @@ abstract class InboxContract {
     try (Connection connection = source.getConnection()) {
       connection.setAutoCommit(false);
       for (int i = 0; i < 2500; i++) {
-        assertThat(earlier.once(connection, GROUP, "old" + i, c -> {})).isTrue();
+        assertThat(earlier.once(connection, GROUP, "old" + i, new byte[1], c -> {})).isTrue();
       }
       connection.commit();
     }
-    assertThat(inbox.once(source, GROUP, "young", c -> {})).isTrue();
+    assertThat(inbox.once(source, GROUP, "young", new byte[1], c -> {})).isTrue();
 
     Inbox ahead = inbox.withClock(Clock.fixed(now.plus(Duration.ofDays(30)), ZoneOffset.UTC));
     assertThat(ahead.clean(source, Duration.ofDays(9))).as("by a wrong clock").isZero();
     assertThat(inbox.clean(source, Duration.ofDays(7))).isEqualTo(2500);
-    assertThat(inbox.once(source, GROUP, "young", c -> {})).isFalse();
-    assertThat(inbox.once(source, GROUP, "old1", c -> {})).isTrue();
+    assertThat(inbox.once(source, GROUP, "young", new byte[1], c -> {})).isFalse();
+    assertThat(inbox.once(source, GROUP, "old1", new byte[1], c -> {})).isTrue();
   }
 
   @Test
   void whatCannotBeAtomicIsRefused() throws Exception {
     DataSource source = fresh();
     try (Connection connection = source.getConnection()) {
-      assertThatThrownBy(() -> inbox.once(connection, GROUP, "m1", c -> {}))
+      assertThatThrownBy(() -> inbox.once(connection, GROUP, "m1", new byte[1], c -> {}))
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContaining("auto-commit");
     }
-    assertThatThrownBy(() -> inbox.once(source, GROUP, "k".repeat(256), c -> {}))
+    assertThatThrownBy(() -> inbox.once(source, GROUP, "k".repeat(256), new byte[1], c -> {}))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("256");
     assertThatThrownBy(() -> Inbox.inSchema("bank;drop"))
@@ -568,7 +578,7 @@ abstract class InboxContract {
       throws SQLException {
     try (Connection connection = source.getConnection()) {
       connection.setAutoCommit(false);
-      boolean unused = inbox.once(connection, GROUP, key, c -> effect(c, key, worker));
+      boolean unused = inbox.once(connection, GROUP, key, new byte[1], c -> effect(c, key, worker));
       if (crash) {
         connection.rollback();
       } else {

@@ -19,16 +19,15 @@ class OtherDatabaseTest {
 
   /** Db2 pads the shorter text with spaces before it compares, as H2 does for this type. */
   @Test
-  @SuppressWarnings("deprecation") // the form without content has only the key to compare
   void aKeyThatDb2EquatesIsNotTakenForADuplicate() throws SQLException {
     DataSource db2 = EmulatedDatabases.emulate("DB2", DB2);
     try (Connection connection = db2.getConnection()) {
       Sql.on(connection).update(Inbox.ddl(DB2).replaceFirst("(message_key +)varchar", "$1char"));
     }
-    assertThat(Inbox.create().once(db2, "bank", "a", same -> {})).isTrue();
-    assertThat(Inbox.create().once(db2, "bank", "a", same -> {})).isFalse();
+    assertThat(Inbox.create().once(db2, "bank", "a", new byte[1], same -> {})).isTrue();
+    assertThat(Inbox.create().once(db2, "bank", "a", new byte[1], same -> {})).isFalse();
 
-    assertThatThrownBy(() -> Inbox.create().once(db2, "bank", "a ", same -> {}))
+    assertThatThrownBy(() -> Inbox.create().once(db2, "bank", "a ", new byte[1], same -> {}))
         .hasMessageContaining("as equal to another key");
   }
 

@@ -81,26 +81,6 @@ class PostgresInboxIT extends InboxContract {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // only the first release's call stores no content hash
-  void aRoleThatMayOnlyInsertSkipsDuplicates() throws SQLException {
-    try (Connection connection = fresh().getConnection()) {
-      sql(
-          connection,
-          "create role appender; grant usage on schema %s to appender; grant insert on escrow_inbox to appender; set role appender"
-              .formatted(connection.getSchema()));
-      connection.setAutoCommit(false);
-      AtomicInteger effects = new AtomicInteger();
-
-      for (int delivery = 0; delivery < 2; delivery++) {
-        Inbox.create().once(connection, "credits", "payment", it -> effects.incrementAndGet());
-        connection.commit();
-      }
-
-      assertThat(effects).hasValue(1);
-    }
-  }
-
-  @Test
   void aClaimedStepExcludesOthersAndCommitsWithItsRow() throws SQLException {
     withTwoSessions((fence, first, second) -> {
       long transaction = fence.claim(first, "s").orElseThrow();

@@ -103,14 +103,6 @@ public final class Subscription implements AutoCloseable {
   }
 
   /**
-   * @deprecated Use {@link #lastError()}.
-   */
-  @Deprecated
-  public Optional<ClientException> trouble() {
-    return lastError();
-  }
-
-  /**
    * Stops fetching and waits up to 20 s until the fetched messages are processed and acknowledged.
    * Then interrupts the listener and returns the remaining messages to the broker. With {@link
    * Listening#byQueue}, waits only for the listener calls that are already running. When called

@@ -103,7 +103,6 @@ public final class EscrowSagas {
    * @param timeout 0 to 365 days; a slow response may extend it by a second
    * @return empty if no end is known in time, or if the thread is interrupted
    * @throws ClientException if the user may not start this saga
-   * @throws UnsupportedOperationException if the server is too old
    */
   public Optional<SagaEnd> awaitEnd(Saga<?> saga, String key, Duration timeout) {
     return results(saga, key).awaitEnd(timeout);
@@ -114,7 +113,6 @@ public final class EscrowSagas {
    * than 7 days ago.
    *
    * @throws ClientException if the user may not start this saga, or a broker does not respond
-   * @throws UnsupportedOperationException if the server is too old
    */
   public Optional<SagaState> state(Saga<?> saga, String key) {
     return results(saga, key).state();
@@ -126,7 +124,6 @@ public final class EscrowSagas {
    *
    * @param reason 1 to 500 characters; {@link SagaEnd#reason} reports it after "cancelled: "
    * @throws ClientException as {@link #state}
-   * @throws UnsupportedOperationException if the server is too old
    */
   public CancelResult cancel(Saga<?> saga, String key, String reason) {
     return results(saga, key).cancel(reason);

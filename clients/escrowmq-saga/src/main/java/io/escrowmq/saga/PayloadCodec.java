@@ -3,7 +3,6 @@ package io.escrowmq.saga;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.internal.payload.JsonLibrary;
-import io.escrowmq.light.internal.payload.LossHandler;
 import io.escrowmq.light.internal.payload.PayloadVerifier;
 import io.escrowmq.light.internal.payload.PayloadWriter;
 import io.escrowmq.light.internal.payload.RequiredPrimitives;
@@ -47,11 +46,6 @@ record PayloadCodec(SagaJson json) {
     return WRITERS.computeIfAbsent(json, it -> new PayloadWriter());
   }
 
-  /** Spring Boot's starter passes its settings with the library. */
-  private LossHandler losses() {
-    return json instanceof LossHandler configured ? configured : LossHandler.LOGGING;
-  }
-
   private String withTypeIds(Object value) throws Exception {
     String text = json.write(value).strip();
     return writer().withTypeIds(value, () -> text, new Library(json)).orElse(text);
@@ -62,7 +56,7 @@ record PayloadCodec(SagaJson json) {
     try {
       text = value == null ? NULL : withTypeIds(value);
       if (value != null) {
-        writer().check(value, Object.class, new Library(json), losses());
+        writer().check(value, Object.class, new Library(json));
       }
     } catch (Exception e) { // any exception from the application's library
       throw new IllegalArgumentException(
@@ -89,15 +83,15 @@ record PayloadCodec(SagaJson json) {
       String rewritten = rewritten(value);
       Optional<String> loss =
           PayloadVerifier.firstLoss(
-              PayloadVerifier.Strictness.SHARED_TYPE,
-              text,
-              value,
-              rewritten,
-              other -> String.valueOf(rewritten(parse(description, other, type))));
+                  PayloadVerifier.Strictness.SHARED_TYPE,
+                  text,
+                  value,
+                  rewritten,
+                  other -> String.valueOf(rewritten(parse(description, other, type))))
+              .or(() -> RequiredPrimitives.missing(text, value, rewritten));
       if (loss.isPresent()) {
         throw new IllegalArgumentException(invalid(description, type) + loss.get());
       }
-      RequiredPrimitives.report(type.getTypeName(), text, value, rewritten, losses());
     }
     return value;
   }
@@ -115,7 +109,7 @@ record PayloadCodec(SagaJson json) {
   }
 
   /** Returns the value as JSON, or null if the application's library cannot serialize the value. */
-  @Nullable String rewritten(@Nullable Object value) {
+  private @Nullable String rewritten(@Nullable Object value) {
     if (value == null) {
       return NULL;
     }

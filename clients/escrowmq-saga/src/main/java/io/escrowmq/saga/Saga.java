@@ -238,8 +238,8 @@ public final class Saga<T> {
 
   /**
    * Returns the body of the message to {@link #TOPIC} that starts a saga. This method validates the
-   * start as the server does, because a start that is enqueued in a database reaches the server
-   * only after the commit, too late to report an error.
+   * start as the server does, because a start that waits in an outbox reaches the server only after
+   * the commit, too late to report an error.
    *
    * @param key distinguishes the saga from others with this name; 1 to 255 characters
    */

@@ -52,11 +52,11 @@ final class SagaResultClient {
   }
 
   Optional<SagaState> state() {
-    Optional<Report> found = response(find());
+    Optional<Report> found = Wire.await(find());
     // A broker that forwards the start responds once the saga exists on its own broker, which may
     // have responded earlier.
-    if (found.isEmpty() && response(wire.knownBrokers(Saga.TOPIC)).size() > 1) {
-      found = response(find());
+    if (found.isEmpty() && Wire.await(wire.knownBrokers(Saga.TOPIC)).size() > 1) {
+      found = Wire.await(find());
     }
     return found.map(Report::state);
   }
@@ -73,7 +73,7 @@ final class SagaResultClient {
    */
   Optional<SagaEnd> startAndAwait(String message, Runnable start, Duration timeout) {
     long deadlineNanos = deadlineNanos(timeout);
-    Optional<Report> first = response(find());
+    Optional<Report> first = Wire.await(find());
     first.ifPresentOrElse(report -> requireSameStart(report, message), start);
     Optional<Report> last = await(deadlineNanos);
     last.ifPresent(report -> requireSameStart(report, message)); // a concurrent start may have won
@@ -87,16 +87,16 @@ final class SagaResultClient {
           "the reason of a cancellation must have 1 to " + MAX_REASON_LENGTH + " characters");
     }
     long deadlineNanos = deadlineNanos(START_TIMEOUT);
-    Optional<Report> found = response(find());
+    Optional<Report> found = Wire.await(find());
     while (found.isEmpty() && pause(deadlineNanos)) {
-      found = response(find());
+      found = Wire.await(find());
     }
     if (found.isEmpty()) {
       return CancelResult.NOT_FOUND;
     }
     OutboundRequest request = request(ProtocolCodes.CANCEL_SAGA).with("reason", reason);
     InboundFrame result =
-        response(wire.ask(found.get().broker(), request, describe("cancelling"), Set.of()));
+        Wire.await(wire.ask(found.get().broker(), request, describe("cancelling"), Set.of()));
     return CancelResult.valueOf(result.field("result"));
   }
 
@@ -198,26 +198,12 @@ final class SagaResultClient {
       boolean temporary =
           e.getCause() instanceof ClientException failure
               && failure.kind() != ClientException.Kind.REFUSED;
-      return temporary ? Optional.empty() : response(request);
+      return temporary ? Optional.empty() : Wire.await(request);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();
     } catch (TimeoutException e) {
       return Optional.empty();
-    }
-  }
-
-  private static <T> T response(CompletableFuture<T> request) {
-    try {
-      return Wire.await(request);
-    } catch (ClientException e) {
-      if (Wire.code(e) == ProtocolCodes.NOT_SUPPORTED) {
-        throw new UnsupportedOperationException(
-            "this server is too old to let applications query, await or cancel sagas: upgrade"
-                + " all servers",
-            e);
-      }
-      throw e;
     }
   }
 

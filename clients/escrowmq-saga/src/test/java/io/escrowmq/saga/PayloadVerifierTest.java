@@ -125,8 +125,8 @@ final class PayloadVerifierTest {
 
   @ParameterizedTest
   @MethodSource("lenientMappers")
-  void anAbsentPrimitiveIsRejectedAtAnyDepthOnlyIfRequired(PayloadCodec codec) {
-    PayloadCodec strict = new PayloadCodec(codec.json().requiringPrimitives());
+  void anAbsentPrimitiveIsRejectedAtAnyDepth(PayloadCodec codec) {
+
     for (String batch :
         List.of(
             "{'list':[?]}",
@@ -135,12 +135,11 @@ final class PayloadVerifierTest {
             "{'one':?}")) {
       String renamed = batch.replace("?", "{'iban':'ann','amount':1}");
 
-      assertThat(read(codec, renamed, Batch.class)).isNotNull();
-      assertThat(read(strict, batch.replace("?", "{'cents':0,'via':'web'}"), Batch.class))
+      assertThat(read(codec, batch.replace("?", "{'cents':0,'via':'web'}"), Batch.class))
           .isNotNull();
-      rejects(strict, renamed, Batch.class, ".cents] are required");
+      rejects(codec, renamed, Batch.class, ".cents] are required");
     }
-    assertThat(read(strict, "{'@type':'Card','pan':'1'}", Means.class)).isEqualTo(new Card(null));
+    assertThat(read(codec, "{'@type':'Card','pan':'1'}", Means.class)).isEqualTo(new Card(null));
   }
 
   interface DebitMixIn {
@@ -156,8 +155,9 @@ final class PayloadVerifierTest {
 
     rejects(codec, "{'amount':19.90}", Debit.class, "would lose its fraction");
     rejects(codec, "{'amount':0.5}", Debit.class, "would lose its fraction");
-    assertThat(read(codec, "{'amount':19,'rate':19.90}", Debit.class))
+    assertThat(read(codec, "{'cents':19,'rate':19.90}", Debit.class))
         .isEqualTo(new Debit(null, 19));
+    rejects(codec, "{'amount':19}", Debit.class, "[cents] are required");
   }
 
   @ParameterizedTest

@@ -110,13 +110,14 @@ public final class BusinessDatabase {
   }
 
   /**
-   * Creates the journal and inbox tables if they are missing.
+   * Creates the messaging tables that are missing.
    *
    * @throws SQLException if the database rejects the statements
    */
   public void createTables() throws SQLException {
-    create(ApplicationTable.JOURNAL);
-    create(ApplicationTable.INBOX);
+    for (ApplicationTable table : ApplicationTable.values()) {
+      create(table);
+    }
   }
 
   /**

@@ -54,6 +54,13 @@ public @interface EscrowListener {
    */
   String[] formerGroups() default {};
 
+  /**
+   * The groups whose place this new group takes on its topics, and whose messages it is meant to
+   * process again. Without this or {@link #formerGroups}, such a change stops the start. The
+   * entries can be removed once the application has started with them.
+   */
+  String[] replacedGroups() default {};
+
   /** The tags to receive, separated by {@code ||}. Default: all. */
   String tags() default "*";
 

@@ -61,14 +61,6 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
     this.defaults = defaults;
   }
 
-  /**
-   * Sets whether the start fails, instead of logging a warning, if a listener's group was renamed
-   * without {@link EscrowListener#formerGroups}. Call before the listeners start.
-   */
-  public void setRefuseRenames(boolean refuse) {
-    listeners.setRefuseRenames(refuse);
-  }
-
   private static EscrowTemplate noTemplate() {
     throw new SendFailedException(
         "these listeners were created without an EscrowTemplate", new IllegalStateException());
@@ -167,19 +159,6 @@ public final class EscrowListeners implements BeanPostProcessor, BeanFactoryAwar
    */
   public List<String> problems() {
     return listeners.problems();
-  }
-
-  /**
-   * @deprecated Use {@link #problems()}.
-   */
-  @Deprecated
-  public List<String> troubles() {
-    return problems();
-  }
-
-  /** Whether a listener records its messages in the inbox. */
-  public boolean usesInbox() {
-    return listeners.usesInbox();
   }
 
   @Override

@@ -82,14 +82,6 @@ public final class EscrowStreams implements SmartLifecycle {
         .toList();
   }
 
-  /**
-   * @deprecated Use {@link #problems()}.
-   */
-  @Deprecated
-  public List<String> troubles() {
-    return problems();
-  }
-
   private static Stream<String> problems(String application, Streams streams) {
     // Warnings about late events or a stalled watermark are left out, because this instance does
     // not cause them and a restart would not help.

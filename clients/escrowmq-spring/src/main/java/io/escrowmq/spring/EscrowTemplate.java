@@ -2,7 +2,6 @@ package io.escrowmq.spring;
 
 import io.escrowmq.spring.Implementation.Sender;
 import io.escrowmq.spring.internal.client.SharedClient;
-import io.escrowmq.spring.internal.messages.DeliveryTime;
 import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.messages.MessageObservations;
@@ -11,7 +10,6 @@ import io.escrowmq.spring.internal.messages.SentPayload;
 import io.escrowmq.spring.internal.transactions.FailedSendVeto;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -140,12 +138,6 @@ public class EscrowTemplate {
     return outbox.mode();
   }
 
-  DeliveryTime deliveryAfter(Duration delay) {
-    return outbox.delayFromArrival()
-        ? DeliveryTime.after(delay)
-        : DeliveryTime.at(Instant.now().plus(delay));
-  }
-
   SharedClient client() {
     return outbox.client();
   }
@@ -156,7 +148,7 @@ public class EscrowTemplate {
   }
 
   SentPayload converted(Object payload, @Nullable String contentType) {
-    return SentPayload.of(payload, contentType, converter, converter.losses());
+    return SentPayload.of(payload, contentType, converter);
   }
 
   boolean hasInterceptors() {

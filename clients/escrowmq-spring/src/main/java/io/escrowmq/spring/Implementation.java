@@ -83,16 +83,12 @@ public interface Implementation {
 
     Optional<String> refusal(boolean hasSenders);
 
-    Optional<BusinessDatabase> enqueueDatabase();
-
     void close();
   }
 
   /** The listeners behind {@link EscrowListeners}, which documents the methods. Thread-safe. */
   interface Listeners {
     void add(Object bean, String name);
-
-    void setRefuseRenames(boolean refuse);
 
     void start(
         @Nullable ConfigurableBeanFactory beans,
@@ -110,8 +106,6 @@ public interface Implementation {
     void resume(String group);
 
     List<String> problems();
-
-    boolean usesInbox();
   }
 
   /** The {@link SagaStep} methods behind {@link SagaServices}. */

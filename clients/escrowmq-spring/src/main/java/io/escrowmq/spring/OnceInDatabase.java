@@ -18,7 +18,8 @@ import org.springframework.transaction.TransactionDefinition;
 
 /**
  * Makes a listener's effects in the database happen exactly once, by committing them in one
- * transaction with a row of the inbox. Thread-safe.
+ * transaction with a row of the inbox. Listeners and saga steps also store checkpoints, and read
+ * messages again if the database loses their effects. Thread-safe.
  */
 public final class OnceInDatabase {
 
@@ -34,7 +35,7 @@ public final class OnceInDatabase {
    * @param manager the transaction manager of that database
    */
   public OnceInDatabase(BusinessDatabase database, PlatformTransactionManager manager) {
-    this(database, manager, false);
+    this(database, manager, true);
   }
 
   private OnceInDatabase(
@@ -78,23 +79,22 @@ public final class OnceInDatabase {
   }
 
   /**
-   * Returns a copy whose listeners and saga steps store checkpoints, and read messages again if the
-   * database loses their effects.
+   * Returns the database of the checkpoints. Not part of the API.
    *
    * @throws SetupException if the table {@code escrow_inbox_checkpoint} is missing, or the tenants
    *     are unknown
    */
-  public OnceInDatabase withCheckpoints() {
+  public DatabaseAccess checkpointDatabase() {
     if (!database.listsTenants() && database.tenants().isEmpty()) {
       throw new SetupException(
           "Checkpoints cannot be stored, because the DataSource needs a tenant",
-          "List the tenants in an EscrowTenants bean, or set escrowmq.client.recovery.checkpoints=false.");
+          "List the tenants in an EscrowTenants bean.");
     }
     String table = ApplicationTable.INBOX_CHECKPOINT.tableName();
     try {
       if (!database.access().hasTable(table)) {
         throw new SetupException(
-            "Checkpoints are enabled, but the table "
+            "Checkpoints cannot be stored, because the table "
                 + database.access().qualified(table)
                 + " is missing",
             CheckpointSupervisor.CREATE_TABLE);
@@ -102,10 +102,15 @@ public final class OnceInDatabase {
     } catch (SQLException e) {
       log.warn("Listeners wait until they can read the table {}: {}", table, e.getMessage());
     }
-    return new OnceInDatabase(database, transaction.manager(), true);
+    return database.access();
   }
 
-  /** Returns whether this instance comes from {@link #withCheckpoints}. */
+  /** Returns a copy for Apache RocketMQ's servers, which store no checkpoints. */
+  public OnceInDatabase withoutCheckpoints() {
+    return new OnceInDatabase(database, transaction.manager(), false);
+  }
+
+  /** Returns false if this instance comes from {@link #withoutCheckpoints}. */
   public boolean hasCheckpoints() {
     return checkpoints;
   }

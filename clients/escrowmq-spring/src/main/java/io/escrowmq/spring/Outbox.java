@@ -24,7 +24,6 @@ public final class Outbox implements AutoCloseable {
   private final OutboxSettings settings;
   private final LoginCheck login;
   final ExternalizedEvents events = new ExternalizedEvents();
-  private volatile boolean delayFromArrival;
 
   Outbox(SharedClient client, Implementation.Sender sender, OutboxSettings settings) {
     this.client = client;
@@ -36,19 +35,6 @@ public final class Outbox implements AutoCloseable {
   /** Returns the configured mode. */
   public TransactionMode mode() {
     return settings.transactions();
-  }
-
-  /**
-   * Sets whether the broker counts {@link OutgoingMessage#deliverAfter} from a message's arrival.
-   * By default, the delay counts from the call, by this machine's clock. Call before the first
-   * send.
-   */
-  public void setDelayFromArrival(boolean fromArrival) {
-    delayFromArrival = fromArrival;
-  }
-
-  boolean delayFromArrival() {
-    return delayFromArrival;
   }
 
   /** Returns the running relays, one for each tenant's table {@code escrow_outbox}. */
@@ -87,7 +73,7 @@ public final class Outbox implements AutoCloseable {
    *     a send has needed the database
    */
   public Optional<String> refusal(boolean hasSenders) {
-    boolean relays = mode() == TransactionMode.OUTBOX && settings.relay() && sends(hasSenders);
+    boolean relays = writesRows() && settings.relay() && sends(hasSenders);
     return databaseRefusal(hasSenders)
         .or(() -> relays || needsBroker(hasSenders) ? login.refusal() : Optional.empty());
   }
@@ -116,18 +102,12 @@ public final class Outbox implements AutoCloseable {
    * @param hasSenders see {@link #refusal}
    */
   public boolean needsBroker(boolean hasSenders) {
-    if (!sends(hasSenders)) {
-      return false;
-    }
-    return sender.tables().isEmpty()
-        || (mode() != TransactionMode.OUTBOX
-            && mode() != TransactionMode.ENQUEUE
-            && enqueueDatabase().isEmpty());
+    return sends(hasSenders) && !writesRows();
   }
 
-  /** Returns the database once {@link TransactionMode#ENQUEUE} is selected. Does not block. */
-  Optional<BusinessDatabase> enqueueDatabase() {
-    return sender.tables().flatMap(Tables::enqueueDatabase);
+  /** Whether a send in a transaction writes a row of {@code escrow_outbox}, and needs no broker. */
+  public boolean writesRows() {
+    return mode() == TransactionMode.OUTBOX && sender.tables().isPresent();
   }
 
   /** Returns the name that identifies the application. */

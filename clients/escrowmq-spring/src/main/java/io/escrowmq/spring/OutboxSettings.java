@@ -11,18 +11,20 @@ import java.util.Optional;
  *     application, use the same name. If empty, the name is derived from the database, so that two
  *     unnamed applications never answer each other's check-backs
  * @param transactions how a message joins a transaction
- * @param commitPatience the {@link #commitTimeout()}
+ * @param commitTimeout how long a committing transaction waits, while holding its locks, for an
+ *     unresponsive server before it rolls back
  * @param compressBatches whether the bodies in a record batch are compressed with zlib
  * @param maxBodyBytes the largest body that a send accepts. If empty, the server's limit applies,
  *     and 4 MiB for the rows of {@link TransactionMode#OUTBOX}
  * @param relay false if this process leaves the rows of {@code escrow_outbox} to other processes
  * @param withoutTransaction what a send does on a thread that has no transaction
- * @param keepSent how long the relay keeps sent messages, to send them again if a broker loses them
+ * @param keepSent how long the relay keeps sent messages, to send them again if a broker loses
+ *     them. If empty, {@link #DEFAULT_KEEP_SENT} applies in the mode {@link TransactionMode#OUTBOX}
  */
 public record OutboxSettings(
     Optional<String> group,
     TransactionMode transactions,
-    Duration commitPatience,
+    Duration commitTimeout,
     boolean compressBatches,
     Optional<Integer> maxBodyBytes,
     boolean relay,
@@ -39,21 +41,24 @@ public record OutboxSettings(
     /** The message is a row of {@code escrow_outbox}, unless the call returns a receipt. */
     OUTBOX,
     /** The send throws an {@link IllegalStateException}. */
-    REFUSE
+    REFUSE;
+
+    /** Returns the default of an application. */
+    public static WithoutTransaction defaultValue(boolean hasDatabase) {
+      return hasDatabase ? REFUSE : DIRECT;
+    }
   }
 
   /** The default commit timeout, which is longer than a server restart or a failover takes. */
   public static final Duration DEFAULT_COMMIT_TIMEOUT = Duration.ofSeconds(8);
 
-  /**
-   * @deprecated Use {@link #DEFAULT_COMMIT_TIMEOUT}.
-   */
-  @Deprecated public static final Duration COMMIT_PATIENCE = DEFAULT_COMMIT_TIMEOUT;
+  /** The default time for which the relay keeps sent messages. */
+  public static final Duration DEFAULT_KEEP_SENT = Duration.ofHours(24);
 
   public OutboxSettings {
-    if (commitPatience.isNegative() || commitPatience.isZero()) {
+    if (commitTimeout.isNegative() || commitTimeout.isZero()) {
       throw new IllegalArgumentException(
-          "the commit timeout must be positive, not " + commitPatience);
+          "the commit timeout must be positive, not " + commitTimeout);
     }
     if (maxBodyBytes.filter(bytes -> bytes <= 0).isPresent()) {
       throw new IllegalArgumentException(
@@ -82,72 +87,20 @@ public record OutboxSettings(
     }
   }
 
-  /** Creates settings that keep no sent messages. */
-  public OutboxSettings(
-      Optional<String> group,
-      TransactionMode transactions,
-      Duration commitPatience,
-      boolean compressBatches,
-      Optional<Integer> maxBodyBytes,
-      boolean relay,
-      WithoutTransaction withoutTransaction) {
-    this(
-        group,
-        transactions,
-        commitPatience,
-        compressBatches,
-        maxBodyBytes,
-        relay,
-        withoutTransaction,
-        Optional.empty());
-  }
-
-  /** Creates settings with a relay and {@link WithoutTransaction#DIRECT}. */
-  public OutboxSettings(
-      Optional<String> group,
-      TransactionMode transactions,
-      Duration commitPatience,
-      boolean compressBatches,
-      Optional<Integer> maxBodyBytes) {
-    this(
-        group,
-        transactions,
-        commitPatience,
-        compressBatches,
-        maxBodyBytes,
+  /**
+   * Returns the default settings. With a database, they refuse a send without a transaction.
+   *
+   * @param group see {@link #group()}
+   */
+  public static OutboxSettings defaults(String group, TransactionMode mode, boolean hasDatabase) {
+    return new OutboxSettings(
+        Optional.of(group),
+        mode,
+        DEFAULT_COMMIT_TIMEOUT,
+        false,
+        Optional.empty(),
         true,
-        WithoutTransaction.DIRECT);
-  }
-
-  /** Creates settings with the default limit for bodies. */
-  public OutboxSettings(
-      Optional<String> group,
-      TransactionMode transactions,
-      Duration commitPatience,
-      boolean compressBatches) {
-    this(group, transactions, commitPatience, compressBatches, Optional.empty());
-  }
-
-  /** Creates settings without compression. */
-  public OutboxSettings(
-      Optional<String> group, TransactionMode transactions, Duration commitPatience) {
-    this(group, transactions, commitPatience, false);
-  }
-
-  /**
-   * Returns how long a committing transaction waits, while holding its locks, for an unresponsive
-   * server before it rolls back.
-   */
-  public Duration commitTimeout() {
-    return commitPatience;
-  }
-
-  /**
-   * @deprecated Use {@link #commitTimeout()}.
-   */
-  @Deprecated
-  @Override
-  public Duration commitPatience() {
-    return commitPatience;
+        WithoutTransaction.defaultValue(hasDatabase),
+        Optional.empty());
   }
 }

@@ -9,7 +9,8 @@ public final class Outboxes {
   private Outboxes() {}
 
   /**
-   * Creates an outbox, which connects at the first message.
+   * Creates an outbox with the {@link OutboxSettings#defaults}, which connects at the first
+   * message.
    *
    * @param group identifies this application to the server; all its instances, and no other
    *     application, use the same name
@@ -21,10 +22,7 @@ public final class Outboxes {
       String group,
       TransactionMode mode,
       Optional<BusinessDatabase> database) {
-    return create(
-        address,
-        new OutboxSettings(Optional.of(group), mode, OutboxSettings.DEFAULT_COMMIT_TIMEOUT),
-        database);
+    return create(address, OutboxSettings.defaults(group, mode, database.isPresent()), database);
   }
 
   /** Creates an outbox with the given settings. */

@@ -141,8 +141,7 @@ public final class OutgoingMessage {
 
   /**
    * Sets the priority, from 0, where a larger number is more urgent; see {@link
-   * io.escrowmq.light.Outgoing#priority}. The send fails if the message also has an ordering key,
-   * or joins a transaction in the mode {@link TransactionMode#ENQUEUE}.
+   * io.escrowmq.light.Outgoing#priority}. The send fails if the message also has an ordering key.
    */
   public OutgoingMessage priority(int level) {
     priority = level;
@@ -150,11 +149,11 @@ public final class OutgoingMessage {
   }
 
   /**
-   * Delays the delivery. The delay counts from this call, by this machine's clock, or with {@link
-   * Outbox#setDelayFromArrival} from the message's arrival at the broker.
+   * Delays the delivery. The delay counts from the message's arrival at the broker, so this
+   * machine's clock has no effect.
    */
   public OutgoingMessage deliverAfter(Duration delay) {
-    return step(() -> deliverAt = template.deliveryAfter(delay));
+    return step(() -> deliverAt = DeliveryTime.after(delay));
   }
 
   /**

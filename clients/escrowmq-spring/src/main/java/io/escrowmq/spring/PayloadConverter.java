@@ -1,7 +1,6 @@
 package io.escrowmq.spring;
 
 import io.escrowmq.spring.internal.messages.ListenerMethodFactory;
-import io.escrowmq.spring.internal.messages.LossPolicy;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.RawPayloadConverter;
 import io.escrowmq.spring.internal.messages.VerifyingJsonConverter;
@@ -21,9 +20,9 @@ import org.springframework.util.MimeTypeUtils;
 
 /**
  * Converts the payloads of sends, listeners, batches and replies. A JSON payload that would be
- * written without its state, or cannot be read without changing a value, causes a {@link
- * MessageConversionException}. Spring Boot's starter creates this converter; other applications
- * pass it to the {@link EscrowTemplate}, and its {@link #methodFactory} to the {@link
+ * written incompletely, lacks a primitive member, or cannot be read without changing a value,
+ * causes a {@link MessageConversionException}. Spring Boot's starter creates this converter; other
+ * applications pass it to the {@link EscrowTemplate}, and its {@link #methodFactory} to the {@link
  * EscrowListeners}. Thread-safe.
  */
 public final class PayloadConverter extends CompositeMessageConverter {
@@ -32,15 +31,8 @@ public final class PayloadConverter extends CompositeMessageConverter {
   private static final Pattern MAY_BE_JSON =
       Pattern.compile("(?i)([^;]*json|text/plain|application/octet-stream)\\s*(;.*)?");
 
-  private final LossPolicy losses;
-
   private PayloadConverter(Stream<MessageConverter> converters) {
-    this(converters, new LossPolicy(false));
-  }
-
-  private PayloadConverter(Stream<MessageConverter> converters, LossPolicy losses) {
-    super(converters.map(it -> VerifyingJsonConverter.withPolicy(it, losses)).toList());
-    this.losses = losses;
+    super(converters.toList());
   }
 
   /**
@@ -54,25 +46,6 @@ public final class PayloadConverter extends CompositeMessageConverter {
         Stream.concat(
             own.stream().flatMap(PayloadConverter::verified),
             Stream.of(new RawPayloadConverter(), new VerifyingJsonConverter(json))));
-  }
-
-  /** Returns a copy that refuses JSON without a member for each primitive field, at any depth. */
-  public PayloadConverter requiringPrimitives() {
-    return new PayloadConverter(
-        getConverters().stream().map(VerifyingJsonConverter::strict), losses);
-  }
-
-  /**
-   * Returns a copy that refuses a message if a field of its payload, the class of a nested object,
-   * or a header would not be sent. Its {@link #methodFactory} also refuses a message whose class
-   * only resembles that of its {@link EscrowHandler}. Without this, each case is logged once.
-   */
-  public PayloadConverter requiringCompleteMessages() {
-    return new PayloadConverter(getConverters().stream(), new LossPolicy(true));
-  }
-
-  LossPolicy losses() {
-    return losses;
   }
 
   /** Adds the verification of JSON to a converter that the application has composed. */
@@ -92,7 +65,7 @@ public final class PayloadConverter extends CompositeMessageConverter {
 
   /** Returns a factory for listener methods whose payloads this converter reads. */
   public MessageHandlerMethodFactory methodFactory() {
-    return new ListenerMethodFactory(this::read, losses);
+    return new ListenerMethodFactory(this::read);
   }
 
   /** Reads the payload of a received message. Not part of the API. */

@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +32,6 @@ public final class SagaServices implements SmartLifecycle {
 
   private final ConfigurableListableBeanFactory beans;
   private final TablePolicy createsTables;
-  private final Supplier<SagaJson> json;
 
   /** The subscriptions, keyed by a description of the step or saga. */
   private final Map<String, io.escrowmq.light.Subscription> running = new ConcurrentSkipListMap<>();
@@ -56,14 +54,7 @@ public final class SagaServices implements SmartLifecycle {
    * @param createsTables whether {@code escrow_step} is created if it is missing
    */
   public SagaServices(ConfigurableListableBeanFactory beans, TablePolicy createsTables) {
-    this(beans, createsTables, () -> beans.getBean(SagaJson.class));
-  }
-
-  /** Creates a service that uses the given JSON converter instead of the bean. */
-  public SagaServices(
-      ConfigurableListableBeanFactory beans, TablePolicy createsTables, Supplier<SagaJson> json) {
     this.beans = beans;
-    this.json = json;
     this.createsTables = createsTables;
   }
 
@@ -115,7 +106,8 @@ public final class SagaServices implements SmartLifecycle {
   }
 
   private EscrowSagas newSagas() {
-    EscrowSagas sagas = new EscrowSagas(beans.getBean(Outbox.class).client().get(), json.get());
+    EscrowSagas sagas =
+        new EscrowSagas(beans.getBean(Outbox.class).client().get(), beans.getBean(SagaJson.class));
     sagas.setApplicationName(
         Objects.requireNonNullElse(beans.resolveEmbeddedValue("${spring.application.name:}"), ""));
 
@@ -181,14 +173,6 @@ public final class SagaServices implements SmartLifecycle {
                     .map(failure -> one.getKey() + ": " + failure.getMessage())
                     .stream());
     return Stream.concat(ofCheckpoints, ofSubscriptions).toList();
-  }
-
-  /**
-   * @deprecated Use {@link #problems()}.
-   */
-  @Deprecated
-  public List<String> troubles() {
-    return problems();
   }
 
   /** Waits for the commands in progress: up to 20 s for all steps together. */

@@ -44,7 +44,7 @@ public final class ServerCertificates {
    *     empty if none is rejected, TLS is off, or no server responds
    */
   public static Optional<String> refusal(ServerAddress address) {
-    if (!address.tls() || SystemTls.trustsAllCertificates()) {
+    if (!address.tls()) {
       return Optional.empty();
     }
     try {
@@ -91,11 +91,10 @@ public final class ServerCertificates {
       context.init(null, new TrustManager[] {recordingTrustManager}, null);
       try (SSLSocket encrypted =
           (SSLSocket) context.getSocketFactory().createSocket(socket, host, port, true)) {
-        if (SystemTls.verifiesHostNames()) {
-          SSLParameters parameters = encrypted.getSSLParameters();
-          parameters.setEndpointIdentificationAlgorithm("HTTPS");
-          encrypted.setSSLParameters(parameters);
-        }
+
+        SSLParameters parameters = encrypted.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        encrypted.setSSLParameters(parameters);
         encrypted.startHandshake();
       }
     } catch (IOException | IllegalArgumentException | GeneralSecurityException e) {
@@ -107,7 +106,7 @@ public final class ServerCertificates {
 
   /** The JDK compares the host name after the trust manager has accepted the chain. */
   private static Optional<String> otherHost(String server, Exception failure) {
-    return SystemTls.verifiesHostNames() && failure.getCause() instanceof CertificateException cause
+    return failure.getCause() instanceof CertificateException cause
         ? Optional.of(
             "the certificate of the server "
                 + server

@@ -2,23 +2,16 @@ package io.escrowmq.spring;
 
 /** How a message joins a transaction of the application's database. */
 public enum TransactionMode {
-  /** The first of {@link #ENQUEUE} and {@link #HALF} that the database supports. */
-  AUTO,
   /**
-   * The message is a row in the same commit, inserted by the PostgreSQL function {@code
-   * escrowmq_send}.
+   * The message is a row of the table {@code escrow_outbox} in the same commit, and a relay in the
+   * application sends it. The commit does not wait for a server. This is the default.
    */
-  ENQUEUE,
+  OUTBOX,
   /**
    * The server holds the message until the commit, and a row of the table {@code escrow_tx} records
    * the outcome.
    */
   HALF,
   /** The message is sent after the commit, and is lost if the application crashes in between. */
-  AFTER_COMMIT,
-  /**
-   * The message is a row of the table {@code escrow_outbox} in the same commit, and a relay in the
-   * application sends it. The commit does not wait for a server.
-   */
-  OUTBOX
+  AFTER_COMMIT
 }

@@ -25,8 +25,7 @@ public final class Drafts {
 
   /** Returns the outbox settings of an application with the given name. */
   static OutboxSettings settings(String group) {
-    return new OutboxSettings(
-        Optional.of(group), TransactionMode.HALF, OutboxSettings.DEFAULT_COMMIT_TIMEOUT);
+    return OutboxSettings.defaults(group, TransactionMode.HALF, false);
   }
 
   /** Holds a message in the current transaction, like a process that dies before its decision. */
@@ -52,5 +51,14 @@ public final class Drafts {
 
   static Outbox outbox(PlainSender plain, CommitPath path, OutboxSettings settings) {
     return new Outbox(plain.client(), new MessageSender(plain, path, settings), settings);
+  }
+
+  /** Returns an outbox whose sends without a transaction go directly to a broker. */
+  static Outbox direct(
+      String servers, String group, TransactionMode mode, BusinessDatabase database) {
+    return Outboxes.create(
+        ServerAddress.of(servers),
+        OutboxSettings.defaults(group, mode, false),
+        Optional.of(database));
   }
 }

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * or another Spring configuration. A test slice such as {@code @DataJpaTest} gets the starter's
  * beans.
  *
- * <p>The store is disposable if the application has {@code escrowmq.client.defaults} 1.2 or later.
- * The server's setting {@code escrowmq.disposable} overrides that choice.
+ * <p>In a Spring Boot test, the store is disposable, unless the server's setting {@code
+ * escrowmq.disposable} is false.
  */
 @Documented
 @Inherited

@@ -48,12 +48,11 @@ class IgnoredLetterCaseTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation") // the form without content has only the key to compare
   void aMessageIsNotTakenForTheDuplicateOfAnother() throws SQLException {
     assertThat(inbox.once(source, "credit", "Xk7q", CONTENT, same -> {})).isFalse();
     assertThatThrownBy(() -> inbox.once(source, "credit", "xK7Q", CONTENT, same -> {}))
         .hasMessageContaining(CONFLICT);
-    assertThatThrownBy(() -> inbox.once(source, "Credit", "Xk7q", same -> {}))
+    assertThatThrownBy(() -> inbox.once(source, "Credit", "Xk7q", CONTENT, same -> {}))
         .hasMessageContaining(CONFLICT);
   }
 

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Field;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -15,13 +14,11 @@ import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Cipher;
@@ -31,20 +28,17 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reads the process-wide TLS configuration of the official client, which consists of system
  * properties such as {@code tls.enable} (source: {@code TlsSystemConfig} and {@code TlsHelper} of
- * Apache RocketMQ 5.x). Used by the libraries that applications configure in the same way. As in
- * the official client, host names are not verified, unless {@link #verifyHostNames} is called.
+ * Apache RocketMQ 5.x). Used by the libraries that applications configure in the same way. Unlike
+ * the official client, they always verify the server's certificate and host name.
  */
 public final class SystemTls {
 
@@ -56,8 +50,6 @@ public final class SystemTls {
    */
   private static final String OFFICIAL_CONFIG_CLASS =
       "org.apache.rocketmq.remoting.netty.TlsSystemConfig";
-
-  private static final String HOST_NAMES = "escrowmq.tls.verify-host-names";
 
   private static final Pattern KEY =
       Pattern.compile("-----BEGIN (ENCRYPTED )?PRIVATE KEY-----([^-]+)-");
@@ -117,31 +109,18 @@ public final class SystemTls {
     return Setting.ENABLED.isOn();
   }
 
-  /** Makes the process trust only the certificates in this PEM file. */
+  /**
+   * Makes the process, including the official client, trust only the certificates in this PEM file.
+   */
   public static void trustOnly(Path file) {
     Setting.TRUSTED.set(file.toString());
     Setting.CHECKS.set(true);
     Setting.TEST_MODE.set(false);
   }
 
-  /** Decides whether later contexts require a certificate to name the server's host. */
-  public static void verifyHostNames(boolean verify) {
-    System.setProperty(HOST_NAMES, String.valueOf(verify));
-  }
-
-  /** Whether a certificate must name the server's host. */
-  public static boolean verifiesHostNames() {
-    return Boolean.getBoolean(HOST_NAMES);
-  }
-
-  /** Whether a file of trusted certificates is configured and in effect. */
+  /** Whether a file of trusted certificates is configured. */
   public static boolean hasTruststore() {
-    return !trustsAllCertificates() && !Setting.TRUSTED.text().isBlank();
-  }
-
-  /** Whether every certificate is accepted, which is the default. */
-  public static boolean trustsAllCertificates() {
-    return Setting.TEST_MODE.isOn() || !Setting.CHECKS.isOn();
+    return !Setting.TRUSTED.text().isBlank();
   }
 
   /**
@@ -172,24 +151,9 @@ public final class SystemTls {
    * @throws IllegalStateException if a file cannot be read
    */
   public static SSLContext context() {
-    return context(mismatch -> log.debug("A certificate names another host: {}", mismatch));
-  }
-
-  /**
-   * Like {@link #context()}.
-   *
-   * @param onOtherHost receives the reason whenever a certificate for another host is accepted only
-   *     because {@link #verifyHostNames} was never called
-   */
-  public static SSLContext context(Consumer<String> onOtherHost) {
-    if (trustsAllCertificates()) {
-      log.warn(
-          "Connections are encrypted, but any server is trusted. Set the system properties"
-              + " tls.test.mode.enable=false, tls.client.authServer=true and tls.client.trustCertPath");
-    }
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys(), new TrustManager[] {trustManager(onOtherHost)}, null);
+      context.init(keys(), new TrustManager[] {trust()}, null);
       return context;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException(
@@ -197,19 +161,8 @@ public final class SystemTls {
     }
   }
 
-  private static TrustManager trustManager(Consumer<String> onOtherHost)
-      throws IOException, GeneralSecurityException {
-    if (trustsAllCertificates()) {
-      return new AnyHostTrustManager(null, onOtherHost);
-    }
-    boolean decided = System.getProperty(HOST_NAMES) != null;
-    return verifiesHostNames()
-        ? trust()
-        : new AnyHostTrustManager(trust(), decided ? mismatch -> {} : onOtherHost);
-  }
-
   private static KeyManager[] keys() throws IOException, GeneralSecurityException {
-    if (Setting.TEST_MODE.isOn() || Setting.CERTIFICATE.text().isBlank()) {
+    if (Setting.CERTIFICATE.text().isBlank()) {
       return new KeyManager[0];
     }
     Certificate[] chain = certificates(Setting.CERTIFICATE);
@@ -269,69 +222,5 @@ public final class SystemTls {
     KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
     store.load(null, null);
     return store;
-  }
-
-  /**
-   * Validates a server's certificate chain, and only reports a wrong host name. The delegate checks
-   * the name only if it is given the socket.
-   */
-  private static final class AnyHostTrustManager extends X509ExtendedTrustManager {
-    private final @Nullable X509TrustManager delegate;
-    private final Consumer<String> onOtherHost;
-
-    AnyHostTrustManager(@Nullable X509TrustManager delegate, Consumer<String> onOtherHost) {
-      this.onOtherHost = onOtherHost;
-      this.delegate = delegate;
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String kind)
-        throws CertificateException {
-      if (delegate != null) {
-        delegate.checkServerTrusted(chain, kind);
-      }
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket)
-        throws CertificateException {
-      checkServerTrusted(chain, kind);
-      if (delegate instanceof X509ExtendedTrustManager withHost) {
-        try {
-          withHost.checkServerTrusted(chain, kind, socket);
-        } catch (CertificateException e) {
-          onOtherHost.accept(chain[0].getSubjectX500Principal() + ": " + e.getMessage());
-        }
-      }
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String kind, SSLEngine engine)
-        throws CertificateException {
-      checkServerTrusted(chain, kind);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String kind)
-        throws CertificateException {
-      throw new CertificateException("this trust manager does not verify client certificates");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String kind, Socket socket)
-        throws CertificateException {
-      checkClientTrusted(chain, kind);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String kind, SSLEngine engine)
-        throws CertificateException {
-      checkClientTrusted(chain, kind);
-    }
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return delegate == null ? new X509Certificate[0] : delegate.getAcceptedIssuers();
-    }
   }
 }

@@ -5,11 +5,9 @@ import io.escrowmq.outbox.OutboxStatus;
 import io.escrowmq.spring.DeclaredTopics;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowStreams;
-import io.escrowmq.spring.IntakeMonitor;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
-import io.escrowmq.spring.TransactionMode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +18,7 @@ import org.springframework.beans.factory.BeanFactory;
 
 /**
  * The health component {@code escrowmq} for all Spring Boot versions: {@link ServerHealth}, the
- * outbox tables, the intake and the declared topics.
+ * outbox tables and the declared topics.
  *
  * @param status {@code UP}, {@code DOWN} or {@code DEGRADED}. Spring Boot ignores {@code DEGRADED}
  *     in the overall status, so a load balancer keeps the instance
@@ -41,13 +39,11 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
     beans
         .getBeanProvider(DeclaredTopics.class)
         .ifAvailable(it -> problems.put("topics", it.problems()));
-    beans
-        .getBeanProvider(IntakeMonitor.class)
-        .ifAvailable(it -> problems.put("intake", it.problems()));
+
     Outbox outbox = beans.getBean(Outbox.class);
     problems.put("tables", outbox.problems());
     Optional<String> refusal = SendReadiness.refusal(beans);
-    refusal.ifPresent(it -> SendReadiness.warnIfIgnored(beans, it));
+
     problems.put("sends", refusal.stream().toList());
     problems.values().removeIf(List::isEmpty);
     boolean healthy = server.up() && problems.isEmpty();
@@ -66,7 +62,7 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
       return new ApplicationHealth("UP", details);
     }
     // With an outbox, transactions commit during a broker outage, which also fails the listeners.
-    boolean usable = server.up() || outbox.mode() == TransactionMode.OUTBOX;
+    boolean usable = server.up() || outbox.writesRows();
     return new ApplicationHealth(usable && refusal.isEmpty() ? "DEGRADED" : "DOWN", details);
   }
 

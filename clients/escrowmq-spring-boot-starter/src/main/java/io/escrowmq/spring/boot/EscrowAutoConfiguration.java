@@ -11,6 +11,7 @@ import io.escrowmq.spring.EscrowTenants;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.OutboxSettings;
+import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import io.escrowmq.spring.Outboxes;
 import io.escrowmq.spring.ReactiveSends;
 import io.escrowmq.spring.SagaServices;
@@ -33,6 +34,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -58,6 +60,7 @@ import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.ReactiveTransactionManager;
+import org.springframework.util.function.SingletonSupplier;
 import reactor.core.publisher.Hooks;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -85,14 +88,9 @@ import tools.jackson.databind.json.JsonMapper;
   EscrowListenerProperties.class
 })
 @Import({
-  DefaultsConfiguration.class,
   RequiredTables.class,
-  DefaultsReport.class,
   IntegrationsConfiguration.class,
   InboxCleanerConfiguration.class,
-  GroupRenameConfiguration.class,
-  CheckpointConfiguration.class,
-  RequiredPrimitivesConfiguration.class,
   SendMonitoringConfiguration.class
 })
 public class EscrowAutoConfiguration {
@@ -136,28 +134,24 @@ public class EscrowAutoConfiguration {
       EscrowClientProperties properties,
       EscrowCommitProperties commit,
       EscrowSendProperties send,
+      EscrowRecoveryProperties recovery,
       Environment environment,
       ObjectProvider<BusinessDatabase> database) {
-    Outbox outbox =
-        Outboxes.create(
-            address,
-            new OutboxSettings(
-                group(
-                    properties.group(),
-                    environment.resolvePlaceholders("${spring.application.name:}")),
-                properties.transactions(),
-                commit.timeout(),
-                send.compressBatches(),
-                send.maxBodyBytes(),
-                environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true),
-                send.withoutTransaction(),
-                Optional.ofNullable(
-                    Binder.get(environment)
-                        .bindOrCreate("escrowmq.client.recovery", EscrowRecoveryProperties.class)
-                        .keepSent())),
-            Optional.ofNullable(database.getIfAvailable()));
-    outbox.setDelayFromArrival(VersionedDefaults.isOn(environment, "send.delay-from-arrival"));
-    return outbox;
+    Optional<BusinessDatabase> target = Optional.ofNullable(database.getIfAvailable());
+    return Outboxes.create(
+        address,
+        new OutboxSettings(
+            group(
+                properties.group(), environment.resolvePlaceholders("${spring.application.name:}")),
+            properties.transactions(),
+            commit.timeout(),
+            send.compressBatches(),
+            send.maxBodyBytes(),
+            environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true),
+            Objects.requireNonNullElse(
+                send.withoutTransaction(), WithoutTransaction.defaultValue(target.isPresent())),
+            Optional.ofNullable(recovery.keepSent())),
+        target);
   }
 
   @Bean
@@ -174,9 +168,8 @@ public class EscrowAutoConfiguration {
   @Bean
   static PayloadConverters escrowPayloadConverters(
       @EscrowMessageConverter ObjectProvider<MessageConverter> own,
-      ObjectProvider<JsonPayloads> json,
-      Environment environment) {
-    return PayloadConverters.of(own, json, environment);
+      ObjectProvider<JsonPayloads> json) {
+    return new PayloadConverters(own, json);
   }
 
   @Bean
@@ -202,7 +195,7 @@ public class EscrowAutoConfiguration {
       ObjectProvider<EscrowTemplate> template) {
     return new EscrowListeners(
         address,
-        () -> payloads.getObject().methodFactory(methods),
+        () -> methods.getIfAvailable(() -> payloads.getObject().all().methodFactory()),
         database,
         () -> observations(registry),
         template::getObject);
@@ -219,9 +212,10 @@ public class EscrowAutoConfiguration {
     return () -> listeners.ifAvailable(all -> all.setDefaults(properties.defaults()));
   }
 
+  /** Runs before any bean exists, so that nothing connects with a misspelt setting. */
   @Bean
-  static SmartInitializingSingleton escrowUnknownSettings(Environment environment) {
-    return () -> UnknownSettings.warn(environment);
+  static BeanFactoryPostProcessor escrowUnknownSettings(Environment environment) {
+    return _ -> UnknownSettings.check(environment);
   }
 
   private static ObservationRegistry observations(ObjectProvider<ObservationRegistry> registry) {
@@ -248,7 +242,9 @@ public class EscrowAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   static WatchedTransactions escrowWatchedTransactions(Environment environment) {
-    return VersionedDefaults.isOn(environment, "commit.save-round-trips")
+    return Binder.get(environment)
+            .bind("escrowmq.client.commit.save-round-trips", Boolean.class)
+            .orElse(false)
         ? WatchedTransactions.savingRoundTrips()
         : new WatchedTransactions();
   }
@@ -302,22 +298,18 @@ public class EscrowAutoConfiguration {
     Sagas escrowSagas(
         ObjectProvider<EscrowTemplate> template,
         ObjectProvider<SagaJson> json,
-        ObjectProvider<SagaServices> services,
-        PayloadConverters payloads) {
+        ObjectProvider<SagaServices> services) {
       return new Sagas(
           template::getObject,
-          ConfiguredSagaJson.lazy(json::getObject, payloads),
+          SingletonSupplier.<SagaJson>of(json::getObject)::obtain,
           services::getObject);
     }
 
     @Bean
     @ConditionalOnMissingBean
-    SagaServices escrowSagaServices(
-        ConfigurableListableBeanFactory beans, PayloadConverters payloads) {
+    SagaServices escrowSagaServices(ConfigurableListableBeanFactory beans) {
       return new SagaServices(
-          beans,
-          database -> beans.getBean(RequiredTables.class).createsStepTable(database),
-          ConfiguredSagaJson.lazy(() -> beans.getBean(SagaJson.class), payloads));
+          beans, database -> beans.getBean(RequiredTables.class).createsStepTable(database));
     }
   }
 
@@ -464,7 +456,7 @@ public class EscrowAutoConfiguration {
               target,
               beans.getBeansOfType(PlatformTransactionManager.class),
               managers.getIfUnique());
-      return recovery.checkpoints() ? once.withCheckpoints() : once;
+      return recovery.checkpoints() ? once : once.withoutCheckpoints();
     }
   }
 

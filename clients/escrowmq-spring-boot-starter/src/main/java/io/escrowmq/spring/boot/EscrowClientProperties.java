@@ -21,7 +21,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record EscrowClientProperties(
     @DefaultValue("127.0.0.1:9876") String servers,
     @Nullable String group,
-    @DefaultValue("auto") TransactionMode transactions,
+    @DefaultValue("outbox") TransactionMode transactions,
     @DefaultValue("") String user,
     @DefaultValue("") String secret,
     @DefaultValue Ssl ssl,

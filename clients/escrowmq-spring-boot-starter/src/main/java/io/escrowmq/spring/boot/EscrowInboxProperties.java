@@ -12,4 +12,4 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 @ConfigurationProperties("escrowmq.client.inbox")
 public record EscrowInboxProperties(
-    @DefaultValue("false") boolean clean, @DefaultValue("1d") Duration margin) {}
+    @DefaultValue("true") boolean clean, @DefaultValue("1d") Duration margin) {}

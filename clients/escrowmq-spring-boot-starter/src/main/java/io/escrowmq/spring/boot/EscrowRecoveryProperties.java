@@ -9,16 +9,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The settings for repairs after a restore.
  *
  * @param keepSent How long the outbox relay keeps sent messages, to send them again if a broker
- *     loses them. 0 keeps none.
+ *     loses them. Default: 24 hours.
  * @param checkpoints Whether listeners and saga steps store checkpoints, to read messages again if
- *     the database loses their effects.
+ *     the database loses their effects. False for Apache RocketMQ's servers, which store none.
  */
 @ConfigurationProperties("escrowmq.client.recovery")
 public record EscrowRecoveryProperties(
-    @Nullable Duration keepSent, @DefaultValue("false") boolean checkpoints) {
-
-  /** Accepts zero for no kept messages, so that a setting can override the default of a version. */
-  public EscrowRecoveryProperties {
-    keepSent = Duration.ZERO.equals(keepSent) ? null : keepSent;
-  }
-}
+    @Nullable Duration keepSent, @DefaultValue("true") boolean checkpoints) {}

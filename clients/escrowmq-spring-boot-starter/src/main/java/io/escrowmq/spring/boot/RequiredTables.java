@@ -7,15 +7,15 @@ import io.escrowmq.tables.DatabaseVendor;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.core.env.Environment;
 
 /**
- * Applies {@code escrowmq.client.require-tables}: stops the start if a table is missing that the
- * settings need. An unavailable database does not stop the start.
+ * Stops the start if a table is missing that the settings need. An unavailable database does not
+ * stop the start.
  */
 final class RequiredTables implements SmartInitializingSingleton {
   private static final Logger log = LoggerFactory.getLogger(RequiredTables.class);
@@ -23,31 +23,27 @@ final class RequiredTables implements SmartInitializingSingleton {
   private final ObjectProvider<BusinessDatabase> databases;
   private final EscrowClientProperties client;
   private final EscrowRecoveryProperties recovery;
-  private final boolean enabled;
 
   RequiredTables(
       ObjectProvider<BusinessDatabase> databases,
       EscrowClientProperties client,
-      EscrowRecoveryProperties recovery,
-      Environment environment) {
+      EscrowRecoveryProperties recovery) {
     this.databases = databases;
     this.client = client;
     this.recovery = recovery;
-    this.enabled = VersionedDefaults.isOn(environment, "require-tables");
   }
 
   @Override
   public void afterSingletonsInstantiated() {
-    if (enabled) {
-      List<ApplicationTable> tables = TableCreator.tablesOf(client.transactions(), recovery);
-      databases.ifUnique(database -> require(database, tables));
-    }
+
+    List<ApplicationTable> tables = TableCreator.tablesOf(client.transactions(), recovery);
+    databases.ifUnique(database -> require(database, tables));
   }
 
   /** Returns whether the starter creates the table of saga steps, and otherwise requires it. */
   boolean createsStepTable(BusinessDatabase database) throws SQLException {
     boolean creates = TableCreator.isWanted(database, client.createTables());
-    if (enabled && !creates) {
+    if (!creates) {
       require(database, List.of(ApplicationTable.STEP));
     }
     return creates;
@@ -56,9 +52,9 @@ final class RequiredTables implements SmartInitializingSingleton {
   private static void require(BusinessDatabase database, List<ApplicationTable> tables) {
     try {
       List<String> missing = new ArrayList<>();
-      for (ApplicationTable table : tables) {
-        if (!database.access().hasTable(table.tableName())) {
-          missing.add(database.access().qualified(table.tableName()));
+      for (String name : tables.stream().flatMap(RequiredTables::namesOf).toList()) {
+        if (!database.access().hasTable(name)) {
+          missing.add(database.access().qualified(name));
         }
       }
       if (!missing.isEmpty()) {
@@ -73,5 +69,11 @@ final class RequiredTables implements SmartInitializingSingleton {
     } catch (SQLException e) {
       log.warn("The messaging tables cannot be checked at the start: {}", e.getMessage());
     }
+  }
+
+  private static Stream<String> namesOf(ApplicationTable table) {
+    return table == ApplicationTable.OUTBOX
+        ? Stream.of(table.tableName(), table.tableName() + "_relay")
+        : Stream.of(table.tableName());
   }
 }

@@ -33,7 +33,7 @@ public final class ResumedTransactions {
 
   private final ObjectProvider<Outbox> outbox;
   private volatile @Nullable Thread connecting;
-  private volatile boolean receiver;
+  private volatile boolean defersRelays;
 
   ResumedTransactions(ObjectProvider<Outbox> outbox) {
     this.outbox = outbox;
@@ -45,16 +45,14 @@ public final class ResumedTransactions {
    */
   @EventListener(ApplicationReadyEvent.class)
   void resume() {
-    outbox.ifAvailable(receiver ? Outbox::resumeAsReceiver : Outbox::resume);
+    outbox.ifAvailable(defersRelays ? Outbox::resumeAsReceiver : Outbox::resume);
   }
 
   /** Starts connecting in the background once all beans exist. */
   void connect(ConfigurableApplicationContext application) {
-    receiver =
-        VersionedDefaults.isImplied(application.getEnvironment(), "transactions")
-            && !sends(application.getBeanFactory());
-    boolean tested = application.getEnvironment().containsProperty(TEST);
-    if (!tested && application.containsBean(ARGUMENTS) && sends(application.getBeanFactory())) {
+    defersRelays =
+        application.getEnvironment().containsProperty(TEST) || !sends(application.getBeanFactory());
+    if (!defersRelays && application.containsBean(ARGUMENTS)) {
       outbox.ifAvailable(it -> connecting = DaemonThreads.start("connect", it::connect));
     }
   }

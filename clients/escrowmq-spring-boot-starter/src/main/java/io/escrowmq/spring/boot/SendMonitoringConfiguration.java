@@ -1,14 +1,11 @@
 package io.escrowmq.spring.boot;
 
-import io.escrowmq.spring.IntakeMonitor;
 import io.escrowmq.spring.Outbox;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import javax.sql.DataSource;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -21,12 +18,6 @@ import org.springframework.util.function.SingletonSupplier;
 /** The beans that report whether the application can send, and which committed messages wait. */
 @Configuration(proxyBeanMethods = false)
 class SendMonitoringConfiguration {
-  @Bean
-  @ConditionalOnMissingBean
-  @ConditionalOnBean(DataSource.class)
-  IntakeMonitor escrowIntakeMonitor(Outbox outbox) {
-    return new IntakeMonitor(outbox);
-  }
 
   @Bean
   @ConditionalOnMissingBean(value = ApplicationAvailability.class, search = SearchStrategy.CURRENT)

@@ -2,7 +2,6 @@ package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.ServerAddress;
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -16,15 +15,12 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.AvailabilityState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.Environment;
 
 /**
- * Reports the application as not ready while it cannot send, if {@link #SETTING} is on. The check
- * runs when a probe asks, because a periodic check would let a new instance pass its first probe.
- * Thread-safe.
+ * Reports the application as not ready while it cannot send. The check runs when a probe asks,
+ * because a periodic check would let a new instance pass its first probe. Thread-safe.
  */
 final class SendReadiness extends ApplicationAvailabilityBean {
-  static final String SETTING = "send.affects-readiness";
 
   private static final Logger log = LoggerFactory.getLogger(SendReadiness.class);
 
@@ -32,28 +28,12 @@ final class SendReadiness extends ApplicationAvailabilityBean {
   private static final long MAX_RESULT_AGE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final BeanFactory beans;
-  private final boolean enabled;
   private volatile @Nullable Result last;
 
   private record Result(long atNanos, Optional<String> problem) {}
 
   SendReadiness(BeanFactory beans) {
     this.beans = beans;
-    this.enabled = isEnabled(beans);
-  }
-
-  private static boolean isEnabled(BeanFactory beans) {
-    return VersionedDefaults.isOn(
-        beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class),
-        SETTING);
-  }
-
-  /** Logs and counts a refusal that does not affect the readiness state. */
-  static void warnIfIgnored(BeanFactory beans, String refusal) {
-    if (!isEnabled(beans)) {
-      DefaultsWarnings.warnOnce(
-          SETTING, "", () -> "This instance stays ready although it cannot send: " + refusal);
-    }
   }
 
   /** Returns {@link Outbox#refusal} for this application. */
@@ -71,8 +51,7 @@ final class SendReadiness extends ApplicationAvailabilityBean {
   public <S extends AvailabilityState> @Nullable AvailabilityChangeEvent<S> getLastChangeEvent(
       Class<S> type) {
     AvailabilityChangeEvent<S> published = super.getLastChangeEvent(type);
-    return enabled
-            && published != null
+    return published != null
             && published.getState() == ReadinessState.ACCEPTING_TRAFFIC
             && cannotSend()
         ? new AvailabilityChangeEvent<>(this, type.cast(ReadinessState.REFUSING_TRAFFIC))

@@ -29,9 +29,7 @@ final class TableCreator {
     }
     if (mode == TransactionMode.OUTBOX) {
       tables.add(ApplicationTable.OUTBOX);
-      if (recovery.keepSent() != null) {
-        tables.add(ApplicationTable.OUTBOX_SENT);
-      }
+      tables.add(ApplicationTable.OUTBOX_SENT);
     }
     return tables;
   }
@@ -43,7 +41,7 @@ final class TableCreator {
       EscrowRecoveryProperties recovery) {
     try {
       if (isWanted(database, when)) {
-        database.createTables();
+
         for (ApplicationTable table : tablesOf(mode, recovery)) {
           database.create(table);
         }

@@ -70,11 +70,15 @@ class FlywayScriptsTest {
   }
 
   @Test
-  void aLibraryWithoutTheOutboxStartsAgain() throws IOException {
-    for (int round = 0; round < 2; round++) {
-      earlier("R__escrowmq.sql").load().migrate();
-      startCurrent();
-    }
+  void aHistoryWithoutTheOutboxGetsItsScript() throws IOException {
+    earlier("R__escrowmq.sql").load().migrate();
+    startCurrent();
+  }
+
+  @Test
+  void aHistoryOfTheCombinedLocationContinues() {
+    flyway("classpath:escrowmq/flyway/combined/h2").load().migrate();
+    startCurrent();
   }
 
   @Test

@@ -9,8 +9,10 @@ import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.PayloadConverter;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.messages.PayloadType;
+import java.util.List;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.messaging.converter.StringMessageConverter;
+import org.springframework.messaging.converter.JacksonJsonMessageConverter;
+import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.annotation.support.DefaultMessageHandlerMethodFactory;
 import org.springframework.messaging.support.GenericMessage;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -84,18 +87,20 @@ class ListenersStartTest {
   }
 
   @Test
-  void healthNamesAMissingTableUntilItIsThere() {
+  void healthNamesATableThatIsMissingWhenTheDatabaseReturns() {
     JdbcDataSource bank = new JdbcDataSource();
-    bank.setURL("jdbc:h2:mem:without-inbox;DB_CLOSE_DELAY=-1");
+    bank.setURL("jdbc:h2:mem:unavailable;IFEXISTS=TRUE");
+
     application
         .withBean(DataSource.class, () -> bank)
         .withUserConfiguration(Booking.class)
         .withPropertyValues("escrowmq.client.create-tables=never")
         .run(context -> {
+          bank.setURL("jdbc:h2:mem:without-inbox;DB_CLOSE_DELAY=-1");
           EscrowListeners listeners = context.getBean(EscrowListeners.class);
           assertThat(listeners.problems()).anyMatch(it -> it.contains("escrow_inbox is missing"));
           new BusinessDatabase(bank).createTables();
-          assertThat(listeners.problems()).noneMatch(it -> it.contains("escrow_inbox"));
+          assertThat(listeners.problems()).noneMatch(it -> it.contains("escrow_inbox is missing"));
         });
   }
 
@@ -113,7 +118,7 @@ class ListenersStartTest {
   @Test
   void handlersThatShareATransactionMustDeclareTheSameOne() {
     JdbcDataSource bank = new JdbcDataSource();
-    bank.setURL("jdbc:h2:mem:mixed-isolation");
+    bank.setURL("jdbc:h2:mem:mixed-isolation;DB_CLOSE_DELAY=-1");
     application
         .withBean(DataSource.class, () -> bank)
         .withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(bank))
@@ -148,22 +153,6 @@ class ListenersStartTest {
     public long cents;
   }
 
-  @Test
-  void oneSettingRequiresPrimitives() {
-    GenericMessage<byte[]> empty = new GenericMessage<>(new byte[] {'{', '}'});
-    application
-        .withPropertyValues("escrowmq.client.require-primitives=true")
-        .run(context -> {
-          assertThat(UnknownSettings.in(context.getEnvironment())).isEmpty();
-          assertThatThrownBy(() ->
-                  context
-                      .getBean(PayloadConverters.class)
-                      .all()
-                      .read(empty, PayloadType.of(Credit.class)))
-              .hasMessageContaining("[cents] are required");
-        });
-  }
-
   static final class WithoutOneGetter {
     public final String to = "bob";
     private final long cents;
@@ -178,40 +167,42 @@ class ListenersStartTest {
   }
 
   @Test
-  void oneSettingRequiresCompleteMessages() {
+  void anOwnTemplateChecksPayloadsToo() {
+    GenericMessage<byte[]> empty = new GenericMessage<>(new byte[] {'{', '}'});
     application
-        .withPropertyValues("escrowmq.client.require-complete-messages=true")
+        .withUserConfiguration(OwnTemplate.class)
         .run(context -> {
-          assertThat(UnknownSettings.in(context.getEnvironment())).isEmpty();
           EscrowTemplate template = context.getBean(EscrowTemplate.class);
+          assertThatThrownBy(() -> template.payload(empty, PayloadType.of(Credit.class)))
+              .hasMessageContaining("[cents] are required");
           assertThatThrownBy(() -> template.converted(new WithoutOneGetter(100)))
               .hasMessageContaining("does not write the fields [cents]");
         });
   }
 
-  @Test
-  void aTemplateThatWouldNotRequirePrimitivesIsRefused() {
-    application
-        .withPropertyValues("escrowmq.client.require-primitives=true")
-        .withUserConfiguration(OwnTemplate.class)
-        .run(context ->
-            assertThat(context).getFailure().hasMessageContaining("your EscrowTemplate"));
-  }
-
   static final class OwnTemplate {
     @Bean
     EscrowTemplate escrowTemplate(Outbox outbox) {
-      return new EscrowTemplate(outbox, new StringMessageConverter());
+      return new EscrowTemplate(outbox, new JacksonJsonMessageConverter());
     }
   }
 
   @Test
-  void aFactoryThatWouldNotRequirePrimitivesIsRefused() {
-    application
-        .withPropertyValues("escrowmq.client.require-primitives=true")
-        .withUserConfiguration(Reading.class)
-        .withBean(DefaultMessageHandlerMethodFactory.class)
+  void anOwnFactoryIsRefusedUnlessItChecksPayloads() {
+    MessageConverter json = new JacksonJsonMessageConverter();
+
+    withFactoryOf(json)
         .run(context ->
-            assertThat(context).getFailure().hasStackTraceContaining("requiringPrimitives()"));
+            assertThat(context).getFailure().hasStackTraceContaining("PayloadConverter.of"));
+    withFactoryOf(PayloadConverter.of(List.of(), json))
+        .run(context -> assertThat(context).hasNotFailed());
+  }
+
+  private ApplicationContextRunner withFactoryOf(MessageConverter converter) {
+    DefaultMessageHandlerMethodFactory factory = new DefaultMessageHandlerMethodFactory();
+    factory.setMessageConverter(converter);
+    return application
+        .withUserConfiguration(Reading.class)
+        .withBean(DefaultMessageHandlerMethodFactory.class, () -> factory);
   }
 }

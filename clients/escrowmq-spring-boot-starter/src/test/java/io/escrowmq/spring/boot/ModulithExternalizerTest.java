@@ -135,7 +135,6 @@ class ModulithExternalizerTest {
         .withPropertyValues(
             "escrowmq.client.servers=127.0.0.1:" + unavailableServer.getLocalPort(),
             "escrowmq.client.send.without-transaction=outbox",
-            "escrowmq.client.transactions=outbox",
             "escrowmq.client.relay.enabled=false",
             "topics.debits=debits")
         .withBean(DataSource.class, () -> source)
@@ -168,7 +167,9 @@ class ModulithExternalizerTest {
               .contains("__SHARDINGKEY\1bob")
               .endsWith("closed");
           assertThat(context.getBean(Outbox.class).flush(Duration.ZERO)).isOne();
-          assertThat(jdbc.queryForList("select * from escrow_outbox_relay")).isEmpty();
+          assertThat(
+                  jdbc.queryForList("select * from escrow_outbox_relay where name <> 'keep-sent'"))
+              .isEmpty();
           jdbc.update("delete from escrow_outbox");
         });
   }

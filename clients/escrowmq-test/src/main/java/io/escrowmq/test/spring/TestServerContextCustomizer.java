@@ -3,13 +3,11 @@ package io.escrowmq.test.spring;
 import io.escrowmq.test.EscrowServer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.springframework.beans.factory.config.RuntimeBeanReference;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.Environment;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
 
@@ -23,9 +21,6 @@ import org.springframework.test.context.MergedContextConfiguration;
 record TestServerContextCustomizer(List<String> settings) implements ContextCustomizer {
 
   private static final String SERVER = "escrowTestServer";
-
-  /** The values of {@code escrowmq.client.defaults} whose tests get a durable store. */
-  private static final Set<String> DURABLE_DEFAULTS = Set.of("", "1.0", "1.1");
 
   /** Finds the settings with which a test chooses the kind, or may bring an existing store. */
   private static final Pattern OWN_STORE =
@@ -41,9 +36,7 @@ record TestServerContextCustomizer(List<String> settings) implements ContextCust
     }
     RootBeanDefinition server = new RootBeanDefinition(EscrowServer.class);
     server.setFactoryMethodName("start");
-    server
-        .getConstructorArgumentValues()
-        .addIndexedArgumentValue(0, serverSettings(context.getEnvironment()));
+    server.getConstructorArgumentValues().addIndexedArgumentValue(0, serverSettings());
     server.setDestroyMethodName("close");
     beans.registerBeanDefinition(SERVER, server);
     RootBeanDefinition details = new RootBeanDefinition(TestConnectionDetails.class);
@@ -55,10 +48,10 @@ record TestServerContextCustomizer(List<String> settings) implements ContextCust
         "escrowTestSlice", new RootBeanDefinition(TestSliceConfiguration.class));
   }
 
-  private String[] serverSettings(Environment application) {
+  private String[] serverSettings() {
     List<String> all = new ArrayList<>(settings);
-    String defaults = application.getProperty("escrowmq.client.defaults", "").strip();
-    if (!DURABLE_DEFAULTS.contains(defaults) && all.stream().noneMatch(OWN_STORE.asPredicate())) {
+
+    if (all.stream().noneMatch(OWN_STORE.asPredicate())) {
       all.add("escrowmq.disposable=true");
     }
     return all.toArray(new String[0]);

@@ -140,9 +140,7 @@ class IntegrationsIT {
             EscrowTopic.class,
             () -> EscrowTopic.of("payouts", 1).attribute("message.type", "NORMAL"))
         .withPropertyValues(
-            "escrowmq.client.transactions=outbox",
-            "spring.jmx.enabled=true",
-            "management.endpoints.jmx.exposure.include=escrowoutbox")
+            "spring.jmx.enabled=true", "management.endpoints.jmx.exposure.include=escrowoutbox")
         .run(context -> {
           MeterRegistry meters = new SimpleMeterRegistry();
           context.getBean("escrowOutboxMeters", MeterBinder.class).bindTo(meters);
@@ -212,7 +210,6 @@ class IntegrationsIT {
   void aSagaStartInTheOutboxIsRoutedByItsKey() {
 
     application()
-        .withPropertyValues("escrowmq.client.transactions=outbox")
         .run(context -> {
           Sagas sagas = context.getBean(Sagas.class);
           Saga<String> saga = Saga.of("routed", String.class).step("routed-step", it -> it);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.saga.Saga;
+import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.Outboxes;
@@ -115,6 +116,7 @@ abstract class MethodMatrixContract {
     TestPropertyValues.of(
             "escrowmq.client.servers=" + server.address(),
             "escrowmq.client.create-tables=always",
+            "escrowmq.client.send.without-transaction=outbox",
             "matrix.timeout=" + Variant.TIMEOUT_SECONDS,
             "matrix.manager=" + MatrixApplication.SECOND_MANAGER)
         .applyTo(context);
@@ -176,8 +178,22 @@ abstract class MethodMatrixContract {
   }
 
   @Test
-  void aHalfMessageOfATransactionThatTheDatabaseHasEndedIsNotDelivered() {
-    sendInBrokenTransactions(application.getBean(EscrowTemplate.class), "half");
+  void aMessageOfATransactionThatTheDatabaseHasEndedIsNotDelivered() {
+    sendInBrokenTransactions(application.getBean(EscrowTemplate.class), "outbox");
+  }
+
+  @Test
+  void aHalfMessageOfATransactionThatTheDatabaseHasEndedIsNotDelivered() throws SQLException {
+    BusinessDatabase database = application.getBean(BusinessDatabase.class);
+    database.createTables();
+    try (Outbox outbox =
+        Outboxes.create(
+            application.getBean(ServerAddress.class),
+            "half",
+            TransactionMode.HALF,
+            Optional.of(database))) {
+      sendInBrokenTransactions(new EscrowTemplate(outbox, new StringMessageConverter()), "half");
+    }
   }
 
   @Test

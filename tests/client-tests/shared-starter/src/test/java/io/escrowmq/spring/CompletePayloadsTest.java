@@ -12,7 +12,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Duration;
@@ -39,12 +38,11 @@ import org.springframework.messaging.converter.MessageConversionException;
 import org.springframework.util.LinkedCaseInsensitiveMap;
 import org.springframework.util.LinkedMultiValueMap;
 
-/** A payload is sent with all its state and types, or the loss is reported. */
+/** A payload is sent with all its state and types, or it is refused. */
 @SuppressWarnings({"UnusedVariable", "UnusedMethod"}) // Jackson and the check use reflection
 class CompletePayloadsTest {
 
-  private final PayloadFixture lenient = new PayloadFixture();
-  private final PayloadFixture strict = PayloadFixture.strict();
+  private final PayloadFixture fixture = new PayloadFixture();
 
   static class Transfer {
     private String to = "";
@@ -96,32 +94,28 @@ class CompletePayloadsTest {
   }
 
   @Test
-  void aPayloadThatWouldArriveEmptyIsAlwaysRefused() {
-    assertThatThrownBy(() -> lenient.sent(of(new Transfer(), 100)))
+  void aPayloadThatWouldArriveEmptyIsRefused() {
+    assertThatThrownBy(() -> fixture.sent(of(new Transfer(), 100)))
         .isInstanceOf(MessageConversionException.class);
-    assertThatThrownBy(() -> lenient.sent(List.of(of(new WithATest(), 100))))
+    assertThatThrownBy(() -> fixture.sent(List.of(of(new WithATest(), 100))))
         .hasMessageContaining("would arrive empty")
         .hasMessageContaining("[to, cents]");
-    assertThat(body(lenient.sent(of(new WithGetters(), 100)))).contains("bob", "100");
+    assertThat(body(fixture.sent(of(new WithGetters(), 100)))).contains("bob", "100");
   }
 
   @Test
-  void theLossOfAFieldIsCountedOrRefused() {
-    long before = DefaultsWarnings.count("require-complete-messages");
+  void theLossOfAFieldIsRefused() {
 
-    assertThat(body(lenient.sent(of(new WithOneGetter(), 100)))).isEqualTo("{\"to\":\"bob\"}");
-
-    assertThat(DefaultsWarnings.count("require-complete-messages")).isGreaterThan(before);
-    assertThatThrownBy(() -> strict.sent(of(new WithOneGetter(), 100)))
+    assertThatThrownBy(() -> fixture.sent(of(new WithOneGetter(), 100)))
         .isInstanceOf(MessageConversionException.class)
         .hasMessageContaining("does not write the fields [cents]");
   }
 
   @Test
   void aFirstPayloadWithADefaultValueDoesNotClearItsClass() {
-    strict.sent(of(new WithOneGetter(), 0));
+    fixture.sent(of(new WithOneGetter(), 0));
 
-    assertThatThrownBy(() -> strict.sent(of(new WithOneGetter(), 100)))
+    assertThatThrownBy(() -> fixture.sent(of(new WithOneGetter(), 100)))
         .hasMessageContaining("[cents]");
   }
 
@@ -135,10 +129,10 @@ class CompletePayloadsTest {
 
   @Test
   void aKnownClassIsWrittenOnlyOnceForEachSend() {
-    strict.sent(new Counted(1, new AtomicInteger()));
+    fixture.sent(new Counted(1, new AtomicInteger()));
     Counted next = new Counted(2, new AtomicInteger());
 
-    strict.sent(next);
+    fixture.sent(next);
 
     assertThat(next.writes()).hasValue(1);
   }
@@ -276,7 +270,7 @@ class CompletePayloadsTest {
                 Map.of("a", List.of(1))));
 
     assertThat(payloads)
-        .allSatisfy(payload -> assertThat(strict.sent(payload).body()).isNotEmpty());
+        .allSatisfy(payload -> assertThat(fixture.sent(payload).body()).isNotEmpty());
   }
 
   @JsonInclude(JsonInclude.Include.NON_DEFAULT)
@@ -285,8 +279,8 @@ class CompletePayloadsTest {
 
   @Test
   void anObjectWhoseEmptyValuesAreOmittedIsNotRefused() {
-    assertThat(body(strict.sent(new Note("", 0, new byte[0])))).isEqualTo("{}");
-    assertThat(body(strict.sent(new Note("rent", 2, new byte[1])))).contains("rent");
+    assertThat(body(fixture.sent(new Note("", 0, new byte[0])))).isEqualTo("{}");
+    assertThat(body(fixture.sent(new Note("rent", 2, new byte[1])))).contains("rent");
   }
 
   static final class Statement {
@@ -296,8 +290,9 @@ class CompletePayloadsTest {
 
   @Test
   void aPartialLossStaysPartialIfTheWrittenFieldsAreEmpty() {
-    assertThat(body(lenient.sent(new Statement()))).isEqualTo("{\"lines\":[]}");
-    assertThatThrownBy(() -> strict.sent(new Statement())).hasMessageContaining("[trace]");
+
+    assertThatThrownBy(() -> fixture.sent(new Statement()))
+        .hasMessageContaining("does not write the fields [trace]");
   }
 
   static final class WithViews {
@@ -320,21 +315,21 @@ class CompletePayloadsTest {
 
   @Test
   void anUnwrittenObjectIsALossOnceItDiffersFromANewOne() {
-    strict.sent(new Invoice());
-    strict.sent(new Invoice());
+    fixture.sent(new Invoice());
+    fixture.sent(new Invoice());
     Invoice invoice = new Invoice();
     invoice.total.setCents(100);
 
-    assertThatThrownBy(() -> strict.sent(invoice)).hasMessageContaining("[total]");
+    assertThatThrownBy(() -> fixture.sent(invoice)).hasMessageContaining("[total]");
   }
 
   record Box<T>(T content) {}
 
   @Test
   void anObjectThatAGetterReplacesIsNotExamined() {
-    assertThat(body(strict.sent(new WithViews()))).contains("\"cents\":1", "\"cents\":2");
-    strict.sent(new Box<>(new Debit(1)));
-    assertThatThrownBy(() -> strict.sent(new Box<>(of(new WithATest(), 1))))
+    assertThat(body(fixture.sent(new WithViews()))).contains("\"cents\":1", "\"cents\":2");
+    fixture.sent(new Box<>(new Debit(1)));
+    assertThatThrownBy(() -> fixture.sent(new Box<>(of(new WithATest(), 1))))
         .hasMessageContaining("would arrive empty");
   }
 
@@ -357,7 +352,7 @@ class CompletePayloadsTest {
     }
 
     IncomingMessage sent =
-        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> strict.sent(root));
+        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> fixture.sent(root));
 
     assertThat(sent.header("ESCROW_TYPE_ARGUMENTS").orElseThrow()).contains("Nothing");
   }
@@ -400,19 +395,15 @@ class CompletePayloadsTest {
   void theFieldsOfACollectionOrMapAreALoss() {
     Batch batch = new Batch();
     batch.add(new Debit(100));
-    strict.sent(batch);
+    fixture.sent(batch);
     batch.totalCents = 100;
     Balances balances = new Balances();
     balances.put("ann", 1L);
     balances.currency = "EUR";
-    long before = DefaultsWarnings.count("require-complete-messages");
 
-    assertThat(body(lenient.sent(batch))).isEqualTo("[{\"kind\":\"debit\",\"cents\":100}]");
-
-    assertThat(DefaultsWarnings.count("require-complete-messages")).isGreaterThan(before);
-    assertThatThrownBy(() -> strict.sent(batch)).hasMessageContaining("[totalCents]");
-    assertThatThrownBy(() -> strict.sent(new Box<>(balances))).hasMessageContaining("[currency]");
-    assertThatThrownBy(() -> strict.sent(new DebitsWithFee())).hasMessageContaining("[feeCents]");
+    assertThatThrownBy(() -> fixture.sent(batch)).hasMessageContaining("[totalCents]");
+    assertThatThrownBy(() -> fixture.sent(new Box<>(balances))).hasMessageContaining("[currency]");
+    assertThatThrownBy(() -> fixture.sent(new DebitsWithFee())).hasMessageContaining("[feeCents]");
   }
 
   @Test
@@ -420,7 +411,7 @@ class CompletePayloadsTest {
     Batch batch = new Batch();
     batch.totalCents = 100;
 
-    assertThatThrownBy(() -> strict.sent(new Box<>(batch))).hasMessageContaining("[totalCents]");
+    assertThatThrownBy(() -> fixture.sent(new Box<>(batch))).hasMessageContaining("[totalCents]");
   }
 
   static final class SummingBatch extends ArrayList<Debit> {
@@ -450,7 +441,7 @@ class CompletePayloadsTest {
             new LinkedMultiValueMap<>(Map.of("a", List.of(1))),
             Collections.unmodifiableMap(new TreeMap<>(Map.of("a", 1))));
 
-    assertThat(payloads).allSatisfy(it -> assertThat(body(strict.sent(it))).contains("1"));
+    assertThat(payloads).allSatisfy(it -> assertThat(body(fixture.sent(it))).contains("1"));
   }
 
   static final class Limits {
@@ -464,13 +455,12 @@ class CompletePayloadsTest {
   void anOptionalNumberWithoutAGetterIsALossIfItIsPresent() {
     Limits limits = new Limits();
     limits.count = OptionalInt.empty();
-    strict.sent(limits);
+    fixture.sent(limits);
     limits.cents = OptionalLong.of(100);
     limits.count = OptionalInt.of(1);
     limits.rate = OptionalDouble.of(0.5);
 
-    assertThat(body(lenient.sent(limits))).isEqualTo("{\"owner\":\"ann\"}");
-    assertThatThrownBy(() -> strict.sent(limits)).hasMessageContaining("[cents, count, rate]");
+    assertThatThrownBy(() -> fixture.sent(limits)).hasMessageContaining("[cents, count, rate]");
   }
 
   record AccountId(String value) {}
@@ -484,10 +474,10 @@ class CompletePayloadsTest {
 
   @Test
   void aMapKeyWithoutATextFormIsALoss() {
-    assertThat(body(strict.sent(Map.of(new Iban("DE", "1"), 5)))).isEqualTo("{\"DE1\":5}");
-    assertThat(body(strict.sent(Map.of(new Code("a"), 5)))).isEqualTo("{\"a\":5}");
+    assertThat(body(fixture.sent(Map.of(new Iban("DE", "1"), 5)))).isEqualTo("{\"DE1\":5}");
+    assertThat(body(fixture.sent(Map.of(new Code("a"), 5)))).isEqualTo("{\"a\":5}");
     for (Object key : List.of(new AccountId("a"), new WithGetters())) {
-      assertThatThrownBy(() -> strict.sent(new Box<>(Map.of(key, 5))))
+      assertThatThrownBy(() -> fixture.sent(new Box<>(Map.of(key, 5))))
           .hasMessageContaining("as the key of a map");
     }
   }
@@ -506,13 +496,13 @@ class CompletePayloadsTest {
   @Test
   void theElementsOfAListKeepTheirTypes() {
     List<Entry> entries = List.of(new Debit(100), new Credit(100));
-    IncomingMessage message = lenient.sent(entries);
+    IncomingMessage message = fixture.sent(entries);
 
     assertThat(
-            lenient.read(
+            fixture.read(
                 message, ResolvableType.forClassWithGenerics(List.class, Entry.class).getType()))
         .isEqualTo(entries);
-    assertThat(body(message)).isEqualTo(body(lenient.sent(entries.toArray(new Entry[0]))));
+    assertThat(body(message)).isEqualTo(body(fixture.sent(entries.toArray(new Entry[0]))));
   }
 
   static class Booking {
@@ -521,11 +511,8 @@ class CompletePayloadsTest {
   }
 
   @Test
-  void aRenamedPrimitiveIsNotReadAsZeroInSilence() {
-    long before = DefaultsWarnings.count("require-primitives");
-
-    lenient.read(lenient.json("{'to':'bob','amount':100}"), Booking.class);
-
-    assertThat(DefaultsWarnings.count("require-primitives")).isGreaterThan(before);
+  void aRenamedPrimitiveIsNotReadAsZero() {
+    assertThatThrownBy(() -> fixture.read(fixture.json("{'to':'bob','amount':100}"), Booking.class))
+        .hasMessageContaining("[cents] are required");
   }
 }

@@ -15,8 +15,6 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.Nulls;
-import io.escrowmq.spring.internal.messages.MessageArguments;
-import io.escrowmq.spring.internal.messages.PayloadType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
@@ -131,7 +129,7 @@ class CustomPayloadsTest {
         arguments("{'number':1,'from':'ann'}", Line.class, "note=null"),
         arguments("{'_number':2.5,'number':1}", Line.class, "number=1"),
         arguments("{'_id':'7','time':1780000000000,'item':{'a':1}}", Sparse.class, "id=null"),
-        arguments("{'rate':1.08,'share':0.5}", Stock.class, "1 of 0"),
+        arguments("{'pieces':1,'capacity':0,'rate':1.08,'share':0.5}", Stock.class, "1 of 0"),
         arguments("{'trace':'t'}", Ignoring.class, "note=null"),
         arguments("{'secret':'s'}", Ignoring.class, "secret=null"),
         arguments("{'source':'shop','version':2}", Sparse.class, "line=null"),
@@ -155,8 +153,8 @@ class CustomPayloadsTest {
         arguments("{'number':-19.90}", Line.class),
         arguments("{'lines':[],'extras':[{'number':25},{'number':2.5}]}", Order.class),
         arguments("{'card':'4111','fx':1}", Masked.class),
-        arguments("{'pieces':2.5}", Stock.class),
-        arguments("{'pieces':0.5}", Stock.class),
+        arguments("{'capacity':3,'pieces':2.5}", Stock.class),
+        arguments("{'capacity':3,'pieces':0.5}", Stock.class),
         arguments("{'value':1234567.89}", Measured.class),
         arguments("{'amount':19.905}", Price.class));
   }
@@ -256,17 +254,14 @@ class CustomPayloadsTest {
 
   @ParameterizedTest
   @MethodSource("primitives")
-  void allPrimitivesCanBeRequired(Class<?> type, String json, String complete, String incomplete) {
-    assertThat(readStrictly(json.replace("?", complete), type)).isInstanceOf(type);
-    assertThatThrownBy(() -> readStrictly(json.replace("?", incomplete), type))
+  void allPrimitivesAreRequired(Class<?> type, String json, String complete, String incomplete) {
+    assertThat(read(json.replace("?", complete), type)).isInstanceOf(type);
+    assertThatThrownBy(() -> read(json.replace("?", incomplete), type))
         .isInstanceOf(MessageConversionException.class)
         .hasMessageFindingMatch("are required|FAIL_ON_NULL_FOR_PRIMITIVES");
   }
 
-  private static Object readStrictly(String json, Class<?> type) {
-    return FIXTURE
-        .converter
-        .requiringPrimitives()
-        .read(MessageArguments.withHeaders(FIXTURE.json(json)), PayloadType.of(type));
+  private static Object read(String json, Class<?> type) {
+    return FIXTURE.read(FIXTURE.json(json), type);
   }
 }

@@ -37,7 +37,7 @@ class GeneratedPayloadsTest {
           ? JACKSON3
           : "com.fasterxml.jackson.databind.annotation.JsonDeserialize";
 
-  private final PayloadFixture fixture = PayloadFixture.strict();
+  private final PayloadFixture fixture = new PayloadFixture();
 
   @TempDir Path folder;
 

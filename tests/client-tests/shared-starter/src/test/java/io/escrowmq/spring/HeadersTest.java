@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.SentHeaders;
 import java.time.Instant;
@@ -49,23 +48,11 @@ class HeadersTest {
   }
 
   @Test
-  void aValueWithoutTextFormIsOmitted() {
+  void aValueWithoutTextFormIsRefused() {
     for (Object value : List.of(new byte[] {-1}, new byte[] {2}, List.of(1), new Object())) {
-      assertThat(fixture.sent(new GenericMessage<>("x", Map.of("odd", value))).header("odd"))
-          .isEmpty();
+      assertThatThrownBy(() -> fixture.sent(new GenericMessage<>("x", Map.of("odd", value))))
+          .hasMessageContaining("'odd' cannot be sent");
     }
-  }
-
-  @Test
-  void aValueWithoutTextFormIsCountedOrRefused() {
-    Message<String> message = new GenericMessage<>("x", Map.of("odd", List.of(1)));
-    long before = DefaultsWarnings.count("require-complete-messages");
-
-    fixture.sent(message);
-
-    assertThat(DefaultsWarnings.count("require-complete-messages")).isGreaterThan(before);
-    assertThatThrownBy(() -> PayloadFixture.strict().sent(message))
-        .hasMessageContaining("'odd' cannot be sent");
   }
 
   @EscrowHandler.TypeName("account.frozen")

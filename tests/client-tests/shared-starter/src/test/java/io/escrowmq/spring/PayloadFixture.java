@@ -13,7 +13,6 @@ import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.messaging.converter.MessageConverter;
@@ -34,15 +33,6 @@ public final class PayloadFixture {
   public final ListenerMethodBinder binder;
 
   public PayloadFixture(MessageConverter... own) {
-    this(UnaryOperator.identity(), own);
-  }
-
-  /** Returns a fixture that refuses incomplete messages, like the defaults of 1.2. */
-  public static PayloadFixture strict() {
-    return new PayloadFixture(PayloadConverter::requiringCompleteMessages, new MessageConverter[0]);
-  }
-
-  private PayloadFixture(UnaryOperator<PayloadConverter> settings, MessageConverter[] own) {
     String prefix = "org.springframework.messaging.converter.";
     String jackson3 = prefix + "JacksonJsonMessageConverter";
     Class<?> json =
@@ -52,9 +42,7 @@ public final class PayloadFixture {
                 : prefix + "MappingJackson2MessageConverter",
             null);
     converter =
-        settings.apply(
-            PayloadConverter.of(
-                List.of(own), BeanUtils.instantiateClass(json, MessageConverter.class)));
+        PayloadConverter.of(List.of(own), BeanUtils.instantiateClass(json, MessageConverter.class));
     template = new EscrowTemplate(null, converter);
     binder = new ListenerMethodBinder(beans, converter.methodFactory(), () -> template);
   }

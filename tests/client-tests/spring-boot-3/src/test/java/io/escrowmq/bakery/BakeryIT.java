@@ -48,7 +48,11 @@ import org.springframework.util.ClassUtils;
 @EscrowTest
 @SpringBootTest(
     classes = BakeryIT.Bakery.class,
-    properties = {"spring.application.name=bakery", "spring.sql.init.mode=always"})
+    properties = {
+      "spring.application.name=bakery",
+      "spring.sql.init.mode=always",
+      "escrowmq.client.send.without-transaction=outbox"
+    })
 final class BakeryIT {
 
   @Autowired private Bakery bakery;

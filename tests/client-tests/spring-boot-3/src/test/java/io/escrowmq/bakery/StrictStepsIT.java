@@ -22,7 +22,7 @@ import org.springframework.boot.test.context.SpringBootTest;
     properties = {
       "spring.application.name=till",
       "spring.sql.init.mode=never",
-      "escrowmq.client.require-primitives=true"
+      "escrowmq.client.send.without-transaction=outbox"
     })
 @Tag("campaign")
 final class StrictStepsIT {

@@ -41,7 +41,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 @DirtiesContext
 @SpringBootTest(
     classes = {DeadLettersIT.Oven.class, DeadLettersIT.Till.class},
-    properties = "spring.application.name=oven")
+    properties = {
+      "spring.application.name=oven",
+      "escrowmq.client.send.without-transaction=direct"
+    })
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("campaign")
 class DeadLettersIT {

@@ -44,6 +44,7 @@ class ListeningIT {
             ListenerApplication.class,
             "--escrowmq.client.servers=" + server,
             "--escrowmq.client.group=kitchen",
+            "--escrowmq.client.send.without-transaction=direct",
             "--spring.main.banner-mode=off",
             "--spring.sql.init.mode=always",
             "--management.endpoints.web.exposure.include=*",

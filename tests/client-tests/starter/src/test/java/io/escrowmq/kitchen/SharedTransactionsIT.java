@@ -7,6 +7,7 @@ import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.EscrowTenants;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.NextStep;
 import io.escrowmq.spring.ReceiveErrorHandler;
@@ -150,7 +151,8 @@ final class SharedTransactionsIT {
             "name=" + name,
             "escrowmq.client.group=" + name,
             "escrowmq.client.servers=" + running.address(),
-            "escrowmq.client.listener.auto-startup=false");
+            "escrowmq.client.listener.auto-startup=false",
+            "escrowmq.client.send.without-transaction=direct");
   }
 
   private void deliver(ApplicationContext context, String... texts) {
@@ -313,10 +315,21 @@ final class SharedTransactionsIT {
     sql = new JdbcTemplate(routing);
     Unordered listener = new Unordered((text, message) -> book(text));
 
-    application(listener)
-        .run(context ->
-            assertThat(context).getFailure().hasStackTraceContaining("different tenants"));
-    application(listener)
+    ApplicationContextRunner application =
+        application(listener)
+            .withBean(
+                EscrowTenants.class,
+                () ->
+                    EscrowTenants.of(
+                        Map.of(
+                            "a",
+                            (DataSource) tenants.get("a"),
+                            "b",
+                            (DataSource) tenants.get("b"))));
+
+    application.run(
+        context -> assertThat(context).getFailure().hasStackTraceContaining("different tenants"));
+    application
         .withBean(TenantInterceptor.class)
         .run(context -> {
           deliver(context, "a0", "a1", "b1", "a2", "b2");

@@ -10,7 +10,6 @@ import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.dev.postgres.DevPgBouncer;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
-import io.escrowmq.server.process.ServerCommand;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.TestServer;
 import java.io.IOException;
@@ -76,23 +75,14 @@ final class RandomProgramsIT {
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   @BeforeAll
-  static void startServer(TestServer.Running shared) {
+  static void startServer() {
     System.out.println("random programs: replay with -Descrowmq.seed=" + SEED);
     List<String> settings =
-        new ArrayList<>(
-            List.of(
-                "--escrowmq.transactions.check-first=300ms",
-                "--escrowmq.transactions.check-interval=1s",
-                "--escrowmq.transactions.check-max=0"));
-    String ddl =
-        ServerCommand.run(
-            ServerProcess.jar(), "intake", "ddl", "--vendor=postgresql", "--schema=placeholder");
-    for (int tenant = 0; tenant < ProgramInterpreter.TENANTS; tenant++) {
-      String schema = "postgres_enqueue" + tenant;
-      String url = shared.postgres().url(schema);
-      sql(url).execute(ddl.replace("placeholder", schema));
-      settings.add("--escrowmq.intake.tenant" + tenant + ".url=" + url);
-    }
+        List.of(
+            "--escrowmq.transactions.check-first=300ms",
+            "--escrowmq.transactions.check-interval=1s",
+            "--escrowmq.transactions.check-max=0");
+
     server =
         ServerProcess.startQuickly(
             ServerProcess.jar(), ServerProcess.newFolder("programs"), settings);
@@ -109,7 +99,7 @@ final class RandomProgramsIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"outbox", "half", "enqueue"})
+  @ValueSource(strings = {"outbox", "half"})
   @Tag("campaign")
   void onPostgres(String mode, TestServer.Running shared) {
     run("postgres_" + mode, mode, shared.postgres()::url);

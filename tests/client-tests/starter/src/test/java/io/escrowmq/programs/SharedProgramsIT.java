@@ -244,7 +244,6 @@ final class SharedProgramsIT {
               "name=" + name,
               "escrowmq.client.group=" + name,
               "escrowmq.client.servers=" + running.address(),
-              "escrowmq.client.transactions=outbox",
               "escrowmq.client.create-tables=always")
           .run(context -> {
             Bank bank = context.getBean(Bank.class);

@@ -40,7 +40,7 @@ final class TenantApplication implements AutoCloseable {
    * The settings that all instances share.
    *
    * @param name the name of the application and of its topic
-   * @param savesRoundTrips whether the application has {@code defaults=1.2}, one unlisted tenant,
+   * @param savesRoundTrips whether the application saves round trips, and has one unlisted tenant,
    *     and its faults in the sockets
    */
   record Settings(
@@ -109,7 +109,7 @@ final class TenantApplication implements AutoCloseable {
     TestPropertyValues.of(
             "spring.application.name=" + settings.name(),
             "escrowmq.client.servers=" + settings.server(),
-            "escrowmq.client.defaults=" + (settings.savesRoundTrips() ? "1.2" : "1.1"),
+            "escrowmq.client.commit.save-round-trips=" + settings.savesRoundTrips(),
             "escrowmq.client.transactions=" + settings.mode(),
             "escrowmq.client.create-tables=always")
         .applyTo(context);

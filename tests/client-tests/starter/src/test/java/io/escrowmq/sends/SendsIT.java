@@ -54,6 +54,7 @@ class SendsIT {
             ReplyingApplication.class,
             "--escrowmq.client.servers=" + running.address(),
             "--spring.application.name=desk",
+            "--escrowmq.client.send.without-transaction=direct",
             "--spring.main.banner-mode=off");
     desk = application.getBean(ReplyingApplication.class);
     messages = application.getBean(EscrowTemplate.class);

@@ -66,8 +66,7 @@ record Setup(
       for (Access access : Access.values()) {
         for (Managers managers : Managers.values()) {
           for (boolean autoCommit : new boolean[] {true, false}) {
-            for (TransactionMode mode :
-                List.of(TransactionMode.HALF, TransactionMode.ENQUEUE, TransactionMode.OUTBOX)) {
+            for (TransactionMode mode : List.of(TransactionMode.OUTBOX, TransactionMode.HALF)) {
               Setup setup = new Setup(databases, access, managers, autoCommit, mode);
               if (setup.isDistinct()) {
                 all.add(setup);
@@ -80,11 +79,11 @@ record Setup(
     return all;
   }
 
-  /** The choice among managers does not depend on the mode, so two modes cover that choice. */
+  /** The choice among managers does not depend on the mode, so one mode covers that choice. */
   private boolean isDistinct() {
-    return mode == TransactionMode.OUTBOX
+    return mode == TransactionMode.HALF
         ? databases == Databases.TWO_FIRST_PRIMARY && managers == Managers.TWO_LAST_PRIMARY
-        : isClear() || (autoCommit && mode == TransactionMode.HALF);
+        : isClear() || autoCommit;
   }
 
   List<Manager> each() {

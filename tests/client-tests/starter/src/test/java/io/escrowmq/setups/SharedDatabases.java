@@ -101,10 +101,10 @@ final class SharedDatabases implements AutoCloseable {
     return pools.computeIfAbsent(
         wanted,
         pool -> {
-          String name = pool.first() ? "bank" : "archive";
+          String name = pool.first() ? "first" : "second";
           String url =
-              pool.mode() == TransactionMode.ENQUEUE
-                  ? running.postgres().url(name)
+              pool.mode() == TransactionMode.OUTBOX
+                  ? running.postgres().url("setups_" + name)
                   : "jdbc:h2:mem:setups-" + name + ";DB_CLOSE_DELAY=-1";
           new JdbcTemplate(new DriverManagerDataSource(url)).execute(TABLE);
           HikariDataSource made = new HikariDataSource();

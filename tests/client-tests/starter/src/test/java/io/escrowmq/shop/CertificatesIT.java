@@ -32,6 +32,8 @@ final class CertificatesIT {
 
   private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
 
+  private static final Status DEGRADED = new Status("DEGRADED");
+
   @TempDir private Path directory;
 
   @Test
@@ -53,13 +55,14 @@ final class CertificatesIT {
                 Early.class,
                 "--escrowmq.client.servers=" + server.address(),
                 "--escrowmq.client.ssl.bundle=servers",
+                "--escrowmq.client.send.without-transaction=outbox",
                 "--spring.ssl.bundle.pem.servers.truststore.certificate=file:" + trusted)) {
       assertThat(application.getBean(EscrowListeners.class).problems())
           .singleElement()
           .asString()
           .contains("CN=forgotten", "expired on 20", "renew it on the server")
           .doesNotContain("no server answers");
-      awaitHealth(application, Status.DOWN, "CN=forgotten", "expired on 20");
+      awaitHealth(application, DEGRADED, "CN=forgotten", "expired on 20");
       await()
           .atMost(AWAIT_TIMEOUT)
           .untilAsserted(() ->
@@ -68,7 +71,7 @@ final class CertificatesIT {
                   .containsPattern("truststore .* has CN=old, which expired on 20"));
 
       certificates.install("early", "-startdate", "+9d");
-      awaitHealth(application, Status.DOWN, "CN=early", "is not valid before 20");
+      awaitHealth(application, DEGRADED, "CN=early", "is not valid before 20");
 
       TestCertificates strangers =
           new TestCertificates(Files.createDirectory(directory.resolve("x")));
@@ -76,7 +79,7 @@ final class CertificatesIT {
       Files.move(strangers.key(), certificates.key(), StandardCopyOption.REPLACE_EXISTING);
       Files.move(
           strangers.certificate(), certificates.certificate(), StandardCopyOption.REPLACE_EXISTING);
-      awaitHealth(application, Status.DOWN, "CN=stranger", "does not know", "valid until 20");
+      awaitHealth(application, DEGRADED, "CN=stranger", "does not know", "valid until 20");
 
       certificates.install("renewed");
       awaitHealth(application, Status.UP, "CN=old");

@@ -33,6 +33,7 @@ final class EncryptedIT {
         ConfigurableApplicationContext plain = application(server);
         ConfigurableApplicationContext encrypted = trusting(server, certificates)) {
       encrypted.getBean(Mill.class).grind("salt", "rock salt");
+      server.topic("salt").hasTexts("rock salt");
       encrypted.getBean(EscrowTemplate.class).send("salt", "sea salt");
       server.topic("salt").hasTexts("rock salt", "sea salt");
       assertThatThrownBy(() -> plain.getBean(EscrowTemplate.class).send("salt", "smuggled"))
@@ -42,12 +43,13 @@ final class EncryptedIT {
 
   /** Released applications rely on the starter's rule, which is that of the official client. */
   @Test
-  void onlyTheLightClientRefusesTheCertificateOfAnotherHost() throws Exception {
+  void theStarterAndTheLightClientRefuseTheCertificateOfAnotherHost() throws Exception {
     TestCertificates certificates = new TestCertificates(directory);
     certificates.installForAddress("neighbour", "127.0.0.2");
     try (EscrowServer server = server(certificates);
         ConfigurableApplicationContext encrypted = trusting(server, certificates)) {
-      encrypted.getBean(EscrowTemplate.class).send("salt", "sea salt");
+      assertThatThrownBy(() -> encrypted.getBean(EscrowTemplate.class).send("salt", "sea salt"))
+          .isInstanceOf(SendFailedException.class);
 
       SSLContext tls = encrypted.getBean(SslBundles.class).getBundle("servers").createSslContext();
       try (EscrowClient light =
@@ -55,7 +57,7 @@ final class EncryptedIT {
         assertThatThrownBy(() -> light.send(Outgoing.to("salt", "rock salt")))
             .hasStackTraceContaining("No subject alternative names matching IP address");
       }
-      server.topic("salt").hasTexts("sea salt");
+      server.topic("salt").isEmpty();
     }
   }
 
@@ -77,11 +79,12 @@ final class EncryptedIT {
   private static ConfigurableApplicationContext application(
       EscrowServer server, String... settings) {
     SpringApplication application = new SpringApplication(Mill.class);
-    String[] all = new String[settings.length + 3];
+    String[] all = new String[settings.length + 4];
     all[0] = "--escrowmq.client.servers=" + server.address();
     all[1] = "--spring.sql.init.mode=always";
     all[2] = "--spring.application.name=encrypted";
-    System.arraycopy(settings, 0, all, 3, settings.length);
+    all[3] = "--escrowmq.client.send.without-transaction=direct";
+    System.arraycopy(settings, 0, all, 4, settings.length);
     return application.run(all);
   }
 }

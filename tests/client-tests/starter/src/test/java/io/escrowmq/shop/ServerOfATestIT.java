@@ -9,6 +9,7 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.test.EscrowServer;
 import io.escrowmq.test.EscrowTest;
@@ -39,7 +40,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.test.annotation.DirtiesContext;
-import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import org.springframework.transaction.annotation.Transactional;
 
@@ -76,6 +76,7 @@ final class ServerOfATestIT {
       beforeCommit.run();
     }
 
+    @Transactional
     public void grindLater(String topic, String grain, Duration delay) {
       messages.to(topic).deliverAfter(delay).send(grain);
     }
@@ -117,13 +118,37 @@ final class ServerOfATestIT {
     }
 
     @Test
-    void timePassesAtOnce(EscrowServer server, TestClock clock) {
+    void timePassesAtOnce(EscrowServer server, TestClock clock, @Autowired Outbox outbox) {
       mill.grindLater("bread", "rye", Duration.ofHours(2));
+      assertThat(outbox.flush(Duration.ofMinutes(1))).isZero();
       clock.advance(Duration.ofMinutes(119));
       server.topic("bread").isEmpty();
       clock.advance(Duration.ofMinutes(2));
       server.topic("bread").hasMessages(1);
     }
+
+    @Test
+    void messagesSurviveAKill(EscrowServer server) {
+      mill.grind("corn", "maize");
+      server.topic("corn").hasTexts("maize");
+      server.kill();
+      server.restart();
+      server.topic("corn").hasTexts("maize");
+    }
+  }
+
+  @Nested
+  @EscrowTest
+  @SpringBootTest(
+      classes = Mill.class,
+      properties = {
+        "spring.application.name=mill",
+        "spring.sql.init.mode=always",
+        "escrowmq.client.transactions=half"
+      })
+  class WithHalfMessages {
+
+    @Autowired private Mill mill;
 
     @Test
     void aRefusedMessageRollsItsTransactionBack(EscrowServer server) {
@@ -165,15 +190,6 @@ final class ServerOfATestIT {
       clock.advance(LONGER_THAN_A_DECISION);
       server.topic("oil").hasTexts("olives", "rape");
     }
-
-    @Test
-    void messagesSurviveAKill(EscrowServer server) {
-      mill.grind("corn", "maize");
-      server.topic("corn").hasTexts("maize");
-      server.kill();
-      server.restart();
-      server.topic("corn").hasTexts("maize");
-    }
   }
 
   @Nested
@@ -189,20 +205,19 @@ final class ServerOfATestIT {
     }
 
     @Test
-    void theStoreIsDurable(EscrowServer server) throws IOException {
-      assertThat(cluster(server)).contains("\"disposable\":false");
+    void theStoreIsDisposable(EscrowServer server) throws IOException {
+      assertThat(cluster(server)).contains("\"disposable\":true");
     }
   }
 
   @Nested
-  @EscrowTest
+  @EscrowTest(settings = "escrowmq.disposable=false")
   @DirtiesContext
   @SpringJUnitConfig(Object.class)
-  @TestPropertySource(properties = "escrowmq.client.defaults=1.2")
-  class WithTheLatestDefaults {
+  class WithADurableStore {
     @Test
-    void theStoreIsDisposable(EscrowServer server) throws IOException {
-      assertThat(cluster(server)).contains("\"disposable\":true");
+    void theSettingDecides(EscrowServer server) throws IOException {
+      assertThat(cluster(server)).contains("\"disposable\":false");
     }
   }
 
@@ -266,7 +281,9 @@ final class ServerOfATestIT {
         starting =
             CompletableFuture.supplyAsync(() ->
                 SpringApplication.run(
-                    Early.class, "--escrowmq.client.servers=" + server.address()));
+                    Early.class,
+                    "--escrowmq.client.servers=" + server.address(),
+                    "--escrowmq.client.send.without-transaction=outbox"));
         nobody.accept().close();
       }
       server.restart();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.TestServer;
 import io.escrowmq.spring.boot.EscrowClientProperties;
 import io.micrometer.observation.Observation;
@@ -143,8 +144,10 @@ class StarterIT {
             "--spring.sql.init.mode=always");
     shop = application.getBean(Shop.class);
     sql = application.getBean(JdbcTemplate.class);
-    // An application that sends is connected before its first message.
-    running.awaitProducer("my-shop");
+    // An application that sends has its relay before its first message.
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> !application.getBean(Outbox.class).relays().isEmpty());
   }
 
   @AfterAll
@@ -180,10 +183,9 @@ class StarterIT {
         .isEqualTo("my shop");
     shop.place(new Order("o-2", 7));
 
-    // The commit may reach the server after the application's method has returned.
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> server.get("/api/v1/transactions?state=committed").contains("\"my-shop\""));
+        .until(() -> server.get("/api/v1/outboxes").contains("\"my-shop\""));
   }
 
   @Test
@@ -227,5 +229,18 @@ class StarterIT {
 
   private static List<String> rows(String query) {
     return sql.queryForList(query, String.class);
+  }
+
+  @Test
+  void aSenderOfHalfMessagesIsConnectedBeforeItsFirstMessage(TestServer.Running running)
+      throws Exception {
+    try (var _ =
+        SpringApplication.run(
+            ServerOfATestIT.Mill.class,
+            "--escrowmq.client.servers=" + server.nameServer(),
+            "--escrowmq.client.transactions=half",
+            "--spring.application.name=half shop")) {
+      running.awaitProducer("half-shop");
+    }
   }
 }

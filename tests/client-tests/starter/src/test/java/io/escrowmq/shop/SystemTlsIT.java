@@ -1,18 +1,23 @@
 package io.escrowmq.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.internal.SystemTls;
 import io.escrowmq.server.process.TestCertificates;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.Outboxes;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.test.EscrowServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.AlgorithmParameters;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -114,5 +119,27 @@ final class SystemTlsIT {
         "-----BEGIN ENCRYPTED PRIVATE KEY-----\n"
             + text
             + "\n-----END ENCRYPTED PRIVATE KEY-----\n");
+  }
+
+  @Test
+  void enablingTlsAloneTrustsNoUnknownCertificate() throws Exception {
+    TestCertificates certificates = new TestCertificates(directory);
+    certificates.install("unknown");
+    TlsSystemConfig.tlsTestModeEnable = true;
+    TlsSystemConfig.tlsClientAuthServer = false;
+    TlsSystemConfig.tlsClientTrustCertPath = null;
+    try (EscrowServer server =
+            EscrowServer.start(
+                "escrowmq.remoting.tls=enforced",
+                "escrowmq.remoting.tls-certificate=" + certificates.certificate(),
+                "escrowmq.remoting.tls-key=" + certificates.key());
+        EscrowClient client =
+            EscrowClient.at(server.address())
+                .tls(SystemTls.context())
+                .timeout(Duration.ofSeconds(3))
+                .start()) {
+      assertThatThrownBy(() -> client.send(Outgoing.to("salt", "rock salt")))
+          .hasStackTraceContaining("unable to find valid certification path");
+    }
   }
 }

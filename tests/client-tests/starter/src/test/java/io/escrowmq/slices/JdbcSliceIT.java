@@ -52,8 +52,8 @@ final class JdbcSliceIT {
 
   @Nested
   @DirtiesContext
-  @TestPropertySource(properties = "escrowmq.client.transactions=outbox")
-  class WithOutbox {
+  @TestPropertySource(properties = "spring.application.name=refused")
+  class WithAFailure {
     @Test
     void aPlannedFailureRejectsOneRow(
         EscrowServer server, @Autowired EscrowTemplate template, @Autowired Outbox outbox)

@@ -379,7 +379,8 @@ class CallbackSendsIT {
         false,
         Optional.empty(),
         true,
-        setting);
+        setting,
+        Optional.empty());
   }
 
   private static void within(SendingApplication bank, Propagation propagation, Runnable work) {

@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 import static io.escrowmq.spring.SendingApplication.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.dev.mariadb.DevMySql;
@@ -39,8 +40,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.env.Environment;
@@ -263,8 +262,7 @@ final class CheckpointsIT {
             "escrowmq.client.group=" + name,
             "escrowmq.client.servers=" + running.address(),
             "escrowmq.client.create-tables=always",
-            "escrowmq.client.transactions=" + mode,
-            "escrowmq.client.recovery.checkpoints=true")
+            "escrowmq.client.transactions=" + mode)
         .and(settings)
         .applyTo(context);
     context.getBeanFactory().registerSingleton("database", database);
@@ -367,23 +365,13 @@ final class CheckpointsIT {
   }
 
   @Test
-  void theSettingIsRefusedWithoutItsTableOrADatabase() {
-    ApplicationContextRunner application =
-        new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
-            .withPropertyValues(
-                "escrowmq.client.group=" + name,
-                "escrowmq.client.servers=" + running.address(),
-                "escrowmq.client.recovery.checkpoints=true");
+  void checkpointsAreRefusedWithoutTheirTable() {
+    DataSource source = new DriverManagerDataSource(running.postgres().url(name));
+    OnceInDatabase once = OnceInDatabase.among(new BusinessDatabase(source), Map.of(), null);
 
-    application.run(
-        context -> assertThat(context).getFailure().hasMessageContaining("has no database"));
-    application
-        .withBean(DataSource.class, () -> new DriverManagerDataSource(running.postgres().url(name)))
-        .run(context ->
-            assertThat(context)
-                .getFailure()
-                .hasStackTraceContaining("escrow_inbox_checkpoint is missing"));
+    assertThat(once.hasCheckpoints()).isTrue();
+    assertThatThrownBy(once::checkpointDatabase)
+        .hasMessageContaining("escrow_inbox_checkpoint is missing");
   }
 
   @Test
@@ -452,13 +440,6 @@ final class CheckpointsIT {
     start(database, IdleStep.class, "outbox", off);
     until(() -> running.server().get("/api/v1/groups").contains("kept-step"));
     assertThat(running.server().get("/api/v1/groups/kept-step")).contains(KEEPS);
-  }
-
-  @Test
-  @Tag("campaign")
-  void enqueuedMessagesKeepTheirIds() throws SQLException {
-    assertThat(creditAcrossRestore(postgres("bank"), InOrder.class, "enqueue", 1))
-        .isEqualTo(texts(0, 15));
   }
 
   @Test

@@ -185,7 +185,7 @@ class CommittedRowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"OUTBOX", "HALF", "ENQUEUE"})
+  @EnumSource(names = {"OUTBOX", "HALF"})
   void aJpaCommitThatThrowsAfterCommittingKeepsItsMessages(TransactionMode mode) {
     try (SendingApplication bank = withJpa(mode)) {
       assertThatThrownBy(() ->
@@ -208,7 +208,7 @@ class CommittedRowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"OUTBOX", "HALF", "ENQUEUE"})
+  @EnumSource(names = {"OUTBOX", "HALF"})
   void rowsDecideDuringAndAfterAJpaCommit(TransactionMode mode) {
     try (SendingApplication bank = withJpa(mode)) {
       bank.commit(() -> afterJpaCommit(() -> bank.send("after")));
@@ -235,7 +235,7 @@ class CommittedRowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"OUTBOX", "HALF", "ENQUEUE"})
+  @EnumSource(names = {"OUTBOX", "HALF"})
   void savepointsAndCaughtErrorsRemoveMessages(TransactionMode mode) {
     try (SendingApplication bank = new SendingApplication(running, mode, database)) {
       bank.commit(() -> {
@@ -261,7 +261,7 @@ class CommittedRowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource
   void theBrokerCountsADelayWhateverTheSendersClock(TransactionMode mode) {
     try (SendingApplication bank = new SendingApplication(running, mode, database)) {
       Duration hour = Duration.ofHours(1);
@@ -276,7 +276,7 @@ class CommittedRowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource
   void sendChecksAndCopiesTheMessage(TransactionMode mode) {
     try (SendingApplication bank = new SendingApplication(running, mode, database)) {
       byte[] buffer = {'1'};
@@ -284,7 +284,7 @@ class CommittedRowsIT {
           Map.of(
               "no dots",
               bank.to("payments.done"),
-              mode == TransactionMode.ENQUEUE ? "TRAN_MSG" : "reserved name",
+              "reserved name",
               bank.to(bank.name).header("TRAN_MSG", "true"),
               "exceed",
               bank.to(bank.name).header("note", "€".repeat(11_000)),
@@ -307,7 +307,7 @@ class CommittedRowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource
   void aCaughtSendFailureRollsTheTransactionBack(TransactionMode mode) {
     try (SendingApplication bank = new SendingApplication(running, mode, database)) {
       bank.transaction.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
@@ -330,7 +330,7 @@ class CommittedRowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource
   void aCallbackThatRejoinsItsCompletedTransactionSends(TransactionMode mode) {
     try (SendingApplication bank = new SendingApplication(running, mode, database)) {
       bank.commit(() -> {
@@ -343,14 +343,13 @@ class CommittedRowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource
   void aModeAcceptsTheAttributesThatItCanCarry(TransactionMode mode) {
     try (SendingApplication bank = new SendingApplication(running, mode, database)) {
       OutgoingMessage message = bank.to(bank.name);
-      switch (mode) {
-        case ENQUEUE -> message.header("DELAY", "0");
-        case OUTBOX -> message.orderingKey("");
-        default -> message.orderingKey("").header("note", "\0");
+      message.orderingKey("");
+      if (mode != TransactionMode.OUTBOX) {
+        message.header("note", "\0");
       }
       bank.commit(() -> message.send("odd"));
 
@@ -402,7 +401,7 @@ class CommittedRowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"HALF", "ENQUEUE", "AFTER_COMMIT"})
+  @EnumSource(names = {"HALF", "AFTER_COMMIT"})
   void everyModeFinishesTheWorkOfOtherModes(TransactionMode mode) throws SQLException {
     try (SendingApplication bank = new SendingApplication(running, mode, database)) {
       bank.crashAfter(true, "held");
@@ -419,8 +418,8 @@ class CommittedRowsIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = "AUTO", mode = EnumSource.Mode.EXCLUDE)
-  void aPriorityIsHonouredOrRefused(TransactionMode mode) {
+  @EnumSource
+  void aPriorityIsHonoured(TransactionMode mode) {
     try (SendingApplication bank = new SendingApplication(running, mode, database);
         EscrowClient reader = EscrowClient.at(running.address()).start()) {
       String topic = bank.name + "-urgent";
@@ -437,10 +436,7 @@ class CommittedRowsIT {
                   .to(topic)
                   .priority(5)
                   .send(new byte[1]);
-      if (mode == TransactionMode.ENQUEUE) {
-        assertThatThrownBy(() -> bank.commit(send)).hasMessageContaining("half or outbox");
-        return;
-      }
+
       bank.commit(send);
       reader.listen(Listening.to(topic, topic), bank.received::add);
 

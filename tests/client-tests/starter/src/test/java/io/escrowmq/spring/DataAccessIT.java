@@ -65,7 +65,7 @@ final class DataAccessIT {
         Outboxes.create(
             ServerAddress.of(server.nameServer()),
             "warehouse",
-            TransactionMode.HALF,
+            TransactionMode.OUTBOX,
             Optional.of(database));
     messages = new EscrowTemplate(outbox, new ByteArrayMessageConverter());
   }

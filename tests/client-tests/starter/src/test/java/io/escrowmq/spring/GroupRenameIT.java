@@ -38,6 +38,7 @@ final class GroupRenameIT {
         topic = TOPIC,
         group = "${group}",
         formerGroups = "${former}",
+        replacedGroups = "${replaced:}",
         attempts = 1_000,
         backOff = "1s",
         notRetried = IllegalArgumentException.class)
@@ -108,7 +109,7 @@ final class GroupRenameIT {
     awaitEntries("a", "refund bad");
     await().atMost(Duration.ofMinutes(1)).until(() -> output.getAll().contains("is locked"));
 
-    assertThatThrownBy(() -> start("", "name-2", "escrowmq.client.defaults=1.2"))
+    assertThatThrownBy(() -> start("", "name-2"))
         .hasStackTraceContaining("add formerGroups = \"name-1\"");
     AnnotationConfigApplicationContext second = start("name-1", "name-2");
     send("b", "c");
@@ -136,7 +137,9 @@ final class GroupRenameIT {
     third.close();
     assertThat(ledger()).containsExactlyInAnyOrder("a", "refund bad", "late", "b", "c", "d", "e");
 
-    start("", "undeclared", "escrowmq.client.listener.auto-startup=false");
-    assertThat(output).contains("A rename needs formerGroups = \"name-1\"");
+    String idle = "escrowmq.client.listener.auto-startup=false";
+    assertThatThrownBy(() -> start("", "replacing", idle))
+        .hasStackTraceContaining("add replacedGroups = \"name-1\"");
+    start("", "replacing", idle, "replaced=name-1");
   }
 }

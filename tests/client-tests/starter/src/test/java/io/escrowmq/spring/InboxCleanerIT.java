@@ -18,13 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** In these tests, the key of an inbox row is its age in days. */
-@ExtendWith({TestServer.class, OutputCaptureExtension.class})
+@ExtendWith(TestServer.class)
 final class InboxCleanerIT {
 
   private static final String GROUP = "cleaned";
@@ -67,8 +65,7 @@ final class InboxCleanerIT {
   }
 
   @Test
-  void onlyAnApplicationThatOptsInDeletesRows(TestServer.Running running, CapturedOutput output)
-      throws Exception {
+  void anApplicationDeletesRowsUnlessItOptsOut(TestServer.Running running) throws Exception {
     // The shared server may know a relay that keeps batches, which protects two more days of rows.
     DataSource source = inboxWith(0, 5);
     ApplicationContextRunner application =
@@ -79,10 +76,12 @@ final class InboxCleanerIT {
             .withPropertyValues(
                 "escrowmq.client.group=cleaned", "escrowmq.client.servers=" + running.address());
 
-    application.run(context ->
-        assertThat(context.getBeanProvider(InboxCleaner.class).getIfAvailable()).isNull());
     application
-        .withPropertyValues("escrowmq.client.inbox.clean=true")
+        .withPropertyValues("escrowmq.client.inbox.clean=false")
+        .run(context ->
+            assertThat(context.getBeanProvider(InboxCleaner.class).getIfAvailable()).isNull());
+    application
+        .withPropertyValues("escrowmq.client.send.without-transaction=direct")
         .run(context -> {
           context.getBean(EscrowTemplate.class).send("cleaned-b", "kept");
           InboxCleaner cleaner = context.getBean(InboxCleaner.class);
@@ -100,12 +99,6 @@ final class InboxCleanerIT {
                       .oldestAge(listener.group(), listener.topics()))
               .isPositive();
         });
-    application
-        .withPropertyValues("escrowmq.client.inbox.clean=false")
-        .run(context -> assertThat(context).hasNotFailed());
-    assertThat(output)
-        .as("only without the setting")
-        .containsOnlyOnce("escrow_inbox is not cleaned");
   }
 
   @Test

@@ -62,7 +62,9 @@ final class ListenerPoolIT {
                 DataSourceAutoConfiguration.class,
                 DataSourceTransactionManagerAutoConfiguration.class))
         .withPropertyValues(
-            "escrowmq.client.servers=" + running.address(), "escrowmq.client.group=pooled")
+            "escrowmq.client.servers=" + running.address(),
+            "escrowmq.client.group=pooled",
+            "escrowmq.client.send.without-transaction=direct")
         .withUserConfiguration(Listeners.class)
         .run(context -> {
           Listeners listeners = context.getBean(Listeners.class);

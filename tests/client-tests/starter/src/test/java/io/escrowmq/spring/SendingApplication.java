@@ -10,7 +10,6 @@ import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.messages.DeliveryTime;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.HalfMessagePath;
-import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,8 +62,7 @@ final class SendingApplication implements AutoCloseable {
   }
 
   static BusinessDatabase withTables(BusinessDatabase database) throws SQLException {
-    database.create(ApplicationTable.JOURNAL);
-    database.create(ApplicationTable.OUTBOX);
+    database.createTables();
     return database;
   }
 

@@ -61,12 +61,10 @@ final class TemporaryGroupIT {
       await().atMost(Duration.ofMinutes(1)).until(() -> listeners.booked.get() == 1);
       assertKeeping(running, listeners, context.getBean(EscrowListeners.class));
     });
-    // These defaults have checkpoints, and refuse a rename.
-    application
-        .withPropertyValues("escrowmq.client.defaults=1.2")
-        .run(context ->
-            assertKeeping(
-                running, context.getBean(Listeners.class), context.getBean(EscrowListeners.class)));
+    // The new generated group is no rename.
+    application.run(context ->
+        assertKeeping(
+            running, context.getBean(Listeners.class), context.getBean(EscrowListeners.class)));
   }
 
   private static void assertKeeping(

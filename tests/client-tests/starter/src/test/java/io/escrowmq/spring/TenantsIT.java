@@ -86,7 +86,7 @@ class TenantsIT {
 
   private void assertCheckBacks(TestServer.Running running, BusinessDatabase database) {
     try (SendingApplication bank =
-        new SendingApplication(running, TransactionMode.AUTO, database)) {
+        new SendingApplication(running, TransactionMode.HALF, database)) {
       TENANT.set("south");
       bank.crashAfter(false, "rolled back");
       bank.crashAfter(true, "first");
@@ -350,11 +350,18 @@ class TenantsIT {
             .withBean(DataSource.class, () -> routing)
             .withBean(Credits.class);
 
-    application.run(beans -> {
-      beans.getBean(Outbox.class).resume();
-      assertThatThrownBy(() -> beans.getBean(EscrowTemplate.class).send("tenants", "12"))
-          .hasMessageContaining("max-body-size");
-    });
+    application.run(beans -> assertThat(beans).getFailure().hasMessageContaining("EscrowTenants"));
+    application
+        .withPropertyValues(
+            "escrowmq.client.transactions=half",
+            "escrowmq.client.send.without-transaction=direct",
+            "escrowmq.client.inbox.clean=false",
+            "escrowmq.client.recovery.checkpoints=false")
+        .run(beans -> {
+          beans.getBean(Outbox.class).resume();
+          assertThatThrownBy(() -> beans.getBean(EscrowTemplate.class).send("tenants", "12"))
+              .hasMessageContaining("max-body-size");
+        });
     application
         .withPropertyValues("escrowmq.client.create-tables=always")
         .run(beans -> assertThat(beans).getFailure().hasMessageContaining("EscrowTenants"));

@@ -3,12 +3,7 @@ package io.escrowmq.spring;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.dev.postgres.DevPostgres;
-import io.escrowmq.server.process.ServerCommand;
 import io.escrowmq.server.process.ServerProcess;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.impl.MQClientAPIImpl;
@@ -17,9 +12,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/**
- * One server for all test classes, and a PostgreSQL from whose schema "bank" it fetches messages.
- */
+/** One server and one PostgreSQL for all test classes. */
 public final class TestServer implements ParameterResolver {
 
   /** The official client's default of 3 s is too short on a busy machine. */
@@ -33,7 +26,7 @@ public final class TestServer implements ParameterResolver {
       return server.nameServer();
     }
 
-    /** Returns the JDBC URL of the database that has {@code escrowmq_send}. */
+    /** Returns the JDBC URL of the schema "bank". */
     public String bank() {
       return postgres.url("bank");
     }
@@ -82,20 +75,9 @@ public final class TestServer implements ParameterResolver {
 
   private static Running start() {
     DevPostgres postgres = DevPostgres.start();
-    String bank = postgres.url("bank");
-    try (Connection connection = DriverManager.getConnection(bank);
-        Statement statement = connection.createStatement()) {
-      statement.execute(
-          ServerCommand.run(
-              ServerProcess.jar(), "intake", "ddl", "--vendor=postgresql", "--schema=bank"));
-      ServerProcess server =
-          ServerProcess.start(
-              ServerProcess.newFolder("bank"),
-              "--escrowmq.transactions.check-first=500ms",
-              "--escrowmq.intake.bank.url=" + bank);
-      return new Running(server, postgres);
-    } catch (SQLException e) {
-      throw new IllegalStateException("the bank's database could not be prepared", e);
-    }
+    return new Running(
+        ServerProcess.start(
+            ServerProcess.newFolder("bank"), "--escrowmq.transactions.check-first=500ms"),
+        postgres);
   }
 }

@@ -9,10 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.sending.HalfMessagePath;
-import io.escrowmq.tables.ApplicationTable;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -42,7 +40,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ExtendWith(TestServer.class)
 @ParameterizedClass
 @EnumSource(
-    names = {"AUTO", "OUTBOX"},
+    names = {"OUTBOX", "HALF"},
     value = TransactionMode.class)
 class TransactionsIT {
 
@@ -92,7 +90,7 @@ class TransactionsIT {
     database = new BusinessDatabase(source);
     database.createTables();
     database.createTables(); // the second time there is nothing to do
-    database.create(ApplicationTable.OUTBOX);
+
     RECEIVED.clear();
     outbox = outbox(configured);
     messages = new EscrowTemplate(outbox, new BytesOfText());
@@ -104,8 +102,7 @@ class TransactionsIT {
   }
 
   private Outbox outbox(TransactionMode mode) {
-    return Outboxes.create(
-        ServerAddress.of(server.nameServer()), "shop", mode, Optional.of(database));
+    return Drafts.direct(server.nameServer(), "shop", mode, database);
   }
 
   /** Converts strings to bytes without JSON. */

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.teller.CrashInjector.Step;
 import io.escrowmq.test.EscrowServer;
 import io.escrowmq.test.EscrowTest;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,9 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Two banks pay each other, and their applications are killed: between any two steps of their
@@ -41,15 +46,19 @@ import org.junit.jupiter.api.io.TempDir;
       // until the right one is back.
       "escrowmq.transactions.check-max=0"
     })
+@ParameterizedClass
+@EnumSource(
+    value = TransactionMode.class,
+    names = {"OUTBOX", "HALF"})
 final class ApplicationKillsIT {
 
   private static final Duration END = Duration.ofMinutes(3);
-  private static final List<Step> STEPS =
-      List.of(Step.PAID, Step.HELD, Step.JOURNALED, Step.COMMITTING, Step.COMMITTED, Step.BOOKED);
+  private static final int STEPS = 6;
 
   /** Every third kill hits both applications. */
   private static final int BOTH = 3;
 
+  @Parameter private TransactionMode mode;
   @TempDir private Path directory;
 
   /** The configuration of the two applications. All four combinations are common. */
@@ -65,16 +74,18 @@ final class ApplicationKillsIT {
 
   /**
    * The payer dies between the commits of its database and its message. The payee has the same name
-   * and database, and so answers the check-back.
+   * and database, and so relays the row, or answers the check-back.
    */
   @Test
   void aPaymentThatWasCommittedJustBeforeAKillArrivesOnce(EscrowServer server) throws Exception {
     try (DevPostgres database = DevPostgres.start()) {
       BankApplicationLauncher tellers = new BankApplicationLauncher(directory);
       String url = database.url("once");
-      Bank payer = new Bank(List.of("payer", "payee"), "once", url, server.address(), tellers);
-      Bank payee = new Bank(List.of("payee", "payer"), "once", url, server.address(), tellers);
-      payer.open(Step.COMMITTED, 10);
+      List<String> names = List.of(unique("payer"), unique("payee"));
+      Bank payer = new Bank(names, mode, unique("once"), url, server.address(), tellers);
+      Bank payee = new Bank(names.reversed(), mode, unique("once"), url, server.address(), tellers);
+
+      payer.open(Step.PAYMENT_COMMITTED, 10);
       try {
         assertThat(payer.end()).succeedsWithin(END);
       } finally {
@@ -96,7 +107,7 @@ final class ApplicationKillsIT {
   @Tag("campaign")
   void killsAtEachStepOnPostgres(EscrowServer server) throws Exception {
     try (DevPostgres database = DevPostgres.start()) {
-      kill(server, "pg_steps", database::url, List.of(new Setup(true, false)), STEPS.size());
+      kill(server, "pg_steps", database::url, List.of(new Setup(true, false)), STEPS);
     }
   }
 
@@ -104,7 +115,7 @@ final class ApplicationKillsIT {
   @Tag("mariadb")
   void killsAtEachStepOnMariaDb(EscrowServer server) throws Exception {
     try (DevMariaDb database = DevMariaDb.start()) {
-      kill(server, "maria_steps", database::url, List.of(new Setup(true, false)), STEPS.size());
+      kill(server, "maria_steps", database::url, List.of(new Setup(true, false)), STEPS);
     }
   }
 
@@ -148,14 +159,15 @@ final class ApplicationKillsIT {
     rehearse(
         tellers,
         new Bank(
-            List.of("practice_" + kind),
+            List.of(unique("practice_" + kind)),
+            mode,
             "practice",
             databases.apply("practice"),
             server.address(),
             tellers));
     for (int i = 0; i < setups.size(); i++) {
       Setup setup = setups.get(i);
-      String which = "_" + kind + i;
+      String which = unique("_" + kind + i);
       List<Bank> banks = new ArrayList<>();
       for (List<String> names :
           List.of(
@@ -165,6 +177,7 @@ final class ApplicationKillsIT {
         banks.add(
             new Bank(
                 names,
+                mode,
                 setup.sameName() ? "teller" + which : own,
                 databases.apply(setup.sameDatabase() ? "shared" + which : own),
                 server.address(),
@@ -202,10 +215,10 @@ final class ApplicationKillsIT {
    *
    * @return the number of kills; afterwards both banks are running, and make no further payments
    */
-  private static int kill(List<Bank> banks, int steps, Random random) throws Exception {
+  private int kill(List<Bank> banks, int steps, Random random) throws Exception {
     Queue<Step> fates = new ArrayDeque<>();
     for (int i = 0; i < steps; i++) {
-      fates.add(STEPS.get(i % STEPS.size()));
+      fates.add(steps().get(i % STEPS));
     }
     for (Bank bank : banks) {
       bank.open(fates.remove(), 1 + random.nextInt(20));
@@ -237,5 +250,18 @@ final class ApplicationKillsIT {
     assertThat(server.topic(payer.topic()).messages().stream().map(StoredMessage::text).sorted())
         .containsExactlyElementsOf(paid);
     assertThat(payee.booked()).containsExactlyElementsOf(paid);
+  }
+
+  /** Both modes use one server. */
+  private String unique(String name) {
+    return name + "_" + mode.name().toLowerCase(Locale.ROOT);
+  }
+
+  private List<Step> steps() {
+    return mode == TransactionMode.OUTBOX
+        ? List.of(
+            Step.PAID, Step.WRITING, Step.WRITTEN, Step.COMMITTING, Step.COMMITTED, Step.BOOKED)
+        : List.of(
+            Step.PAID, Step.HELD, Step.JOURNALED, Step.COMMITTING, Step.COMMITTED, Step.BOOKED);
   }
 }

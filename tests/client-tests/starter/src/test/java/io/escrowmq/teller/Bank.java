@@ -1,5 +1,6 @@
 package io.escrowmq.teller;
 
+import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.teller.CrashInjector.Step;
 import java.io.IOException;
 import java.sql.Connection;
@@ -30,12 +31,14 @@ final class Bank {
    * Creates a bank without starting its application.
    *
    * @param names this bank's name, and the name of the bank that it pays
+   * @param mode how the messages join their transactions
    * @param application {@code spring.application.name}
    * @param database the JDBC URL, which several banks may share
    * @param server the name server address
    */
   Bank(
       List<String> names,
+      TransactionMode mode,
       String application,
       String database,
       String server,
@@ -54,7 +57,7 @@ final class Bank {
             "escrowmq.client.servers",
             server,
             "escrowmq.client.transactions",
-            "half",
+            mode.name(),
             "escrowmq.client.create-tables",
             "always",
             "spring.application.name",
@@ -69,7 +72,7 @@ final class Bank {
         Statement statement = connection.createStatement()) {
       for (String table : List.of("paid", "booked")) {
         statement.execute(
-            "create table if not exists " + table + " (payment varchar(36), bank varchar(20))");
+            "create table if not exists " + table + " (payment varchar(36), bank varchar(40))");
       }
     }
   }

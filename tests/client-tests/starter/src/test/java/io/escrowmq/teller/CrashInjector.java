@@ -14,10 +14,13 @@ final class CrashInjector {
   /** The point at which the JVM halts. */
   enum Step {
     PAID("after insert into paid"),
+    WRITING("before insert into escrow_outbox ("),
+    WRITTEN("after insert into escrow_outbox ("),
     HELD("before insert into escrow_tx"),
     JOURNALED("after insert into escrow_tx"),
     COMMITTING("before commit"),
     COMMITTED("after commit"),
+    PAYMENT_COMMITTED("after commit on main"),
     BOOKED("after insert into booked"),
     NEVER("never");
 
@@ -58,7 +61,7 @@ final class CrashInjector {
             (proxy, method, arguments) -> {
               String what =
                   method.getName().equals("commit")
-                      ? "commit"
+                      ? "commit on " + Thread.currentThread().getName()
                       : method.getName().startsWith("execute") ? sql : "";
               happens("before " + what);
               Object result;

@@ -32,7 +32,7 @@ import org.springframework.util.FileSystemUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The everyday actions of a developer, with the defaults of 1.2 and the servers of --dev. */
+/** The everyday actions of a developer, with the default settings and the servers of --dev. */
 @ExtendWith({TestServer.class, OutputCaptureExtension.class})
 final class DevelopersWeekIT {
 
@@ -150,8 +150,7 @@ final class DevelopersWeekIT {
                 "--logging.level.io.escrowmq.outbox.OutboxOwnership=INFO",
                 "--spring.datasource.url=" + running.postgres().url(schema),
                 "--escrowmq.client.servers=" + server.nameServer(),
-                "--escrowmq.client.create-tables=always",
-                "--escrowmq.client.defaults=1.2");
+                "--escrowmq.client.create-tables=always");
     opened.push(context);
     return context;
   }

@@ -98,6 +98,21 @@ public final class PayloadWriter {
   }
 
   /**
+   * Checks a payload that the library has written without an error.
+   *
+   * @param declared the class as which the payload or its elements are read; {@code Object} if
+   *     unknown
+   * @throws IllegalArgumentException if a field or the class of a nested object is not written
+   */
+  public void check(Object payload, Class<?> declared, JsonLibrary library) {
+    Search search = new Search(new JsonSamples(library));
+    search.visit(payload, declared, 0);
+    if (!search.problems.isEmpty()) {
+      throw new IllegalArgumentException(search.problems.values().iterator().next());
+    }
+  }
+
+  /**
    * Returns the payload's JSON with the type ids of its elements and type arguments; empty if the
    * library's own JSON lacks none.
    */

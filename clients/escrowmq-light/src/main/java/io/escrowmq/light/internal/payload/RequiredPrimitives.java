@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the primitive fields for which a payload has no member. Jackson can require the parameters
@@ -40,8 +38,6 @@ public final class RequiredPrimitives {
         }
       };
 
-  private static final Logger log = LoggerFactory.getLogger(RequiredPrimitives.class);
-
   private final List<String> missing = new ArrayList<>();
 
   private RequiredPrimitives() {}
@@ -59,31 +55,6 @@ public final class RequiredPrimitives {
     return absent(received, value, rewritten)
         .map(names ->
             "the primitive members %s are required, but absent. %s".formatted(names, REMEDY));
-  }
-
-  /**
-   * Reports the missing members of a payload that is accepted without them. JSON that equals the
-   * library's own is not searched: it comes from the same class, which omits only zeros.
-   */
-  public static void report(
-      String typeName,
-      String received,
-      @Nullable Object value,
-      @Nullable String rewritten,
-      LossHandler losses) {
-    if (received.equals(rewritten)) {
-      return;
-    }
-    try {
-      absent(received, value, rewritten)
-          .ifPresent(names ->
-              losses.onAbsentPrimitives(
-                  typeName,
-                  "A %s lacks the primitive members %s, which are read as 0, false or their default. %s"
-                      .formatted(typeName, names, REMEDY)));
-    } catch (IllegalArgumentException e) {
-      log.debug("A {} is not standard JSON", typeName, e);
-    }
   }
 
   private static Optional<List<String>> absent(

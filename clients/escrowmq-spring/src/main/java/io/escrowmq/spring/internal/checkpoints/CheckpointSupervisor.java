@@ -34,10 +34,10 @@ public final class CheckpointSupervisor {
 
   /** The remedy for a missing table. */
   public static final String CREATE_TABLE =
-      "Create the table with the script of './mq ddl recovery --vendor VENDOR', or set escrowmq.client.recovery.checkpoints=false.";
+      "Create the table with the script of './mq ddl recovery --vendor VENDOR'.";
 
   static final String UNSUPPORTED =
-      "the server stores no checkpoints: use a current EscrowMQ server, or set escrowmq.client.recovery.checkpoints=false";
+      "the server stores no checkpoints: for Apache RocketMQ, set escrowmq.client.recovery.checkpoints=false";
 
   private static final String COPY =
       "its database is a copy, and the original still consumes from these servers. Connect the copy to its own servers; or, to replace the original, stop the original's instances and restart this one";

@@ -41,7 +41,9 @@ public final class DeliveryHorizonClient {
                   Set.of(ProtocolCodes.NOT_SUPPORTED)));
       if (response.code() != ProtocolCodes.SUCCESS) {
         throw new IllegalStateException(
-            "the broker " + broker + " does not support inbox cleaning: upgrade the server");
+            "the broker "
+                + broker
+                + " does not support inbox cleaning: for Apache RocketMQ, set escrowmq.client.inbox.clean=false");
       }
       ageMs = Math.max(ageMs, Long.parseLong(response.field("ageMs")));
       shards = Math.max(shards, response.number("shards"));

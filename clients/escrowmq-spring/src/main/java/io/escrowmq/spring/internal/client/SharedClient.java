@@ -3,7 +3,6 @@ package io.escrowmq.spring.internal.client;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.SystemTls;
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -99,19 +98,7 @@ public final class SharedClient implements AutoCloseable {
     if (!address.user().isEmpty()) {
       settings.user(address.user(), address.secret());
     }
-    return address.tls() || SystemTls.isEnabled()
-        ? settings.tls(SystemTls.context(SharedClient::warnOfOtherHost))
-        : settings;
-  }
-
-  private static void warnOfOtherHost(String mismatch) {
-    DefaultsWarnings.warnOnce(
-        "ssl.verify-host-names",
-        mismatch,
-        () ->
-            "A server's certificate was accepted, although it names another host ("
-                + mismatch
-                + "). Add the server's address to the certificate's alternative names");
+    return address.tls() || SystemTls.isEnabled() ? settings.tls(SystemTls.context()) : settings;
   }
 
   /** Waits for the requests in flight, and closes the client. */

@@ -3,7 +3,6 @@ package io.escrowmq.spring.internal.listening;
 import io.escrowmq.light.internal.TopicNames;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.SharedClient;
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.spring.internal.listening.ListenerRecords.Row;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -22,13 +21,12 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupRenameDetector {
 
-  static final String SETTING = "listener.refuse-renames";
-
   private static final Logger log = LoggerFactory.getLogger(GroupRenameDetector.class);
 
   private final Application application;
   private final ListenerConfig config;
   private final Method method;
+  private final List<String> replacedGroups;
   private final String applicationHash;
   private final String listenerHash;
 
@@ -43,15 +41,15 @@ final class GroupRenameDetector {
    * @param host the value of {@code HOSTNAME}, or empty
    * @param listeners all listeners, also those without an inbox
    */
-  record Application(
-      String id,
-      String name,
-      String host,
-      List<ListenerConfig> listeners,
-      boolean refusesRenames) {}
+  record Application(String id, String name, String host, List<ListenerConfig> listeners) {}
 
   GroupRenameDetector(
-      Application application, ListenerConfig config, Class<?> beanClass, Method method) {
+      Application application,
+      ListenerConfig config,
+      List<String> replacedGroups,
+      Class<?> beanClass,
+      Method method) {
+    this.replacedGroups = replacedGroups;
     this.application = application;
     this.config = config;
     this.method = method;
@@ -68,11 +66,6 @@ final class GroupRenameDetector {
         config.temporary() ? "%GENERATED%" + ListenerRecords.hash(methodName) : config.group();
   }
 
-  /** Whether the listener must not process a message before {@link #check} has passed. */
-  boolean isStrict() {
-    return application.refusesRenames() || config.isRenamed();
-  }
-
   /**
    * Checks and records the listener in one tenant's table.
    *
@@ -87,8 +80,11 @@ final class GroupRenameDetector {
     requireFirstNameListed(rows);
     requireLaterNamesUnused(records);
     List<Row> replaced = replacedRows(rows, records);
-    if (!replaced.isEmpty()) {
-      onUndeclaredRename(replaced, rows.stream().anyMatch(it -> it.name().equals(recordedName)));
+    List<Row> undeclared =
+        replaced.stream().filter(it -> !replacedGroups.contains(it.name())).toList();
+    if (!undeclared.isEmpty()) {
+      throw undeclaredRename(
+          undeclared, rows.stream().anyMatch(it -> it.name().equals(recordedName)));
     }
     if (rows.stream().anyMatch(it -> it.isUnowned() && it.name().equals(config.group()))) {
       log.warn(
@@ -203,7 +199,7 @@ final class GroupRenameDetector {
         + Pattern.quote(group.substring(start + host.length()));
   }
 
-  private void onUndeclaredRename(List<Row> replaced, boolean knownOnAnotherTopic) {
+  private SetupException undeclaredRename(List<Row> replaced, boolean knownOnAnotherTopic) {
     String former = replaced.get(0).name();
     String problem =
         "%s has the group %s, which is new to the topic %s, and this application no longer reads that topic as %s. A new group processes all stored messages again"
@@ -213,19 +209,13 @@ final class GroupRenameDetector {
                 replaced.get(0).topic(),
                 replaced.stream().map(Row::name).distinct().collect(Collectors.joining(" or ")));
     if (config.isRenamed() && !knownOnAnotherTopic) {
-      throw new SetupException(
+      return new SetupException(
           problem, "Make \"%s\" the first entry of formerGroups.".formatted(former));
     }
-    if (application.refusesRenames()) {
-      throw new SetupException(
-          problem,
-          "If the group was renamed, add formerGroups = \"%s\" to @EscrowListener. If the listener is meant to process all messages, start once with escrowmq.client.%s=false."
-              .formatted(former, SETTING));
-    }
-    DefaultsWarnings.warn(
-        SETTING,
-        "%s. Unless that is intended, stop the application and check for repeated effects. A rename needs formerGroups = \"%s\" in @EscrowListener before the first start under the new name. A former group keeps its messages on the brokers until you delete it"
-            .formatted(problem, former));
+    return new SetupException(
+        problem,
+        "If the group was renamed, add formerGroups = \"%1$s\" to @EscrowListener. If the listener is meant to process all messages again, add replacedGroups = \"%1$s\"."
+            .formatted(former));
   }
 
   /** Such a group may as well belong to another service or topic, so it never stops the start. */

@@ -8,7 +8,6 @@ import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +26,9 @@ final class GroupRenameGuard {
   /** All tenants have the same listeners; several are checked because a tenant may be new. */
   private static final int MAX_TENANTS = 8;
 
-  /** A check that can only warn must not slow down every message, as without a permission. */
-  private static final int MAX_LENIENT_CHECKS = 100;
-
   private final DatabaseAccess database;
   private final GroupRenameDetector detector;
   private final Lock checking = new ReentrantLock();
-  private final AtomicInteger failedChecks = new AtomicInteger();
   private volatile boolean passed;
   private volatile @Nullable SetupException refusal;
   private volatile @Nullable Exception failure;
@@ -81,7 +76,7 @@ final class GroupRenameGuard {
       checking.lockInterruptibly();
       checking.unlock();
     }
-    if (!passed && (refusal != null || detector.isStrict())) {
+    if (!passed) {
       throw new PendingException();
     }
   }
@@ -93,10 +88,7 @@ final class GroupRenameGuard {
     } catch (SetupException e) {
       refusal = e;
     } catch (SQLException | RuntimeException e) { // includes a failure of the list of tenants
-      if (!detector.isStrict() && failedChecks.incrementAndGet() == MAX_LENIENT_CHECKS) {
-        log.warn("escrow_inbox cannot be checked for a renamed group: {}", e.getMessage());
-        passed = true;
-      }
+
       log.debug("The records of a listener are checked before its next message", e);
       failure = e;
     }
@@ -129,7 +121,7 @@ final class GroupRenameGuard {
     if (refused != null) {
       return Optional.of(refused.getMessage());
     }
-    return Optional.ofNullable(passed || !detector.isStrict() ? null : failure)
+    return Optional.ofNullable(passed ? null : failure)
         .map(it -> "escrow_inbox cannot be checked for a renamed group: " + it.getMessage());
   }
 

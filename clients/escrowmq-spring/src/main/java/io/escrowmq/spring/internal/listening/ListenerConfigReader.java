@@ -136,10 +136,9 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         : SubscriptionFilter.where(topic, sql);
   }
 
-  /** Like Spring Boot, uses platform threads before Java 21. */
   private boolean virtualThreads() {
     String enabled = resolved("${spring.threads.virtual.enabled:false}");
-    return Runtime.version().feature() >= 21 && enabled.matches("(?i)true|on|yes|1");
+    return enabled.matches("(?i)true|on|yes|1");
   }
 
   private int concurrency(EscrowListener listener, Method method) {

@@ -4,7 +4,6 @@ import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.messages.ListenerMethodFactory;
-import io.escrowmq.spring.internal.messages.LossPolicy;
 import io.escrowmq.spring.internal.messages.ValidatingHandlerMethod;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
@@ -76,8 +75,7 @@ public record ListenerMethodBinder(
           Objects.requireNonNull(
               AnnotatedElementUtils.findMergedAnnotation(handler, EscrowHandler.class)));
     }
-    LossPolicy losses =
-        methods instanceof ListenerMethodFactory own ? own.losses() : new LossPolicy(false);
-    return new TypeDispatcher(bound, type, template, losses);
+
+    return new TypeDispatcher(bound, type, template);
   }
 }

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,8 +58,6 @@ public final class ListenerRegistry implements Implementation.Listeners {
   /** The containers by group. */
   private final Map<String, ListenerContainer> running = new LinkedHashMap<>();
 
-  private volatile boolean refusesRenames;
-
   public ListenerRegistry(
       Supplier<MessageHandlerMethodFactory> methods,
       ObjectProvider<OnceInDatabase> database,
@@ -74,11 +73,6 @@ public final class ListenerRegistry implements Implementation.Listeners {
   @Override
   public void add(Object bean, String name) {
     scanner.add(bean, name);
-  }
-
-  @Override
-  public void setRefuseRenames(boolean refuse) {
-    refusesRenames = refuse;
   }
 
   @Override
@@ -118,7 +112,9 @@ public final class ListenerRegistry implements Implementation.Listeners {
     ConfigurableBeanFactory application =
         Objects.requireNonNull(beans, "the bean factory is not set");
     SharedClient shared = client.apply(application);
-    ListenerMethodBinder binder = new ListenerMethodBinder(application, methods.get(), template);
+    MessageHandlerMethodFactory factory = methods.get();
+    MethodFactoryCheck.requireVerifying(factory);
+    ListenerMethodBinder binder = new ListenerMethodBinder(application, factory, template);
     List<AnnotatedMethod> listeners = scanner.listeners();
     List<ListenerConfig> configs = configsOf(application, listeners, defaults);
     GroupRenameDetector.Application identity =
@@ -126,8 +122,7 @@ public final class ListenerRegistry implements Implementation.Listeners {
             shared.group(),
             resolved(application, "${spring.application.name:}"),
             resolved(application, "${HOSTNAME:}"),
-            configs,
-            refusesRenames);
+            configs);
     for (int i = 0; i < listeners.size(); i++) {
       AnnotatedMethod one = listeners.get(i);
       ListenerConfig config = configs.get(i);
@@ -137,7 +132,7 @@ public final class ListenerRegistry implements Implementation.Listeners {
               invokerOf(application, binder, one, config),
               one.once() && database.getIfAvailable() != null,
               checkpointsOf(shared, one, config),
-              renameGuardOf(identity, one, config));
+              renameGuardOf(application, identity, one, config));
       requireOwnNames(container, one.method(), all.values());
       all.put(config.group(), container);
     }
@@ -181,16 +176,23 @@ public final class ListenerRegistry implements Implementation.Listeners {
    * The topic of a dead-letter listener changes with its group, so it cannot read a letter again.
    */
   private @Nullable GroupRenameGuard renameGuardOf(
-      GroupRenameDetector.Application application, AnnotatedMethod one, ListenerConfig config) {
+      ConfigurableBeanFactory beans,
+      GroupRenameDetector.Application application,
+      AnnotatedMethod one,
+      ListenerConfig config) {
     OnceInDatabase once =
         one.once() && one.listener().isPresent() ? database.getIfAvailable() : null;
     if (once == null) {
       return null;
     }
     Class<?> beanClass = ClassUtils.getUserClass(AopUtils.getTargetClass(one.bean()));
+    List<String> replaced =
+        Stream.of(one.listener().orElseThrow().replacedGroups())
+            .map(it -> resolved(beans, it))
+            .toList();
     return new GroupRenameGuard(
         once.transaction().database(),
-        new GroupRenameDetector(application, config, beanClass, one.method()));
+        new GroupRenameDetector(application, config, replaced, beanClass, one.method()));
   }
 
   private @Nullable CheckpointSupervisor checkpointsOf(
@@ -204,7 +206,7 @@ public final class ListenerRegistry implements Implementation.Listeners {
         ? null
         : new CheckpointSupervisor(
             client,
-            once.transaction().database(),
+            once.checkpointDatabase(),
             ProcessedRows.INBOX,
             config.group(),
             config.topics());
@@ -327,8 +329,7 @@ public final class ListenerRegistry implements Implementation.Listeners {
     return List.copyOf(all);
   }
 
-  @Override
-  public boolean usesInbox() {
+  private boolean usesInbox() {
     return scanner.listeners().stream().anyMatch(AnnotatedMethod::once)
         && database.getIfAvailable() != null;
   }

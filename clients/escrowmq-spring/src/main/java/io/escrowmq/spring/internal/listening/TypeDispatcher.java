@@ -8,7 +8,6 @@ import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.listening.ExpectedArguments.Fit;
 import io.escrowmq.spring.internal.listening.HandlerRoutes.Route;
-import io.escrowmq.spring.internal.messages.LossPolicy;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.TypeArguments;
@@ -40,7 +39,6 @@ final class TypeDispatcher implements ListenerMethod {
   private record Choice(Route route, Optional<String> doubt) {}
 
   private final HandlerRoutes routes;
-  private final LossPolicy losses;
   private final ClassNameMatcher classes;
   private final ConcurrentLruCache<Names, Choice> chosen =
       new ConcurrentLruCache<>(MAX_CACHED_NAMES, this::choose);
@@ -56,9 +54,8 @@ final class TypeDispatcher implements ListenerMethod {
   TypeDispatcher(
       Map<BeanListenerMethod, EscrowHandler> handlers,
       Class<?> listener,
-      Supplier<EscrowTemplate> template,
-      LossPolicy losses) {
-    this.losses = losses;
+      Supplier<EscrowTemplate> template) {
+
     this.template = template;
     this.classes = new ClassNameMatcher(listener);
     this.handlers = List.copyOf(handlers.keySet());
@@ -216,7 +213,9 @@ final class TypeDispatcher implements ListenerMethod {
   public @Nullable Object call(List<IncomingMessage> messages) throws Exception {
     IncomingMessage message = messages.get(0);
     Choice choice = choiceFor(message);
-    choice.doubt().ifPresent(losses::onGuessedType);
+    if (choice.doubt().isPresent()) {
+      throw new MessageConversionException(choice.doubt().get());
+    }
     Route route = choice.route();
     if (route.subtype() == null) {
       return route.handler().call(messages);

@@ -18,20 +18,13 @@ import org.springframework.messaging.support.GenericMessage;
 /** Supplies the arguments of listener methods: headers as in Spring Messaging, and payloads. */
 public final class ListenerMethodFactory extends DefaultMessageHandlerMethodFactory {
 
-  private final LossPolicy losses;
+  public ListenerMethodFactory(BiFunction<Message<?>, PayloadType, Object> converter) {
 
-  public ListenerMethodFactory(
-      BiFunction<Message<?>, PayloadType, Object> converter, LossPolicy losses) {
-    this.losses = losses;
     setArgumentResolvers(
         List.of(
             new HeaderMethodArgumentResolver(HeaderValues.conversionService(), null),
             new HeadersMethodArgumentResolver(),
             new PayloadResolver(converter)));
-  }
-
-  public LossPolicy losses() {
-    return losses;
   }
 
   /**

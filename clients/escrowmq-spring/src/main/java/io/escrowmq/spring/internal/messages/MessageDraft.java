@@ -4,7 +4,6 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.PropertyCodec;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,11 +36,6 @@ public record MessageDraft(
   public MessageDraft withHeaders(Map<String, String> others) {
     return new MessageDraft(
         topic, body, tag, keys, orderingKey, deliverAt, priority, Map.copyOf(others), id);
-  }
-
-  public MessageDraft withoutReservedHeaders() {
-    Map<String, String> others = new HashMap<>(headers);
-    return others.keySet().removeIf(PropertyCodec::isProtocolName) ? withHeaders(others) : this;
   }
 
   public MessageDraft withId(String newId) {

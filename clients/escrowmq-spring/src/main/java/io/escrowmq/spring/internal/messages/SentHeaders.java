@@ -57,12 +57,12 @@ public record SentHeaders(@Nullable String tag, List<String> keys, Map<String, S
     return all;
   }
 
-  /** Returns the headers of a message, and logs those that have no text form. */
+  /**
+   * Returns the headers of a message.
+   *
+   * @throws IllegalArgumentException if a header has no text form
+   */
   public static SentHeaders of(Message<?> message) {
-    return of(message, new LossPolicy(false));
-  }
-
-  static SentHeaders of(Message<?> message, LossPolicy losses) {
     Map<String, String> texts = new LinkedHashMap<>();
     message
         .getHeaders()
@@ -74,8 +74,7 @@ public record SentHeaders(@Nullable String tag, List<String> keys, Map<String, S
             if (text != null) {
               texts.put(name, text);
             } else {
-              losses.onIncompleteWrite(
-                  "header " + name,
+              throw new IllegalArgumentException(
                   "The header '%s' cannot be sent, because a %s has no text form. Convert it to a String, or remove it"
                       .formatted(name, value.getClass().getTypeName()));
             }

@@ -26,15 +26,14 @@ public record SentPayload(ByteBuffer body, SentHeaders headers, Map<String, Stri
    * @param contentType overrides the content type of a Spring message
    */
   public static SentPayload of(
-      Object payload, @Nullable String contentType, MessageConverter converter, LossPolicy losses) {
+      Object payload, @Nullable String contentType, MessageConverter converter) {
     if (payload instanceof Message<?> message) {
-      SentHeaders own = SentHeaders.of(message, losses);
+      SentHeaders own = SentHeaders.of(message);
       SentPayload content =
           of(
               message.getPayload(),
               contentType == null ? own.properties().get(MessageHeaders.CONTENT_TYPE) : contentType,
-              converter,
-              losses);
+              converter);
       TypeHeaders.apply(content.typeHeaders(), own.properties());
       return withTypeOf(content.body(), own.withDefaults(content.headers()), content.typeHeaders());
     }

@@ -27,13 +27,10 @@ import org.springframework.messaging.support.GenericMessage;
 
 /**
  * Wraps a JSON converter, and rejects a payload that the converter would not write completely, or
- * has changed while reading it. A value that was read is written again; only if the bytes differ
- * from the body are the two texts parsed and compared. Thread-safe.
- *
- * @param requirePrimitives whether every payload is parsed, and rejected if it lacks a primitive
+ * has changed while reading it. A value that was read is written again, and compared with the body.
+ * A payload that lacks the member of a primitive field is rejected too. Thread-safe.
  */
-public record VerifyingJsonConverter(
-    SmartMessageConverter json, boolean requirePrimitives, LossPolicy losses, PayloadWriter writer)
+public record VerifyingJsonConverter(SmartMessageConverter json, PayloadWriter writer)
     implements SmartMessageConverter {
 
   private static final Logger log = LoggerFactory.getLogger(VerifyingJsonConverter.class);
@@ -46,11 +43,7 @@ public record VerifyingJsonConverter(
           "AbstractJsonMessageConverter");
 
   public VerifyingJsonConverter(MessageConverter json) {
-    this(
-        new CompositeMessageConverter(List.of(json)),
-        false,
-        new LossPolicy(false),
-        new PayloadWriter());
+    this(new CompositeMessageConverter(List.of(json)), new PayloadWriter());
   }
 
   /** Wraps the converter if it is one of Spring's JSON converters. */
@@ -61,20 +54,6 @@ public record VerifyingJsonConverter(
       }
     }
     return converter;
-  }
-
-  /** Lets a verifying converter require primitives; returns any other converter unchanged. */
-  public static MessageConverter strict(MessageConverter converter) {
-    return converter instanceof VerifyingJsonConverter verifying
-        ? new VerifyingJsonConverter(verifying.json, true, verifying.losses, verifying.writer)
-        : converter;
-  }
-
-  /** Gives a verifying converter another policy; returns any other converter unchanged. */
-  public static MessageConverter withPolicy(MessageConverter converter, LossPolicy losses) {
-    return converter instanceof VerifyingJsonConverter it
-        ? new VerifyingJsonConverter(it.json, it.requirePrimitives, losses, it.writer)
-        : converter;
   }
 
   @Override
@@ -92,31 +71,20 @@ public record VerifyingJsonConverter(
     }
     String text = new String(body, UTF_8);
     String rewritten = write(value);
-    if (text.equals(rewritten) && !requirePrimitives) {
-      return value;
-    }
+
     UnaryOperator<String> roundTrip =
         other ->
             "" + write(json.fromMessage(new GenericMessage<>(other.getBytes(UTF_8)), type, hint));
     Function<String, Optional<String>> check =
         standard ->
             PayloadVerifier.firstLoss(OWN_TYPE, standard, value, rewritten, roundTrip)
-                .or(() -> checkPrimitives(type, standard, value, rewritten));
+                .or(() -> RequiredPrimitives.missing(standard, value, rewritten));
     Optional<String> loss = checkAsStandardJson(message, text, treeType(value, rewritten), check);
     if (loss.isPresent()) {
       throw new MessageConversionException(
           "the payload is not a valid " + type.getName() + ": " + loss.get());
     }
     return value;
-  }
-
-  private Optional<String> checkPrimitives(
-      Class<?> type, String received, Object value, @Nullable String rewritten) {
-    if (requirePrimitives) {
-      return RequiredPrimitives.missing(received, value, rewritten);
-    }
-    RequiredPrimitives.report(type.getName(), received, value, rewritten, losses);
-    return Optional.empty();
   }
 
   private Optional<String> checkAsStandardJson(
@@ -164,7 +132,7 @@ public record VerifyingJsonConverter(
     Message<?> message = withTypeIds(payload, headers);
     if (message != null) {
       try {
-        writer.check(payload, Object.class, new Library(json), losses);
+        writer.check(payload, Object.class, new Library(json));
       } catch (IllegalArgumentException e) {
         throw new MessageConversionException(String.valueOf(e.getMessage()), e);
       }

@@ -173,11 +173,7 @@ public final class StepMethods implements Implementation.Steps {
       if (database.hasCheckpoints()) {
         CheckpointSupervisor supervisor =
             new CheckpointSupervisor(
-                client,
-                database.transaction().database(),
-                ProcessedRows.STEPS,
-                name,
-                List.of(name));
+                client, database.checkpointDatabase(), ProcessedRows.STEPS, name, List.of(name));
         supervisor.start(
             new StepSubscriber(
                 session -> serve.apply(new CheckpointedStepTransactions(plain, session))));

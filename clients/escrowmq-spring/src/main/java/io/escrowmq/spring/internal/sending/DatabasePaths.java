@@ -10,7 +10,6 @@ import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.ApplicationTable;
@@ -19,7 +18,6 @@ import io.escrowmq.tables.internal.JournalTable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -27,8 +25,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,14 +38,8 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   private static final Logger log = LoggerFactory.getLogger(DatabasePaths.class);
 
   static final String NO_JOURNAL =
-      "messages cannot join transactions: the database has neither the function"
-          + " escrowmq_send nor the table escrow_tx. Create one of them (docs/reference/spring-tables.md),"
-          + " or set escrowmq.client.create-tables=always. The recommended mode,"
-          + " escrowmq.client.transactions=outbox, needs its own tables instead";
-
-  private static final String NO_FUNCTION =
-      "messages cannot join transactions: the function escrowmq_send is missing."
-          + " './mq ddl intake' prints its script";
+      "messages cannot join transactions: the table escrow_tx is missing. Create it"
+          + " (docs/reference/spring-tables.md), or set escrowmq.client.create-tables=always";
 
   /** Limits what one stray write costs an application that is meant to run on a replica. */
   private static final Duration REFUSED_WRITE_MEMORY = Duration.ofSeconds(30);
@@ -64,27 +54,29 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   private final boolean sendsDirectly;
   private final HalfMessagePath half;
   private final OutboxPath outbox;
-  private final AfterCommitPath afterCommit;
+  private final CommitPath selected;
   private final ScheduledExecutorService background =
       new ScheduledThreadPoolExecutor(
           2, DaemonThreads.factory("tables"), new ThreadPoolExecutor.DiscardPolicy());
   private final AtomicBoolean started = new AtomicBoolean();
-  private final AtomicReference<@Nullable Selection> selection = new AtomicReference<>();
   private volatile boolean joined;
   private volatile boolean wasWritable;
   private volatile Optional<String> missingTable = Optional.empty();
   private volatile Optional<String> databaseFailure = Optional.empty();
 
-  private record Selection(TransactionMode mode, CommitPath path) {}
-
   public DatabasePaths(PlainSender plain, OutboxSettings settings, BusinessDatabase database) {
     this.mode = settings.transactions();
     this.database = database;
-    this.keepsSent = settings.keepSent().isPresent() && settings.relay();
+    this.keepsSent = mode == TransactionMode.OUTBOX && settings.relay();
     this.sendsDirectly = settings.withoutTransaction() == WithoutTransaction.DIRECT;
     this.half = new HalfMessagePath(plain.client(), settings, database);
     this.outbox = new OutboxPath(plain.client(), settings, database);
-    this.afterCommit = new AfterCommitPath(plain);
+    this.selected =
+        switch (mode) {
+          case OUTBOX -> outbox;
+          case HALF -> half;
+          case AFTER_COMMIT -> new AfterCommitPath(plain);
+        };
     if (mode == TransactionMode.OUTBOX) {
       // The first senders may hold all connections of the pool.
       logFailure(outbox::locateTables);
@@ -95,11 +87,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   public Participant join() {
     joined = true;
     startBackgroundWork();
-    try {
-      return selected().path().join();
-    } catch (SQLException e) {
-      throw new SendFailedException("the database cannot be inspected: " + e.getMessage(), e);
-    }
+    return selected.join();
   }
 
   @Override
@@ -116,17 +104,15 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
 
   /**
    * Starts the background work. Logs a failure instead of throwing, so that the application starts
-   * even if its database is unavailable or lacks tables that only some features need. Only a
-   * setting without its table is refused.
+   * even if its database is unavailable or lacks tables that only some features need. Only a relay
+   * without the table of sent messages is refused.
    */
   @Override
   public void resume() {
     requireSentTable();
     startBackgroundWork();
     checkTables();
-    missingTable.ifPresent(it ->
-        DefaultsWarnings.warn(
-            "require-tables", "Transactional messages cannot be sent yet: " + it));
+    missingTable.ifPresent(it -> log.warn("Transactional messages cannot be sent yet: {}", it));
   }
 
   @Override
@@ -138,20 +124,17 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     try {
       if (keepsSent && !database.access().hasTable(ApplicationTable.OUTBOX_SENT.tableName())) {
         throw new SetupException(
-            "escrowmq.client.recovery.keep-sent is set, but the table escrow_outbox_sent is missing",
-            "Create the table with the script of './mq ddl recovery' (docs/reference/spring-tables.md), or set it to 0.");
+            "The table escrow_outbox_sent is missing",
+            "Create the table with the script of './mq ddl recovery' (docs/reference/spring-tables.md).");
       }
     } catch (SQLException e) {
       log.debug("The table of sent batches cannot be checked; the relay reports the failure", e);
     }
   }
 
-  /** In the mode {@code auto}, an application needs no table until it sends in a transaction. */
   @Override
   public Optional<String> missingTable() {
-    if (mode == TransactionMode.AUTO && !joined) {
-      return Optional.empty();
-    }
+
     BoundedWait.onNewThread("tables", this::checkTables, CHECK_WAIT_MS);
     return missingTable;
   }
@@ -172,10 +155,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     if (!joined && !hasSenders) {
       return Optional.empty();
     }
-    if (mode == TransactionMode.AUTO && !joined) {
-      // missingTable has skipped the check.
-      BoundedWait.onNewThread("tables", this::checkTables, CHECK_WAIT_MS);
-    }
+
     Optional<String> tables = joined || !sendsDirectly ? missingTable : Optional.empty();
     return tables
         .or(() -> databaseFailure)
@@ -188,12 +168,10 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
       missingTable =
           database.tenants().isEmpty()
               ? Optional.empty()
-              : switch (selected().mode()) {
+              : switch (mode) {
                 case OUTBOX -> unlessFound(OutboxPath.TABLE, OutboxPath.NO_TABLE);
                 case HALF -> unlessFound(JournalTable.NAME, NO_JOURNAL);
-                case ENQUEUE ->
-                    database.access().canEnqueue() ? Optional.empty() : Optional.of(NO_FUNCTION);
-                case AFTER_COMMIT, AUTO -> Optional.empty();
+                case AFTER_COMMIT -> Optional.empty();
               };
       checkWritable();
       databaseFailure = Optional.empty();
@@ -240,7 +218,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   @Override
   public void connect() {
     try {
-      if (selected().mode() == TransactionMode.HALF) {
+      if (mode == TransactionMode.HALF) {
         half.connect();
       }
       startBackgroundWork();
@@ -252,49 +230,6 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   @Override
   public List<OutboxRelay> relays() {
     return outbox.relays();
-  }
-
-  @Override
-  public Optional<BusinessDatabase> enqueueDatabase() {
-    return Optional.ofNullable(selection.get())
-        .filter(it -> it.mode() == TransactionMode.ENQUEUE)
-        .map(it -> database);
-  }
-
-  private Selection selected() throws SQLException {
-    Selection known = selection.get();
-    if (known != null) {
-      return known;
-    }
-    Selection made =
-        switch (mode) {
-          case OUTBOX -> new Selection(mode, outbox);
-          case HALF -> new Selection(mode, half);
-          case AFTER_COMMIT -> new Selection(mode, afterCommit);
-          case ENQUEUE -> enqueue();
-          case AUTO -> database.access().canEnqueue() ? enqueue() : halfIfInstalled();
-        };
-    if (selection.compareAndSet(null, made)) {
-      log.info(
-          "Messages within transactions: {}",
-          made.mode().name().toLowerCase(Locale.ROOT).replace('_', '-'));
-    }
-    return made;
-  }
-
-  private Selection enqueue() throws SQLException {
-    EnqueuePath path = new EnqueuePath(database, IntakeTable.of(database.access()));
-    return new Selection(TransactionMode.ENQUEUE, () -> path);
-  }
-
-  /** Leaves the choice open while the database supports neither mode. */
-  private Selection halfIfInstalled() throws SQLException {
-    if (!database
-        .access()
-        .inspect(connection -> database.access().exists(connection, JournalTable.NAME))) {
-      throw new IllegalStateException(NO_JOURNAL);
-    }
-    return new Selection(TransactionMode.HALF, half);
   }
 
   private void startBackgroundWork() {

@@ -48,10 +48,6 @@ public final class MessageSender implements Implementation.Sender {
     return path instanceof DatabasePaths paths ? Optional.of(paths) : Optional.empty();
   }
 
-  private boolean enqueues() {
-    return tables().flatMap(Implementation.Tables::enqueueDatabase).isPresent();
-  }
-
   @Override
   public SendReceipt send(MessageDraft draft, boolean forReceipt) {
     MessageDraft message = withDerivedId(draft);
@@ -147,27 +143,24 @@ public final class MessageSender implements Implementation.Sender {
 
   private SendReceipt join(CommitPath target, MessageDraft message, boolean forReceipt) {
     TransactionMessages messages = TransactionMessages.of(target);
-    // The function escrowmq_send accepts reserved headers such as DELAY.
-    MessageDraft checked =
-        target.equals(path) && enqueues() ? message.withoutReservedHeaders() : message;
+
     // Only the modes that store properties in a table refuse U+0000.
     check(
         message,
         () ->
             MessageValidator.checkTransactional(
-                checked.properties().replace('\0', ' '), ClientClock.SYSTEM.nowMs()));
+                message.properties().replace('\0', ' '), ClientClock.SYSTEM.nowMs()));
     return new SendReceipt(messages.add(message, forReceipt), Optional.empty());
   }
 
   /** Whether a send needs a row in a transaction of its own. A row has no offset for a receipt. */
   private boolean needsOwnRow(Phase phase, boolean forReceipt) {
-    boolean outbox = settings.transactions() == TransactionMode.OUTBOX;
+    boolean outbox = settings.transactions() == TransactionMode.OUTBOX && tables().isPresent();
     return switch (phase) {
       case OPEN -> false;
       case NONE -> settings.withoutTransaction() == WithoutTransaction.OUTBOX && !forReceipt;
-      case AFTER_COMMIT -> outbox;
+      case AFTER_COMMIT, REJOINED -> outbox;
       case AFTER_COMPLETION -> outbox && !forReceipt;
-      case REJOINED -> outbox || enqueues();
     };
   }
 

@@ -80,10 +80,13 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     this.client = client;
     this.database = database;
     OutboxTable limited = settings.maxBodyBytes().map(located::withMaxBodyBytes).orElse(located);
-    this.table = settings.keepSent().map(limited::keepingSent).orElse(limited);
+    this.selected = settings.transactions() == TransactionMode.OUTBOX;
+    this.table =
+        selected
+            ? limited.keepingSent(settings.keepSent().orElse(OutboxSettings.DEFAULT_KEEP_SENT))
+            : limited;
     this.deferrable = new DeferrableTable(database.access(), TABLE);
     this.active = settings.relay();
-    this.selected = settings.transactions() == TransactionMode.OUTBOX;
   }
 
   @Override

@@ -254,13 +254,6 @@ public final class DatabaseAccess {
         .read(query);
   }
 
-  /** Returns whether the function {@code escrowmq_send} exists. */
-  public boolean canEnqueue() throws SQLException {
-    String sql =
-        "select 1 from pg_proc where proname = 'escrowmq_send' and pg_function_is_visible(oid)";
-    return inspect(it -> Dialect.of(it) == Dialect.POSTGRESQL && Sql.on(it).text(sql).isPresent());
-  }
-
   /** Returns whether the table exists for each of the {@link #tenants}, and can be read. */
   public boolean hasTable(String name) throws SQLException {
     for (DatabaseAccess tenant : tenants().values()) {

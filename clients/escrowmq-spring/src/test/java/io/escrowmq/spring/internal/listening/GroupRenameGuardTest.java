@@ -11,7 +11,6 @@ import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.ListenerDefaults;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -31,7 +30,7 @@ final class GroupRenameGuardTest {
   private final DataSource source =
       new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
   private BusinessDatabase database = new BusinessDatabase(source);
-  private boolean refuses = true;
+  private List<String> replaced = List.of();
   private String host = "";
 
   @EscrowListener(topic = "transfers", group = "GROUP", formerGroups = "FORMER")
@@ -75,9 +74,10 @@ final class GroupRenameGuardTest {
     List<String> all = List.of(listeners);
     GroupRenameDetector.Application application =
         new GroupRenameDetector.Application(
-            name, name, host, all.stream().map(GroupRenameGuardTest::config).toList(), refuses);
+            name, name, host, all.stream().map(GroupRenameGuardTest::config).toList());
     return all.stream()
-        .map(it -> new GroupRenameDetector(application, config(it), getClass(), method(it)))
+        .map(it ->
+            new GroupRenameDetector(application, config(it), replaced, getClass(), method(it)))
         .map(it -> new GroupRenameGuard(database.access(), it))
         .toList();
   }
@@ -105,21 +105,22 @@ final class GroupRenameGuardTest {
     process("a");
     assertThat(Inbox.create().clean(source, Duration.ZERO)).isOne();
 
-    assertRefused("bank", "credit b", "formerGroups = \"a\"", "refuse-renames=false");
+    assertRefused("bank", "credit b", "formerGroups = \"a\"", "replacedGroups = \"a\"");
     assertRefused("bank", "reward b", "formerGroups = \"a\"");
     start("bank", "credit a");
   }
 
   @Test
-  void olderDefaultsWarnOnceAndForgetTheFormerGroup() {
-    long before = DefaultsWarnings.count(GroupRenameDetector.SETTING);
-    refuses = false;
+  void aReplacementMustNameTheFormerGroupAndThenForgetsIt() {
     start("bank", "credit a");
-    start("bank", "credit b");
-    refuses = true;
-    start("bank", "credit b", "reward c");
 
-    assertThat(DefaultsWarnings.count(GroupRenameDetector.SETTING)).isEqualTo(before + 1);
+    replaced = List.of("typo");
+    assertRefused("bank", "credit b", "replacedGroups = \"a\"");
+    replaced = List.of("a");
+    start("bank", "credit b");
+    assertRefused("bank", "credit c", "replacedGroups = \"b\"");
+    replaced = List.of();
+    start("bank", "credit b", "reward c");
   }
 
   @Test
@@ -157,8 +158,7 @@ final class GroupRenameGuardTest {
   }
 
   @Test
-  void aWrongDeclarationIsRefusedUnderAnyDefaults() {
-    refuses = false;
+  void aWrongDeclarationIsRefused() {
     start("bank", "credit a");
     assertRefused("bank", "credit typo,b", "Make \"a\" the first entry");
     start("bank", "credit a,b");
@@ -181,8 +181,6 @@ final class GroupRenameGuardTest {
     sql.execute("alter table escrow_inbox rename to away");
     renamed.checkAtStart();
     assertWaits(same, "cannot be checked");
-    refuses = false;
-    guards("bank", "credit a").get(0).beforeCall();
 
     sql.execute("alter table away rename to escrow_inbox");
     same.beforeCall();
@@ -229,9 +227,9 @@ final class GroupRenameGuardTest {
   @Test
   void anIntendedReplacementOfAnIdleGroupCanBeRolledBack() {
     start("bank", "credit a");
-    refuses = false;
+    replaced = List.of("a");
     start("bank", "reward b");
-    refuses = true;
+    replaced = List.of();
     start("bank", "credit a");
     start("bank", "reward b");
 
@@ -241,8 +239,8 @@ final class GroupRenameGuardTest {
   @Test
   void aRenamedListenerCanTakeOverTheTopicOfARemovedOne() {
     start("bank", "credit a,b", "ship c");
-    assertRefused("bank", "audit a,b", "refuse-renames=false");
-    refuses = false;
+    assertRefused("bank", "audit a,b", "replacedGroups = \"c\"");
+    replaced = List.of("c");
     start("bank", "audit a,b");
   }
 

@@ -118,9 +118,7 @@ class JournalsTest {
       assertThat(journals.outcome(committed)).isEqualTo(Outcome.COMMIT);
       assertThat(journals.outcome(releasedKey(id))).isEqualTo(Outcome.ROLLBACK);
 
-      OutboxSettings settings =
-          new OutboxSettings(
-              Optional.empty(), TransactionMode.OUTBOX, OutboxSettings.DEFAULT_COMMIT_TIMEOUT);
+      OutboxSettings settings = OutboxSettings.defaults("bank", TransactionMode.OUTBOX, true);
       try (SharedClient client = Drafts.unconnected();
           OutboxPath outbox = new OutboxPath(client, settings, application)) {
         outbox.refresh();

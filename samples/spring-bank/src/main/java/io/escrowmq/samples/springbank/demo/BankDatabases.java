@@ -13,7 +13,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
  */
 record BankDatabases(String debit, String credit, Optional<H2Server> h2) implements AutoCloseable {
 
-  /** The debit bank's schema on PostgreSQL, in which the bank also enqueues its messages. */
+  /** The debit bank's schema on PostgreSQL. */
   static final String DEBIT_SCHEMA = "debit_bank";
 
   /** Creates two H2 databases in the directory. */

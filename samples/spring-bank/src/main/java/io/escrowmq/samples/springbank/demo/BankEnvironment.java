@@ -3,15 +3,12 @@ package io.escrowmq.samples.springbank.demo;
 import io.escrowmq.samples.demo.DemoFailure;
 import io.escrowmq.samples.springbank.credit.CreditBank;
 import io.escrowmq.samples.springbank.debit.DebitBank;
-import io.escrowmq.server.process.ServerCommand;
 import io.escrowmq.server.process.ServerProcess;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * The processes of a run: a server, two databases and two banks.
@@ -42,10 +39,7 @@ record BankEnvironment(
     BankDatabases databases =
         postgres.isPresent() ? BankDatabases.postgres(postgres.get()) : BankDatabases.h2(folder);
     try {
-      if (options.modes().contains("enqueue")) {
-        makeIntake(options, databases);
-        settings.add("--escrowmq.intake.debit-bank.schema=" + BankDatabases.DEBIT_SCHEMA);
-      }
+
       ServerProcess server = startServer(options, folder, settings);
       Path closing = folder.resolve("closing");
       String servers = "--escrowmq.client.servers=" + server.nameServer();
@@ -87,28 +81,6 @@ record BankEnvironment(
           options.serverJar(), folder.resolve(DATA_DIRECTORY), settings);
     } catch (IllegalStateException e) {
       throw DemoFailure.ofServerStart(e);
-    }
-  }
-
-  /** Creates the function escrowmq_send, as an administrator does with {@code ./mq ddl intake}. */
-  private static void makeIntake(DemoOptions options, BankDatabases databases) {
-    String script;
-    try {
-      script =
-          ServerCommand.run(
-              options.serverJar(),
-              "intake",
-              "ddl",
-              "--vendor=postgresql",
-              "--schema=" + BankDatabases.DEBIT_SCHEMA);
-    } catch (IllegalStateException e) {
-      throw new DemoFailure(
-          "The script for escrowmq_send could not be generated: " + e.getMessage(),
-          "Read the command's output above.",
-          e);
-    }
-    try (SingleConnectionDataSource source = BankDatabases.connect(databases.debit())) {
-      JdbcClient.create(source).sql(script).update();
     }
   }
 

@@ -49,7 +49,7 @@ record DemoOptions(
         --seconds N      how long money is moved at least, 1 to 86400 (default: 30)
         --kills N        how often each bank is killed at least, 1 to 1000 (default: 2)
         --mode MODE      how the debit bank's messages join its transactions: outbox, half, or both (default), which
-                         changes between the two at each restart; on PostgreSQL also enqueue (the default there)
+                         changes between the two at each restart
         --storage TYPE   storage engine of the server: commitlog (default) or rocksdb, with the banks on H2;
                          or jdbc: all on one PostgreSQL
         --set KEY=VALUE  any setting of the server, for example --set storage.durability=written; repeatable
@@ -140,17 +140,12 @@ record DemoOptions(
   }
 
   private static List<String> modes(DemoArguments given) throws UsageException {
-    boolean postgres = postgresIn(given.settings()).isPresent();
-    String mode = given.value("--mode").orElse(postgres ? "enqueue" : "both");
-    if (mode.equals("enqueue") && !postgres) {
-      throw new UsageException("--mode enqueue needs PostgreSQL: add --storage jdbc.");
-    }
+    String mode = given.value("--mode").orElse("both");
     return switch (mode) {
       case "both" -> List.of("outbox", "half");
-      case "outbox", "half", "enqueue" -> List.of(mode);
+      case "outbox", "half" -> List.of(mode);
       default ->
-          throw new UsageException(
-              "--mode: expected outbox, half, both or enqueue, got '" + mode + "'.");
+          throw new UsageException("--mode: expected outbox, half or both, got '" + mode + "'.");
     };
   }
 }

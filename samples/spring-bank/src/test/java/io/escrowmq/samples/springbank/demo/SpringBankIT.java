@@ -32,7 +32,7 @@ class SpringBankIT {
 
   @Test
   @Tag("campaign")
-  void moneyIsConservedWithEnqueueOnOnePostgres() {
+  void moneyIsConservedOnOnePostgres() {
     try (DevPostgres postgres = DevPostgres.start()) {
       String line =
           "--server-jar %s --seconds 1 --kills 1 --storage jdbc --set storage.jdbc.url=%s"
@@ -81,7 +81,6 @@ class SpringBankIT {
         "--server-jar SERVER --set nothing",
         "--server-jar SERVER --storage jdbc",
         "--server-jar SERVER --mode quick",
-        "--server-jar SERVER --mode enqueue",
         "--server-jar SERVER --restore --mode half",
         "--server-jar SERVER --restore --storage raft",
         "--server-jar SERVER --colour"

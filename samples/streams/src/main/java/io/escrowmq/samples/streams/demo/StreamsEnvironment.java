@@ -63,9 +63,7 @@ final class StreamsEnvironment implements AutoCloseable {
         DemoProcess.start(
             java,
             FraudAlert.class,
-            List.of(
-                "--escrowmq.client.defaults=1.2",
-                "--escrowmq.client.servers=" + server.nameServer()),
+            List.of("--escrowmq.client.servers=" + server.nameServer()),
             Map.of(),
             folder.resolve("instance-" + instance + "-" + ++starts + ".log"));
     running.put(instance, demoProcess);

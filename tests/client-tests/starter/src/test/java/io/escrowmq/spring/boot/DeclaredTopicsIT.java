@@ -112,7 +112,7 @@ class DeclaredTopicsIT {
             Outboxes.create(
                 new ServerAddress(server.nameServer(), "admin", SECRET, false),
                 "early",
-                TransactionMode.AUTO,
+                TransactionMode.OUTBOX,
                 Optional.empty());
         DeclaredTopics unchecked =
             new DeclaredTopics(outbox, List.of(EscrowTopic.of("early", 11)))) {
@@ -186,7 +186,6 @@ class DeclaredTopicsIT {
     DataSource source = new DriverManagerDataSource("jdbc:h2:mem:payer;DB_CLOSE_DELAY=-1");
     DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
     application("payer")
-        .withPropertyValues("escrowmq.client.transactions=outbox")
         .withBean(DataSource.class, () -> source)
         .withBean(DataSourceTransactionManager.class, () -> manager)
         .run(context -> {

@@ -14,7 +14,6 @@ import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.TestServer;
-import io.escrowmq.tables.ApplicationTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,7 +30,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** With one property, the starts of sagas and the sends of steps and listeners use the outbox. */
+/** The starts of sagas and the sends of steps and listeners use the outbox. */
 @ExtendWith(TestServer.class)
 class OutboxModeIT {
 
@@ -73,10 +72,7 @@ class OutboxModeIT {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
         .withPropertyValues(
-            "escrowmq.client.servers=" + server.address(),
-            "escrowmq.client.transactions=outbox",
-            "escrowmq.client.send.without-transaction=refuse",
-            "escrowmq.client.recovery.keep-sent=1h")
+            "escrowmq.client.servers=" + server.address(), "spring.application.name=relayed")
         .withBean(DataSource.class, () -> source)
         .withBean(DataSourceTransactionManager.class, () -> manager)
         .withUserConfiguration(Notes.class)
@@ -117,28 +113,19 @@ class OutboxModeIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "outbox, DEGRADED, escrow_outbox",
-    "half, DEGRADED, escrow_tx",
-    "auto, UP, escrow_tx"
-  })
-  void healthIsDownWhileSendsLackTheirTable(
-      String mode, String beforeSends, String table, TestServer.Running server) {
+  @CsvSource({"outbox, escrow_outbox", "half, escrow_tx"})
+  void healthIsDownWhileSendsLackTheirTable(String mode, String table, TestServer.Running server) {
     DataSource source =
         new DriverManagerDataSource("jdbc:h2:mem:bare-" + mode + ";DB_CLOSE_DELAY=-1");
     DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
         .withPropertyValues(
-            "escrowmq.client.servers=" + server.address(),
-            "escrowmq.client.transactions=" + mode,
-            "escrowmq.client.create-tables=never")
+            "escrowmq.client.servers=" + server.address(), "escrowmq.client.transactions=" + mode)
         .withBean(DataSource.class, () -> source)
         .withBean(DataSourceTransactionManager.class, () -> manager)
         .run(context -> {
-          await()
-              .atMost(Duration.ofMinutes(1))
-              .until(() -> ApplicationHealth.of(context).status(), beforeSends::equals);
+          new JdbcTemplate(source).execute("drop table " + table);
           assertThatThrownBy(() ->
                   new TransactionTemplate(manager)
                       .executeWithoutResult(
@@ -152,7 +139,7 @@ class OutboxModeIT {
               .contains(table);
 
           new BusinessDatabase(source).createTables();
-          new BusinessDatabase(source).create(ApplicationTable.OUTBOX);
+
           await()
               .atMost(Duration.ofMinutes(1))
               .until(() -> ApplicationHealth.of(context).status(), "UP"::equals);
@@ -166,10 +153,10 @@ class OutboxModeIT {
             .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
             .withPropertyValues(
                 "escrowmq.client.servers=" + server.address(),
-                "escrowmq.client.transactions=outbox",
-                "escrowmq.client.create-tables=never",
                 "escrowmq.client.recovery.keep-sent=24h")
-            .withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:h2:mem:unkept"));
+            .withBean(
+                DataSource.class,
+                () -> new DriverManagerDataSource("jdbc:h2:mem:unkept;DB_CLOSE_DELAY=-1"));
     runner
         .withPropertyValues("escrowmq.client.transactions=half")
         .run(context ->
@@ -178,8 +165,10 @@ class OutboxModeIT {
         .withPropertyValues("escrowmq.client.recovery.keep-sent=24")
         .run(context ->
             assertThat(context).getFailure().hasStackTraceContaining("1 second to 30 days"));
-    runner.run(context ->
-        assertThatThrownBy(context.getBean(Outbox.class)::resume)
-            .hasMessageContaining("escrow_outbox_sent is missing"));
+    runner.run(context -> {
+      new JdbcTemplate(context.getBean(DataSource.class)).execute("drop table escrow_outbox_sent");
+      assertThatThrownBy(context.getBean(Outbox.class)::resume)
+          .hasMessageContaining("escrow_outbox_sent is missing");
+    });
   }
 }

@@ -265,8 +265,8 @@ final class PostgresRoundTripsIT {
 
   @Test
   @Tag("campaign")
-  void withOlderDefaultsTheSendReportsARefusal() {
-    start("older", "", "escrowmq.client.defaults=1.1", "escrowmq.client.transactions=outbox");
+  void withoutTheSettingTheSendReportsARefusal() {
+    start("unsaved", "", "escrowmq.client.commit.save-round-trips=false");
     assertRefusedAtTheSend();
   }
 

@@ -23,7 +23,10 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** An application with {@code defaults=1.2} that receives its own messages, in their order. */
+/**
+ * An application with {@code commit.save-round-trips} that receives its own messages, in their
+ * order.
+ */
 final class RoundTripsApplication implements AutoCloseable {
   static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
@@ -72,7 +75,7 @@ final class RoundTripsApplication implements AutoCloseable {
             "name=" + name,
             "escrowmq.client.group=" + name,
             "escrowmq.client.servers=" + running.address(),
-            "escrowmq.client.defaults=1.2",
+            "escrowmq.client.commit.save-round-trips=true",
             "escrowmq.client.create-tables=always")
         .and(settings)
         .applyTo(context);

@@ -71,7 +71,9 @@ class SagaResultsIT {
                 DataSourceAutoConfiguration.class,
                 DataSourceTransactionManagerAutoConfiguration.class))
         .withPropertyValues(
-            "escrowmq.client.servers=" + server.address(), "escrowmq.client.group=quotes")
+            "escrowmq.client.servers=" + server.address(),
+            "escrowmq.client.group=quotes",
+            "escrowmq.client.send.without-transaction=direct")
         .withBean(
             JsonMapper.class,
             () ->

@@ -9,11 +9,15 @@ import io.escrowmq.saga.StepCall;
 import io.escrowmq.saga.StepRefused;
 import io.escrowmq.spring.Confirm;
 import io.escrowmq.spring.EscrowListener;
+import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TestServer;
 import io.escrowmq.spring.Undo;
+import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.SqlRoutines;
+import io.escrowmq.tables.TableSchema;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.net.InetAddress;
@@ -35,7 +39,6 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -125,7 +128,10 @@ class SagaStepsIT {
                 EscrowAutoConfiguration.class,
                 DataSourceAutoConfiguration.class,
                 DataSourceTransactionManagerAutoConfiguration.class))
-        .withPropertyValues("escrowmq.client.servers=" + server, "escrowmq.client.group=saga-shop");
+        .withPropertyValues(
+            "escrowmq.client.servers=" + server,
+            "escrowmq.client.group=saga-shop",
+            "escrowmq.client.send.without-transaction=outbox");
   }
 
   @Test
@@ -163,12 +169,23 @@ class SagaStepsIT {
         """
         {"saga":"by-sql","key":"k","steps":[{"name":"sql-step","command":{"cents":1.10}}]}\
         """;
-    new JdbcTemplate(new DriverManagerDataSource(server.bank()))
-        .queryForObject("select escrowmq_send('EMQ_SAGA', '" + start + "')", String.class);
+    application(server.address())
+        .withPropertyValues(
+            "spring.datasource.url=" + server.postgres().url("saga_by_sql"),
+            "escrowmq.client.create-tables=always")
+        .run(context -> {
+          JdbcTemplate sql = new JdbcTemplate(context.getBean(DataSource.class));
+          SqlRoutines.statements(DatabaseVendor.POSTGRESQL, TableSchema.DEFAULT)
+              .forEach(sql::execute);
 
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> server.server().get("/api/v1/sagas?saga=by-sql&key=k").contains("DOING"));
+          sql.execute("call escrow_send('EMQ_SAGA', '" + start + "')");
+
+          assertThat(context.getBean(Outbox.class).flush(Duration.ofMinutes(1))).isZero();
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(
+                  () -> server.server().get("/api/v1/sagas?saga=by-sql&key=k").contains("DOING"));
+        });
   }
 
   static class Visas {
@@ -189,7 +206,7 @@ class SagaStepsIT {
                     .atMost(Duration.ofMinutes(1))
                     .pollInterval(Duration.ofMillis(250))
                     .until(health::health, it -> it.getDetails().containsKey("sagas"));
-            assertThat(found.getStatus()).isEqualTo(Status.DOWN);
+            assertThat(found.getStatus()).isEqualTo(new Status("DEGRADED"));
             assertThat(found.getDetails())
                 .extractingByKey("sagas")
                 .asString()

@@ -53,7 +53,10 @@ class StepRuntimeIT {
                 EscrowAutoConfiguration.class,
                 DataSourceAutoConfiguration.class,
                 DataSourceTransactionManagerAutoConfiguration.class))
-        .withPropertyValues("escrowmq.client.servers=" + server, "escrowmq.client.group=runtime")
+        .withPropertyValues(
+            "escrowmq.client.servers=" + server,
+            "escrowmq.client.group=runtime",
+            "escrowmq.client.send.without-transaction=outbox")
         .withUserConfiguration(steps);
   }
 

@@ -82,6 +82,7 @@ class StepTransactionEndIT {
         .withPropertyValues(
             "escrowmq.client.servers=" + server.address(),
             "escrowmq.client.group=step-ends",
+            "escrowmq.client.send.without-transaction=outbox",
             "escrowmq.client.create-tables=always",
             "spring.datasource.url=" + url,
             "spring.datasource.hikari.auto-commit=false")

@@ -226,13 +226,15 @@ class TopologiesIT {
     String metadata =
         new ClassPathResource("META-INF/spring-configuration-metadata.json")
             .getContentAsString(UTF_8);
-    MockEnvironment environment =
-        new MockEnvironment().withProperty("escrowmq.streams.leese", "1s");
+    MockEnvironment environment = new MockEnvironment();
     for (var one : EscrowStreamsProperties.class.getRecordComponents()) {
       String name = one.getName().replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT);
       assertThat(metadata).contains("\"escrowmq.streams." + name + "\"");
       environment.setProperty("escrowmq.streams." + name, "any");
     }
-    assertThat(UnknownSettings.in(environment)).containsExactly("escrowmq.streams.leese");
+    UnknownSettings.check(environment);
+    environment.setProperty("escrowmq.streams.leese", "1s");
+    assertThatThrownBy(() -> UnknownSettings.check(environment))
+        .hasMessageContaining("Did you mean 'escrowmq.streams.lease'?");
   }
 }

@@ -8,7 +8,6 @@ import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.PayloadFixture;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -112,17 +111,12 @@ class TypeDispatcherTest {
   }
 
   private final PayloadFixture fixture = new PayloadFixture();
-  private final PayloadFixture strict = PayloadFixture.strict();
 
   private Object call(Object bean, IncomingMessage message) throws Exception {
-    return call(fixture, bean, message);
-  }
 
-  private static Object call(PayloadFixture receiver, Object bean, IncomingMessage message)
-      throws Exception {
     ListenerScanner scanner = new ListenerScanner();
     scanner.add(bean, "ledger");
-    return receiver
+    return fixture
         .binder
         .bindHandlers(bean, scanner.listeners().get(0).handlers(), false)
         .call(List.of(message));
@@ -219,8 +213,8 @@ class TypeDispatcherTest {
 
   @Test
   void theOnlyMethodThatFitsReceivesItsCopyOfTheSendersClass() throws Exception {
-    assertThat(call(new Billing(), from("Completed", "orders.OrderEvents$Completed")))
-        .isEqualTo(1L);
+    assertThatThrownBy(() -> call(new Billing(), from("Completed", "orders.OrderEvents$Completed")))
+        .hasMessageContaining("cannot tell");
     assertThat(call(new Billing(), fixture.sent(new PayloadFixture.Payment.Completed(2))))
         .isEqualTo(2L);
     assertThatThrownBy(() -> call(new Billing(), fixture.sent(new Refund.Completed(1))))
@@ -237,20 +231,15 @@ class TypeDispatcherTest {
   }
 
   @Test
-  void aGuessedClassIsCountedOrRefused() throws Exception {
+  void aGuessedClassIsRefused() throws Exception {
     IncomingMessage refund = from("Completed", "shop.Refund$Completed");
-    long before = DefaultsWarnings.count("require-complete-messages");
 
-    assertThat(call(new Billing(), refund)).isEqualTo(1L);
-
-    assertThat(DefaultsWarnings.count("require-complete-messages")).isGreaterThan(before);
-    assertThatThrownBy(() -> call(strict, new Billing(), refund))
+    assertThatThrownBy(() -> call(new Billing(), refund))
         .isInstanceOf(MessageConversionException.class)
         .hasMessageContaining("add shop.Refund$Completed to the types");
-    assertThat(call(strict, new NamingBilling(), refund)).isEqualTo(1L);
-    assertThat(call(strict, new Billing(), from("Completed", "shop.Payment$Completed")))
-        .isEqualTo(1L);
-    assertThat(call(strict, new Billing(), from("Completed", null))).isEqualTo(1L);
+    assertThat(call(new NamingBilling(), refund)).isEqualTo(1L);
+    assertThat(call(new Billing(), from("Completed", "shop.Payment$Completed"))).isEqualTo(1L);
+    assertThat(call(new Billing(), from("Completed", null))).isEqualTo(1L);
   }
 
   @EscrowListener(topic = "t", group = "g")
@@ -281,20 +270,15 @@ class TypeDispatcherTest {
   }
 
   @Test
-  void aGuessedTypeArgumentIsCountedOrRefused() throws Exception {
+  void aGuessedTypeArgumentIsRefused() throws Exception {
     IncomingMessage refund = envelopeOf("shop.Refund$Completed");
-    long before = DefaultsWarnings.count("require-complete-messages");
 
-    assertThat(call(new WrappedPayments(), refund)).isEqualTo(1L);
-
-    assertThat(DefaultsWarnings.count("require-complete-messages")).isGreaterThan(before);
-    assertThatThrownBy(() -> call(strict, new WrappedPayments(), refund))
+    assertThatThrownBy(() -> call(new WrappedPayments(), refund))
         .isInstanceOf(MessageConversionException.class)
         .hasMessageContaining("Envelope<shop.Refund$Completed>")
         .hasMessageContaining("@EscrowHandler.TypeName");
-    assertThat(call(strict, new WrappedCopies(), refund)).isEqualTo(1L);
-    assertThat(call(strict, new WrappedPayments(), envelopeOf("shop.Payment$Completed")))
-        .isEqualTo(1L);
+    assertThat(call(new WrappedCopies(), refund)).isEqualTo(1L);
+    assertThat(call(new WrappedPayments(), envelopeOf("shop.Payment$Completed"))).isEqualTo(1L);
   }
 
   record Envelope<T>(String id, T data) {}

@@ -1,20 +1,19 @@
 package io.escrowmq.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.InboxCleaner;
+import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.OutgoingMessage;
 import io.escrowmq.spring.SagaStep;
-import io.escrowmq.spring.TransactionMode;
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,18 +21,21 @@ import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.flywaydb.core.Flyway;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -41,16 +43,15 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests how each kind of application starts with the latest defaults. No server runs. */
-class LatestDefaultsStartTest {
+/** Tests how each kind of application starts with the defaults. No server runs. */
+class DefaultsStartTest {
   private final JdbcDataSource source = new JdbcDataSource();
   private final ApplicationContextRunner withoutDatabase =
       new ApplicationContextRunner()
           .withConfiguration(
               AutoConfigurations.of(
                   EscrowAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class))
-          .withPropertyValues(
-              "escrowmq.client.servers=127.0.0.1:1", "escrowmq.client.defaults=1.2");
+          .withPropertyValues("escrowmq.client.servers=127.0.0.1:1");
   private final ApplicationContextRunner embedded =
       withoutDatabase.withBean(DataSource.class, () -> source);
   private final ApplicationContextRunner administered =
@@ -63,34 +64,38 @@ class LatestDefaultsStartTest {
     void note(String text) {}
   }
 
-  LatestDefaultsStartTest() {
+  DefaultsStartTest() {
     source.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
   }
 
   @Test
-  void anEmbeddedDatabaseGetsItsTablesAndTheChoicesAreListed() {
-    embedded.run(context ->
-        assertThat(context.getBean(DefaultsReport.class).choices())
-            .contains(
-                "defaults 1.2: transactions=outbox",
-                "send.without-transaction=refuse",
-                "inbox.clean=true",
-                "recovery.checkpoints=true",
-                "recovery.keep-sent=24h",
-                "ssl.verify-host-names=true",
-                "require-primitives=true"));
+  void anEmbeddedDatabaseGetsItsTablesAndTheSafeValues() {
+    embedded.run(context -> {
+      assertThat(context.getBean(Outbox.class).writesRows()).isTrue();
+      assertThat(context.getBean(OnceInDatabase.class).hasCheckpoints()).isTrue();
+      assertThat(context.getBean(InboxCleaner.class).isRunning()).isTrue();
+      assertThat(context.getBean(EscrowCommitProperties.class).timeout())
+          .isEqualTo(OutboxSettings.DEFAULT_COMMIT_TIMEOUT);
+      assertThatThrownBy(() -> context.getBean(EscrowTemplate.class).send("notes", "unbound"))
+          .hasMessageContaining("without a transaction");
+    });
     administered.run(context -> assertThat(context).hasNotFailed());
   }
 
-  @Test
-  void olderDefaultsNameTheUndecidedSettings() {
+  @ParameterizedTest
+  @ValueSource(strings = {"auto", "enqueue"})
+  void anUnknownModeIsRefusedWithTheValidOnes(String mode) {
     embedded
-        .withPropertyValues("escrowmq.client.defaults=1.1", "escrowmq.client.inbox.clean=false")
+        .withPropertyValues("escrowmq.client.transactions=" + mode)
         .run(context ->
-            assertThat(context.getBean(DefaultsReport.class).outdated())
-                .extracting(DefaultsVersion.Default::setting)
-                .contains("transactions", "ssl.verify-host-names")
-                .doesNotContain("inbox.clean"));
+            assertThat(
+                    BeanUtils.instantiateClass(
+                            Class.forName(
+                                "org.springframework.boot.diagnostics.analyzer.BindFailureAnalyzer"),
+                            FailureAnalyzer.class)
+                        .analyze(context.getStartupFailure())
+                        .getAction())
+                .contains("AFTER_COMMIT", "HALF", "OUTBOX"));
   }
 
   @Test
@@ -99,7 +104,7 @@ class LatestDefaultsStartTest {
         assertThat(context)
             .getFailure()
             .hasMessageContainingAll(
-                "escrow_inbox, escrow_inbox_checkpoint, escrow_outbox, escrow_outbox_sent",
+                "escrow_inbox, escrow_inbox_checkpoint, escrow_outbox, escrow_outbox_relay, escrow_outbox_sent",
                 "'./mq ddl --vendor h2'"));
     createAllTables();
     administered.run(context -> assertThat(context).hasNotFailed());
@@ -135,13 +140,11 @@ class LatestDefaultsStartTest {
   }
 
   @Test
-  void anotherModeOrZeroKeepsNoSentMessages() {
-    for (String setting : new String[] {"transactions=half", "recovery.keep-sent=0"}) {
-      embedded
-          .withPropertyValues("escrowmq.client." + setting)
-          .run(context ->
-              assertThat(context.getBean(EscrowRecoveryProperties.class).keepSent()).isNull());
-    }
+  void keepingSentMessagesCannotBeTurnedOff() {
+    embedded
+        .withPropertyValues("escrowmq.client.recovery.keep-sent=0")
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("1 second to 30 days"));
   }
 
   @Test
@@ -149,9 +152,8 @@ class LatestDefaultsStartTest {
     withoutDatabase
         .withUserConfiguration(ListenersStartTest.TwoDatabases.class)
         .run(context -> {
-          assertThat(context.getBean(Outbox.class).mode()).isEqualTo(TransactionMode.AUTO);
-          assertThat(context.getBean(DefaultsReport.class).choices())
-              .contains("none of the DataSources is @Primary", "without-transaction=direct");
+          assertThat(context.getBean(Outbox.class).writesRows()).isFalse();
+          assertThat(ApplicationHealth.of(context).status()).isEqualTo("DOWN");
         });
   }
 
@@ -171,48 +173,18 @@ class LatestDefaultsStartTest {
   }
 
   @Test
-  void olderDefaultsLeaveTheReadinessOfASenderAlone() {
-    withoutDatabase
-        .withPropertyValues("escrowmq.client.defaults=1.1")
-        .withUserConfiguration(Sender.class)
-        .run(context -> assertThat(readiness(context)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC));
-    embedded
-        .withPropertyValues("escrowmq.client.defaults=1.1")
-        .withUserConfiguration(Sender.class)
-        .run(context -> {
-          long warnings = DefaultsWarnings.count(SendReadiness.SETTING);
-          source.setURL("jdbc:h2:mem:absent;IFEXISTS=TRUE");
-          await()
-              .atMost(Duration.ofMinutes(1))
-              .until(() -> ApplicationHealth.of(context).details().containsKey("sends"));
-          assertThat(readiness(context)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);
-          assertThat(DefaultsWarnings.count(SendReadiness.SETTING)).isGreaterThan(warnings);
-        });
-  }
-
-  @Test
   void theBrokerCountsADelayUnlessATimeReplacesIt() {
-    assertThat(storedProperties("1.2", it -> it.deliverAfter(Duration.ofMinutes(1))))
+    assertThat(storedProperties(it -> it.deliverAfter(Duration.ofMinutes(1))))
         .contains("TIMER_DELAY_MS\u000160000");
     assertThat(
-            storedProperties(
-                "1.2", it -> it.deliverAfter(Duration.ofMinutes(1)).deliverAt(Instant.EPOCH)))
-        .doesNotContain("TIMER_DELAY_MS");
-  }
-
-  @Test
-  void withOlderDefaultsADelayCountsFromTheCall() {
-    assertThat(storedProperties("1.1", it -> it.deliverAfter(Duration.ofMinutes(1))))
-        .contains("TIMER_DELIVER_MS")
+            storedProperties(it -> it.deliverAfter(Duration.ofMinutes(1)).deliverAt(Instant.EPOCH)))
         .doesNotContain("TIMER_DELAY_MS");
   }
 
   /** Sends a message, and returns the properties of its outbox row. */
-  private String storedProperties(String defaults, UnaryOperator<OutgoingMessage> options) {
+  private String storedProperties(UnaryOperator<OutgoingMessage> options) {
     DataSourceTransactionManager manager = new DataSourceTransactionManager(source);
     embedded
-        .withPropertyValues(
-            "escrowmq.client.defaults=" + defaults, "escrowmq.client.transactions=outbox")
         .withBean(DataSourceTransactionManager.class, () -> manager)
         .run(context ->
             new TransactionTemplate(manager)
@@ -242,14 +214,6 @@ class LatestDefaultsStartTest {
           source.setURL("jdbc:h2:mem:absent;IFEXISTS=TRUE");
           assertDown(context, "cannot be read");
         });
-  }
-
-  @Test
-  void aSenderWithoutItsFunctionIsDown() {
-    embedded
-        .withPropertyValues("escrowmq.client.transactions=enqueue")
-        .withUserConfiguration(Sender.class)
-        .run(context -> assertDown(context, "escrowmq_send is missing"));
   }
 
   @Test
@@ -292,21 +256,6 @@ class LatestDefaultsStartTest {
               .atMost(Duration.ofMinutes(1))
               .until(() -> readiness(context), ReadinessState.ACCEPTING_TRAFFIC::equals);
         });
-  }
-
-  @Test
-  void theManualListsEachDefault() throws IOException {
-    String page = Files.readString(Path.of("../../docs/reference/spring.md"));
-    String section = page.split("\n## Defaults\n", -1)[1].split("\n## ", -1)[0];
-    assertThat(
-            Pattern.compile("(?m)^\\| \\[`(.+?)`]\\S* \\| `(.+?)`")
-                .matcher(section)
-                .results()
-                .map(row -> row.group(1) + "=" + row.group(2)))
-        .containsExactlyInAnyOrderElementsOf(
-            DefaultsVersion.latest().defaults().stream()
-                .map(it -> it.setting() + "=" + it.value())
-                .toList());
   }
 
   private static void assertDown(ApplicationContext context, String cause) {

@@ -7,12 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.server.process.TestCertificates;
+import io.escrowmq.spring.EscrowDeadLetters;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.OutgoingMessage;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TestServer;
-import io.escrowmq.spring.internal.defaults.DefaultsWarnings;
 import io.escrowmq.test.EscrowServer;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,10 +23,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,10 +40,9 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Tests senders, receivers and TLS with {@code escrowmq.client.defaults=1.2}. */
+/** Tests senders, receivers and TLS with the default settings. */
 @ExtendWith(TestServer.class)
-class LatestDefaultsIT {
-  private static final String LATEST = "escrowmq.client.defaults=1.2";
+class DefaultsIT {
   private static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   record Sender(EscrowTemplate messages) {}
@@ -51,29 +50,93 @@ class LatestDefaultsIT {
   static class Receiver {
     private final List<String> received = new CopyOnWriteArrayList<>();
 
-    @EscrowListener(topic = "latest-notes", group = "latest-receiver")
+    @EscrowListener(topic = "default-notes", group = "default-receiver")
     void receive(String text) {
       received.add(text);
     }
   }
 
-  @BeforeEach
-  @AfterEach
-  void forgetTheChoiceOfTheProcess() {
-    System.clearProperty("escrowmq.tls.verify-host-names");
+  /** Jackson does not write the amount, which has no getter. */
+  static final class Transfer {
+    public final String to = "bob";
+    private final long cents;
+
+    Transfer(long cents) {
+      this.cents = cents;
+    }
+
+    long cents() {
+      return cents;
+    }
+  }
+
+  static final class Fee {
+    public long cents;
+  }
+
+  static final class Books {
+    private final List<String> entries = new CopyOnWriteArrayList<>();
+
+    @EscrowListener(topic = "default-transfers", group = "default-transfers", ordered = true)
+    void transfer(String body) {
+      entries.add("transfer " + body);
+    }
+
+    @EscrowListener(topic = "default-fees", group = "default-fees", attempts = 1)
+    void fee(Fee fee) {
+      entries.add("fee " + fee.cents);
+    }
+
+    @EscrowDeadLetters(of = "default-fees")
+    void unreadable(String body) {
+      entries.add("dead letter " + body);
+    }
+  }
+
+  @Test
+  void noAmountIsLostAndNoSendSurvivesItsRollback(TestServer.Running server) {
+    application(server.address(), "default-books")
+        .withUserConfiguration(Books.class)
+        .run(context -> {
+          OutgoingMessage transfers =
+              context.getBean(EscrowTemplate.class).to("default-transfers").orderingKey("all");
+          TransactionTemplate transaction =
+              new TransactionTemplate(context.getBean(DataSourceTransactionManager.class));
+
+          assertThatThrownBy(
+                  () -> transaction.executeWithoutResult(_ -> transfers.send(new Transfer(100))))
+              .hasMessageContaining("does not write the fields [cents]");
+          transaction.executeWithoutResult(status -> {
+            status.setRollbackOnly();
+            assertThatThrownBy(CompletableFuture.runAsync(() -> transfers.send("undone"))::join)
+                .hasMessageContaining("without a transaction");
+          });
+          transaction.executeWithoutResult(_ -> {
+            context.getBean(EscrowTemplate.class).send("default-fees", "{\"amount\":100}");
+            context.getBean(EscrowTemplate.class).send("default-fees", "{\"cents\":1}");
+            transfers.send("last");
+          });
+
+          await()
+              .atMost(AWAIT_TIMEOUT)
+              .untilAsserted(() ->
+                  assertThat(context.getBean(Books.class).entries)
+                      .containsExactlyInAnyOrder(
+                          "transfer last", "fee 1", "dead letter {\"amount\":100}"));
+        });
   }
 
   @Test
   void aReceiverRunsNoRelayUntilItHasSent(TestServer.Running server) {
     ApplicationContextRunner receiver =
-        application(server.address(), "latest-receiver").withUserConfiguration(Receiver.class);
+        application(server.address(), "default-receiver").withUserConfiguration(Receiver.class);
     receiver.run(context -> {
       context.getBean(ResumedTransactions.class).resume();
       Outbox outbox = context.getBean(Outbox.class);
       assertThat(outbox.flush(AWAIT_TIMEOUT)).isZero();
       assertThat(outbox.relays()).isEmpty();
 
-      send(context, "latest-notes");
+      send(context, "default-notes");
       await()
           .atMost(AWAIT_TIMEOUT)
           .until(() -> !context.getBean(Receiver.class).received.isEmpty());
@@ -86,12 +149,12 @@ class LatestDefaultsIT {
 
   @Test
   void aSenderWhoseOutboxBelongsToAnotherClusterIsDownAndNotReady(TestServer.Running server) {
-    application(server.address(), "latest-shared")
+    application(server.address(), "default-shared")
         .run(blue -> {
-          send(blue, "latest-payments");
+          send(blue, "default-payments");
           assertThat(blue.getBean(Outbox.class).flush(AWAIT_TIMEOUT)).isZero();
           try (EscrowServer other = EscrowServer.start()) {
-            application(other.address(), "latest-shared")
+            application(other.address(), "default-shared")
                 .withUserConfiguration(Sender.class)
                 .run(green -> {
                   await()
@@ -103,7 +166,7 @@ class LatestDefaultsIT {
                   AvailabilityChangeEvent.publish(green, ReadinessState.ACCEPTING_TRAFFIC);
                   assertThat(green.getBean(ApplicationAvailability.class).getReadinessState())
                       .isEqualTo(ReadinessState.REFUSING_TRAFFIC);
-                  assertThatThrownBy(() -> send(green, "latest-payments"))
+                  assertThatThrownBy(() -> send(green, "default-payments"))
                       .hasMessageContaining("belongs to the cluster");
                 });
           }
@@ -112,8 +175,7 @@ class LatestDefaultsIT {
   }
 
   @Test
-  void aCertificateForAnotherHostIsCountedAndWithTheSwitchRefused(@TempDir Path directory)
-      throws Exception {
+  void aCertificateForAnotherHostIsRefused(@TempDir Path directory) throws Exception {
     TestCertificates certificates = new TestCertificates(directory);
     certificates.installForAddress("elsewhere", "127.0.0.2");
     try (EscrowServer server =
@@ -131,25 +193,20 @@ class LatestDefaultsIT {
                   "escrowmq.client.ssl.bundle=servers",
                   "spring.ssl.bundle.pem.servers.truststore.certificate=file:"
                       + certificates.authority());
-      long warnings = DefaultsWarnings.count("ssl.verify-host-names");
-      application.run(context -> context.getBean(EscrowTemplate.class).send("seed", "rye"));
-      assertThat(DefaultsWarnings.count("ssl.verify-host-names")).isGreaterThan(warnings);
 
-      application
-          .withPropertyValues(LATEST)
-          .run(context -> {
-            EscrowTemplate messages = context.getBean(EscrowTemplate.class);
-            assertThatThrownBy(() -> messages.send("seed", "oats"))
-                .isInstanceOf(SendFailedException.class);
-            assertThat(ApplicationHealth.of(context).toString())
-                .contains("DOWN", "does not name that host");
+      application.run(context -> {
+        EscrowTemplate messages = context.getBean(EscrowTemplate.class);
+        assertThatThrownBy(() -> messages.send("seed", "oats"))
+            .isInstanceOf(SendFailedException.class);
+        assertThat(ApplicationHealth.of(context).toString())
+            .contains("DOWN", "does not name that host");
 
-            certificates.install("here");
-            await()
-                .atMost(AWAIT_TIMEOUT)
-                .until(() -> ApplicationHealth.of(context).status(), "UP"::equals);
-            messages.send("seed", "barley");
-          });
+        certificates.install("here");
+        await()
+            .atMost(AWAIT_TIMEOUT)
+            .until(() -> ApplicationHealth.of(context).status(), "UP"::equals);
+        messages.send("seed", "barley");
+      });
     }
   }
 
@@ -163,7 +220,7 @@ class LatestDefaultsIT {
             "escrowmq.remoting.tls=enforced",
             "escrowmq.remoting.tls-certificate=" + certificates.certificate(),
             "escrowmq.remoting.tls-key=" + certificates.key())) {
-      application(server.address().replace("127.0.0.1", "localhost"), "latest-advertised")
+      application(server.address().replace("127.0.0.1", "localhost"), "default-advertised")
           .withConfiguration(AutoConfigurations.of(SslAutoConfiguration.class))
           .withPropertyValues(
               "escrowmq.client.ssl.bundle=servers",
@@ -188,7 +245,7 @@ class LatestDefaultsIT {
             "--escrowmq.security.admin-user=admin",
             "--escrowmq.security.admin-secret=a-test-secret")) {
       ApplicationContextRunner application =
-          application(server.nameServer(), "latest-secret")
+          application(server.nameServer(), "default-secret")
               .withPropertyValues(
                   "escrowmq.client.user=payer", "escrowmq.client.secret=the-new-secret");
       setSecretOfPayer(server, "the-old-secret");
@@ -236,7 +293,7 @@ class LatestDefaultsIT {
         new DriverManagerDataSource("jdbc:h2:mem:" + database + ";DB_CLOSE_DELAY=-1");
     return new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
-        .withPropertyValues("escrowmq.client.servers=" + servers, LATEST)
+        .withPropertyValues("escrowmq.client.servers=" + servers)
         .withBean(DataSource.class, () -> source)
         .withBean(
             DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(source));
