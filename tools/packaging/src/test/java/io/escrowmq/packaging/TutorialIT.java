@@ -33,15 +33,26 @@ final class TutorialIT {
   /** The modules of the starter and its dependencies, by artifact id. */
   private static final Map<String, String> LIBRARIES =
       Map.of(
-          "escrowmq-spring-boot-starter", "clients/escrowmq-spring-boot-starter",
-          "escrowmq-spring", "clients/escrowmq-spring",
-          "escrowmq-light", "clients/escrowmq-light",
-          "escrowmq-inbox", "clients/escrowmq-inbox",
-          "escrowmq-outbox", "clients/escrowmq-outbox",
-          "escrowmq-saga", "clients/escrowmq-saga",
-          "escrowmq-streams", "clients/escrowmq-streams",
-          "escrowmq-stream-coordinator", "lib/stream-coordinator",
-          "escrowmq-codec", "lib/codec");
+          "escrowmq-spring-boot-starter",
+          "clients/escrowmq-spring-boot-starter",
+          "escrowmq-spring",
+          "clients/escrowmq-spring",
+          "escrowmq-light",
+          "clients/escrowmq-light",
+          "escrowmq-inbox",
+          "clients/escrowmq-inbox",
+          "escrowmq-outbox",
+          "clients/escrowmq-outbox",
+          "escrowmq-saga",
+          "clients/escrowmq-saga",
+          "escrowmq-streams",
+          "clients/escrowmq-streams",
+          "escrowmq-stream-coordinator",
+          "lib/stream-coordinator",
+          "escrowmq-codec",
+          "lib/codec",
+          "json-reader",
+          "lib/json-reader");
 
   @TempDir private Path folder;
   @TempDir private Path scratch;
