@@ -10,6 +10,11 @@
  * <p>{@link io.escrowmq.node.ClusterServer} starts one of several servers on a shared store
  * instead. {@link io.escrowmq.node.ShardLeaseManager} manages that server's leases, and each owned
  * shard is an {@code EscrowNode}.
+ *
+ * <p>{@code LeaseRound} has the rules for leases, and runs on one thread for each {@code
+ * FailureDomain}; {@code ClusterViewTracker} combines the results. A new table or format of stored
+ * data is a feature in {@code StoreFeatures} (ADR 29), and a {@code StoredFeature} in {@code
+ * compatibility-tests}.
  */
 @NullMarked
 package io.escrowmq.node;

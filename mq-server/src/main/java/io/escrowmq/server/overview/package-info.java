@@ -4,6 +4,11 @@
  *
  * <p>Start at {@link io.escrowmq.server.overview.BrokerInspection}. This package does not depend on
  * HTTP.
+ *
+ * <p>A new finding needs a {@code Finding.Code} with its severity and scope, a {@code FindingDraft}
+ * in an {@code *Inspection}, and a row in {@code docs/operating/findings.md}. A finding about the
+ * past has a {@code FindingOccurrence}, and is listed in {@code PastInspection}. {@code
+ * ClusterFindings} merges the brokers' findings by id.
  */
 @NullMarked
 package io.escrowmq.server.overview;

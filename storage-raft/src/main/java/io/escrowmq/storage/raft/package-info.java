@@ -14,6 +14,11 @@
  *
  * <p>The content of the chunks, and how a store applies them, is defined in {@code
  * io.escrowmq.storage.commitlog.replica}.
+ *
+ * <p>{@code MemberListCommitter} commits every change of the shard map, and {@code LocalGroups}
+ * opens and closes a server's groups by that map. The pure class {@code MoveStateMachine} has the
+ * steps of a replica's move ({@code docs/internals/formats/raft.md}). {@code OfflineRescue} has the
+ * rules of a rescue, and {@code RescueCoordinator} those of the next start.
  */
 @NullMarked
 package io.escrowmq.storage.raft;

@@ -21,6 +21,10 @@
  * </ul>
  *
  * <p>Not for use by applications: this package may change in any release.
+ *
+ * <p>A new operator is a method of {@code Stream}, {@code Keyed} or {@code Table}, with its state
+ * in a {@code StateStore}, and its reference computation in {@code RandomTopology}. Brokers do not
+ * change.
  */
 @NullMarked
 package io.escrowmq.streams.runtime;

@@ -1,4 +1,7 @@
-/** The routes that list, describe, change and delete topics. Start at {@code TopicController}. */
+/**
+ * The routes that list, describe, change and delete topics. Start at {@code TopicController}.
+ * {@code TopicWriteService} decides which requests need a confirmation.
+ */
 @NullMarked
 package io.escrowmq.server.rest.topics;
 

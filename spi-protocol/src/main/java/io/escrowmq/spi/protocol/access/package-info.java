@@ -4,7 +4,8 @@
  * permission that a call requires is defined only here, so that all protocols enforce the same
  * rules.
  *
- * <p>Start at {@link io.escrowmq.spi.protocol.access.CheckedBroker}.
+ * <p>Start at {@link io.escrowmq.spi.protocol.access.CheckedBroker}. Each new call of the SPI needs
+ * its check in this package.
  */
 @NullMarked
 package io.escrowmq.spi.protocol.access;
