@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TopicAllowlistTest {
 
-  private static final String SETTING = "escrowmq.intake.bank.topics";
+  private static final String SETTING = "escrowmq.outbox.bank.topics";
 
   @ParameterizedTest
   @CsvSource({

@@ -11,8 +11,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The cluster that an outbox, a journal, an inbox or an intake belongs to, and the rule for other
- * clusters. A table stores its owner as the text {@code CLUSTER@ADDRESS}.
+ * The cluster that an outbox, a journal or an inbox belongs to, and the rule for other clusters. A
+ * table stores its owner as the text {@code CLUSTER@ADDRESS}.
  *
  * @param cluster the cluster's id; empty if the server has none or has not answered
  * @param address {@code HOST:PORT} with a hash of the host's name for a server on localhost, {@code
@@ -48,7 +48,7 @@ public record TableOwner(String cluster, String address) {
     FOREIGN
   }
 
-  /** Reads any stored text. Earlier releases store a name without an address in an intake. */
+  /** Reads any stored text. */
   public static TableOwner parse(String text) {
     int at = text.lastIndexOf('@');
     return at < 0

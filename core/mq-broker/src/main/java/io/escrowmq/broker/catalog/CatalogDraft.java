@@ -275,12 +275,6 @@ public final class CatalogDraft {
     }
   }
 
-  void renewMigratedLayout(String topic) {
-    if (owner.image().hasMigratedLayout(topic)) {
-      editor(CatalogKind.TOPIC, topic).renewLayout();
-    }
-  }
-
   private void requireShards(Set<Integer> chosen) {
     if (chosen.isEmpty() || chosen.stream().anyMatch(it -> it < 0 || it >= shards)) {
       throw BrokerExceptions.invalidParameter(

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @param overrides the rows that differ from the common row; all rows of a topic
  * @param layout present for a topic that exists
  * @param unplaced the shards whose queues of a topic are not part of the layout
- * @param migrated whether the object is older than the catalog
+ * @param migrated whether the object is older than the catalog; part of the stored format
  */
 record CatalogEntry(
     CatalogKey key,

@@ -165,16 +165,6 @@ public final class CatalogImage {
                     && !it.layout().equals(earlier.entry(it.key()).layout()));
   }
 
-  /** Whether a topic of several shards is older than the catalog, and has its first layout. */
-  public boolean hasMigratedLayout(String topic) {
-    CatalogEntry entry = entry(CatalogKind.TOPIC.key(topic));
-    return entry.migrated()
-        && entry
-            .layout()
-            .filter(it -> it.version() == TopicLayout.FIRST_VERSION && it.shards().size() > 1)
-            .isPresent();
-  }
-
   /** Whether a user or a permission has changed in a later version than the given one. */
   public boolean hasLoginChangesAfter(long version) {
     List<String> tables = List.of(CatalogKind.USER.table(), CatalogKind.ACL.table());

@@ -13,7 +13,6 @@ import io.escrowmq.broker.writes.BrokerWrites;
 import io.escrowmq.spi.protocol.BrokerStatistics;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
-import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.tx.RandomBytesSource;
@@ -27,7 +26,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -204,11 +202,6 @@ public final class ClusterCatalog implements BrokerFeature {
     listeners.add(listener);
   }
 
-  /** Returns the precondition, for a batch of shard 0, that the image is the newest. Blocks. */
-  public Mutation.Require requireVersion(CatalogImage image) {
-    return CatalogStore.requireVersion(shards.storage().tables(), image);
-  }
-
   /**
    * Changes objects on all shards, atomically and with one audit record for each. Returns when the
    * serving shards have applied the change, or after a few seconds. Only shard 0 accepts changes.
@@ -231,33 +224,12 @@ public final class ClusterCatalog implements BrokerFeature {
     }
   }
 
-  /**
-   * Gives a topic with {@link CatalogImage#hasMigratedLayout} a new layout version, so that ordered
-   * groups finish its stored messages before any later ones. Only for shard 0. Blocks.
-   */
-  public void renewMigratedLayout(String topic) {
-    if (image().hasMigratedLayout(topic)) {
-      var _ = change(draft -> draft.renewMigratedLayout(topic));
-    }
-  }
-
   /** Whether another shard is known to have applied exactly this version. Blocks. */
   public boolean hasApplied(int shard, CatalogImage image) {
     return shards
         .status(shard, image)
         .filter(it -> it.appliedVersion() == image.version())
         .isPresent();
-  }
-
-  /** Whether another shard's own rows have the topic, or cannot be read. Blocks. */
-  public boolean mayHaveTopicElsewhere(String topic) {
-    return IntStream.range(0, shards.peers().count())
-        .filter(it -> it != shards.peers().self())
-        .anyMatch(it ->
-            shards
-                .tryRead(it, CatalogKind.TOPIC.key(topic)::rowIn)
-                .map(Optional::isPresent)
-                .orElse(true));
   }
 
   /** Returns an object of the newest version. Blocks. */

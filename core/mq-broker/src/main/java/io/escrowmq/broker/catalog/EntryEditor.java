@@ -30,7 +30,6 @@ final class EntryEditor {
   private boolean ifAbsent;
   private boolean deleted;
   private boolean withOffsets;
-  private boolean layoutRenewed;
 
   EntryEditor(CatalogEntry base, CatalogTables tables, int shards) {
     this.base = base;
@@ -115,12 +114,6 @@ final class EntryEditor {
     withOffsets = includingOffsets;
   }
 
-  /** Gives the topic's layout a new version, although its queues stay. */
-  void renewLayout() {
-    layoutRenewed = true;
-    direct();
-  }
-
   boolean isChanged() {
     return directed
         || !unplaced.equals(base.unplaced())
@@ -188,10 +181,7 @@ final class EntryEditor {
         .map(_ ->
             formerLayout
                 .filter(_ -> !deleted)
-                .map(it ->
-                    layoutRenewed
-                        ? new TopicLayout(it.version() + 1, it.queues(), it.earlier())
-                        : it.resized(queues))
+                .map(it -> it.resized(queues))
                 .orElseGet(() -> TopicLayout.first(queues)));
   }
 }

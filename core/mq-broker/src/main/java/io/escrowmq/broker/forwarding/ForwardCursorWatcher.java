@@ -23,9 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class ForwardCursorWatcher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ForwardCursorWatcher.class);
 
-  /** Shard 0 forwards the enqueued rows, so its interval limits their latency. */
-  private static final long FIRST_SHARD_INTERVAL_MS = 150;
-
   private static final long INTERVAL_PER_SHARD_MS = 125;
   private static final long MAX_INTERVAL_MS = 500;
 
@@ -45,10 +42,8 @@ public final class ForwardCursorWatcher implements AutoCloseable {
   }
 
   /** Returns the longest pause between two reads of a shard's cursors. */
-  static long intervalMs(int source, int shards) {
-    return source == 0
-        ? FIRST_SHARD_INTERVAL_MS
-        : Math.min(MAX_INTERVAL_MS, INTERVAL_PER_SHARD_MS * shards);
+  static long intervalMs(int shards) {
+    return Math.min(MAX_INTERVAL_MS, INTERVAL_PER_SHARD_MS * shards);
   }
 
   /** Starts polling the present and future shards. Call once. */
@@ -59,7 +54,7 @@ public final class ForwardCursorWatcher implements AutoCloseable {
     int count = shardCount.getAsInt();
     while (count > 1 && pollers.size() < count) {
       int shard = pollers.size();
-      long intervalMs = intervalMs(shard, count);
+      long intervalMs = intervalMs(count);
       pollers.add(
           new PeerPoller(
               "reading the tables of shard " + shard,

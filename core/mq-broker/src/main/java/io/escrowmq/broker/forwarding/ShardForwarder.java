@@ -156,7 +156,7 @@ public final class ShardForwarder implements BrokerFeature {
    */
   private void listenTo(int source) {
     PeerShards peers = runtime.peers();
-    long intervalMs = ForwardCursorWatcher.intervalMs(source, peers.count());
+    long intervalMs = ForwardCursorWatcher.intervalMs(peers.count());
     AtomicLong activeUntilMs = new AtomicLong(Long.MIN_VALUE);
     PeerPoller receiving =
         new PeerPoller(

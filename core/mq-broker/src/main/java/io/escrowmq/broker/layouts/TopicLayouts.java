@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -123,21 +122,6 @@ public final class TopicLayouts implements BrokerFeature {
   public Optional<TopicLayout> find(String topic) {
     return Optional.of(state(topic).row().layout())
         .filter(it -> it.version() > TopicLayout.FIRST_VERSION);
-  }
-
-  /** Returns the queues of any shard that accept keyed messages of a layout version. Blocks. */
-  public IntPredicate openQueues(int shard, String topic, int version) {
-    LayoutState state = state(topic);
-    LayoutRow row;
-    try {
-      boolean known = shard == runtime.peers().self() || version == TopicLayout.FIRST_VERSION;
-      row = known ? state.row() : LayoutRow.read(runtime.peers().tables(shard), topic);
-    } catch (StorageException e) {
-      LOG.debug("the layout of topic {} on shard {} cannot be read", topic, shard, e);
-      return _ -> false;
-    }
-    boolean switched = !state.switching() && row.version() == version && row.peersSwitched();
-    return queue -> switched && !(row.closedQueues().contains(queue) && row.isOpen(queue));
   }
 
   int readQueues(String topic) {

@@ -5,8 +5,6 @@ import io.escrowmq.spi.storage.ShardLeases.ShardState;
 import io.escrowmq.spi.storage.StorageException;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The last known state of the cluster. {@code error} is the reason why the state could not be
@@ -40,15 +38,6 @@ public record ClusterView(
     return !failure.remedy().isEmpty()
         ? new ClusterView(shards, servers, reason, failure.remedy())
         : new ClusterView(shards, servers, reason);
-  }
-
-  /** Returns the names of the registered servers, and of the holders of current leases. */
-  public Set<String> liveServers() {
-    return Stream.concat(
-            servers.stream().map(ServerState::name),
-            shards.stream().filter(ShardState::current).map(ShardState::server))
-        .filter(it -> !it.isEmpty())
-        .collect(Collectors.toSet());
   }
 
   public boolean servesAnyShard() {
