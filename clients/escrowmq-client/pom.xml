@@ -15,6 +15,7 @@
   <description>Multi-message transactions for applications that use the official RocketMQ client.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <!-- The official client exposes its connections only through deprecated methods. -->
     <xlint.extra>,-deprecation</xlint.extra>
     <maven.javadoc.skip>false</maven.javadoc.skip>

@@ -15,6 +15,7 @@
   <description>For applications with a database: an inbox that applies each message's effects exactly once, and a transaction journal. Plain JDBC, no other library.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <escrowmq.client-side>true</escrowmq.client-side>
   </properties>

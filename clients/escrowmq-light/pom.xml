@@ -15,6 +15,7 @@
   <description>The light client: sends, receives and runs transactions without the official client.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>The code shared by the drivers for both versions of the OpenMessaging API.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <xlint.extra>,-deprecation</xlint.extra>
   </properties>

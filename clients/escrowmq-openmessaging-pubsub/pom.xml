@@ -15,6 +15,7 @@
   <description>The driver for applications that use OpenMessaging 2.2.1-pubsub.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <xlint.extra>,-deprecation</xlint.extra>
   </properties>

@@ -15,6 +15,7 @@
   <description>The driver for applications that use OpenMessaging 1.0.0-alpha, the version with a written specification.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <xlint.extra>,-deprecation</xlint.extra>
   </properties>

@@ -15,6 +15,7 @@
   <description>For applications: a transactional outbox table and its relay, in plain JDBC.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>For applications: starts sagas, and executes their steps with exactly-once effects.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>Adds EscrowMQ to a Spring Boot application with one dependency. Spring Boot 3.5,</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <escrowmq.client-side>true</escrowmq.client-side>
     <xlint.extra>,-deprecation</xlint.extra>

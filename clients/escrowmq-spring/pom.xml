@@ -15,6 +15,7 @@
   <description>Sends messages within Spring transactions, and runs listener methods with exactly-once effects. Spring Framework 6.2 and 7,</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <escrowmq.client-side>true</escrowmq.client-side>
     <netty.version>4.1.130.Final</netty.version>

@@ -15,6 +15,7 @@
   <description>For applications and jobs: compiles SQL scripts to stream topologies.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

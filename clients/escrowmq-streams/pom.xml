@@ -15,6 +15,7 @@
   <description>For applications: exactly-once counts, windows and joins of messages, with state stored on the server.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <jackson-2.version>2.23.1</jackson-2.version>
   </properties>

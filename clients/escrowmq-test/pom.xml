@@ -15,6 +15,7 @@
   <description>An EscrowMQ server for application tests, which control its clock and inject failures. JUnit 5.12 and 6, optionally Spring Boot 3.5 and 4,</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <escrowmq.client-side>true</escrowmq.client-side>
     <jackson.version>${boot-jackson.version}</jackson.version>

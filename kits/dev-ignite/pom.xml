@@ -13,6 +13,10 @@
   <name>EscrowMQ :: dev-ignite</name>
   <description>A throw-away Apache Ignite cluster for tests and demos. The project in the folder server downloads Ignite.</description>
 
+  <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
+  </properties>
+
   <build>
     <finalName>dev-ignite</finalName>
   </build>

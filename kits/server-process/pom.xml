@@ -14,6 +14,7 @@
   <description>Starts, kills and restarts a server in a separate JVM, for tests and benchmarks. Plain Java, no other library.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <escrowmq.client-side>true</escrowmq.client-side>
   </properties></project>

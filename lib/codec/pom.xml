@@ -15,6 +15,7 @@
   <description>The byte reader and writer, bounded decompression and JSON string escaping that the server and application libraries share.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

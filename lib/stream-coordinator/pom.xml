@@ -15,6 +15,7 @@
   <description>The requests and responses between stream applications and brokers, and the rules for tasks; no threads, no store.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>A transfer between two banks with separate databases, using the official client against EscrowMQ.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <escrowmq.client-side>true</escrowmq.client-side>
     <netty.version>4.1.130.Final</netty.version>
   </properties>

@@ -15,6 +15,7 @@
   <description>Code shared by the demos: command line, databases, and child processes that can be killed. Not for applications.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <escrowmq.client-side>true</escrowmq.client-side>
   </properties>
 

@@ -15,6 +15,7 @@
   <description>A meter that publishes over MQTT, and a service that reads its messages and replies with the light client.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <escrowmq.client-side>true</escrowmq.client-side>
   </properties>
 

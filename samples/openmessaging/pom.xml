@@ -15,6 +15,7 @@
   <description>Sends a message in a two-phase transaction, using only the OpenMessaging API.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <xlint.extra>,-deprecation</xlint.extra>
   </properties>
 

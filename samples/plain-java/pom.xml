@@ -15,6 +15,7 @@
   <description>The smallest program without Spring: two messages in one transaction with a database, received once.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <escrowmq.client-side>true</escrowmq.client-side>
     <netty.version>4.1.130.Final</netty.version>
   </properties>

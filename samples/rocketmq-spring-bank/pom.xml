@@ -15,6 +15,7 @@
   <description>The spring-bank transfer written with rocketmq-spring, for comparison, and an application that uses both libraries.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <escrowmq.client-side>true</escrowmq.client-side>
     <netty.version>4.1.130.Final</netty.version>
     <rocketmq-spring.version>2.3.5</rocketmq-spring.version>

@@ -15,6 +15,7 @@
   <description>Two banks as Spring Boot applications: one sends money within its transaction, and the other credits it exactly once.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <escrowmq.client-side>true</escrowmq.client-side>
     <xlint.extra>,-deprecation</xlint.extra>
     <jackson.version>${boot-jackson.version}</jackson.version>

@@ -15,6 +15,7 @@
   <description>Stream samples: a fraud alert with a web page, clicks per page, revenue per day, and orders that are not paid in time.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <escrowmq.client-side>true</escrowmq.client-side>
     <xlint.extra>,-deprecation</xlint.extra>
     <jackson.version>${boot-jackson.version}</jackson.version>

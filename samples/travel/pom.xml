@@ -15,6 +15,7 @@
   <description>A saga over four Spring Boot applications: an agency books a flight and a hotel, and takes the payment.</description>
 
   <properties>
+    <errorprone.unnamed-variables>OFF</errorprone.unnamed-variables>
     <escrowmq.client-side>true</escrowmq.client-side>
     <xlint.extra>,-deprecation</xlint.extra>
     <jackson.version>${boot-jackson.version}</jackson.version>

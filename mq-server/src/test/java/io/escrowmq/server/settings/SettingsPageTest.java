@@ -32,7 +32,7 @@ final class SettingsPageTest {
       | file: `application.yaml` or `application.properties` in the working directory or its folder `config`, or the one that `./mq server --config FILE` names | `escrowmq.data-dir: /var/lib/escrowmq` |
 
       If a name below `escrowmq.` is not in the list, the server does not start, and suggests the most similar one. It ignores names below
-      `escrowmq.client.`, which are for [applications](../spring.md). In a file, any other key is refused too, unless it belongs to Spring Boot
+      `escrowmq.client.`, which are for [applications](spring.md). In a file, any other key is refused too, unless it belongs to Spring Boot
       (`server.`, `spring.`, `logging.`, `management.`, `info.`, `debug`, `trace`), or a setting uses it through `${NAME}` or a YAML alias.
       A misspelt key of Spring Boot, such as `server.prot`, is refused, and any other unknown one causes a warning.
       If arguments repeat a setting, the last value wins; the values of a list are joined.

@@ -250,7 +250,7 @@ public record JdbcOptions(
     if (home.equals(URL)) {
       unset = "required";
       meaning =
-          "[Another database](scale-out.md) for shards, of the same product as `storage.jdbc.url`."
+          "[Another database](../operating/scale-out.md) for shards, of the same product as `storage.jdbc.url`."
               + " It inherits neither credentials nor URL parameters, such as those for TLS. A"
               + " running server reads a new database's settings from its files.";
     } else if (TUNING.contains(home)) {
