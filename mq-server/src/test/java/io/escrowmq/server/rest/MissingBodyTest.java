@@ -25,4 +25,13 @@ final class MissingBodyTest {
           });
     }
   }
+
+  record Receipt(int queue, long offset) {}
+
+  @Test
+  void anAbsentNumberIsNotReadAsZero() {
+    assertThatExceptionOfType(HttpProblemException.class)
+        .isThrownBy(() -> JsonRequests.read("{\"queue\":1}".getBytes(UTF_8), Receipt.class))
+        .satisfies(problem -> assertThat(problem.detail()).contains("'offset'"));
+  }
 }

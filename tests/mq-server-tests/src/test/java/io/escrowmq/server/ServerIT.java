@@ -232,6 +232,17 @@ final class ServerIT {
   }
 
   @Test
+  void anAbsentNumberIsNotReadAsZero() throws Exception {
+    HttpResponse<String> ack =
+        server.request(
+            "POST",
+            "/api/v1/groups/g/ack",
+            "{\"topic\":\"t\",\"receipts\":[{\"queue\":0,\"popTimeMs\":1,\"generation\":1}]}");
+    assertThat(ack.statusCode()).isEqualTo(400);
+    assertThat(ack.body()).contains("receipts.0.offset");
+  }
+
+  @Test
   void aMemberThatDoesNotExistIsRefusedWithTheNearest() throws Exception {
     HttpResponse<String> misspelt =
         server.request("POST", "/api/v1/topics", "{\"name\":\"misspelt\",\"queue\":2}");

@@ -40,6 +40,7 @@ public final class JsonRequests {
                   .streamReadConstraints(
                       StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
                   .build())
+          .addModule(new RequiredPrimitivesModule())
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
           .build();
