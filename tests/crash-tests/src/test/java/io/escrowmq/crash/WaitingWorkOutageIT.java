@@ -79,7 +79,6 @@ final class WaitingWorkOutageIT {
   private static final Saga<String> SAGA =
       Saga.of("transfer", String.class).step("debit", it -> it).step("credit", it -> it);
   private static final OutboxTable OUTBOX = OutboxTable.create();
-  private static final int KEYS = 12;
   private static final int SERVER_UNAVAILABLE = 0x88;
   private static final int COAP_CHANGED = 0x44;
 

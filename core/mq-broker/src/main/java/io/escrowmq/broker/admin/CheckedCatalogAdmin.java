@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** Checks one caller's permissions on the catalog, which equal those on one broker's objects. */
@@ -109,32 +108,18 @@ final class CheckedCatalogAdmin implements CatalogAdmin {
 
   @Override
   public CatalogResult change(List<ConfigurationEdit> edits) {
-    Consumer<PermissionCheck> onAllShards =
-        requireOnAllShards(checker -> edits.forEach(edit -> requireToApply(checker, edit)));
-    List<ConfigurationEdit> checked =
-        edits.stream()
-            .map(it ->
-                it instanceof ConfigurationEdit.Update<?> update
-                    ? checkingValues(update, onAllShards)
-                    : it)
-            .toList();
-    return permissionChecker.asAuthor(() -> admin.change(checked));
+    requireOnAllShards(checker -> edits.forEach(edit -> requireToApply(checker, edit)));
+    return permissionChecker.asAuthor(() -> admin.change(edits));
   }
 
   /**
    * Runs a check with the caller's permissions on each shard, because a change reaches all shards.
-   *
-   * @return runs further checks with the same permissions
    */
-  private Consumer<PermissionCheck> requireOnAllShards(PermissionCheck first) {
-    first.run(permissionChecker);
+  private void requireOnAllShards(PermissionCheck check) {
+    check.run(permissionChecker);
     Map<Integer, Authority> shards =
         ShardAuthority.ofDiffering(admin, permissionChecker.authority(), permissionChecker.user());
-    shards.forEach((shard, authority) -> requireOn(shard, authority, first));
-    return check -> {
-      check.run(permissionChecker);
-      shards.forEach((shard, authority) -> requireOn(shard, authority, check));
-    };
+    shards.forEach((shard, authority) -> requireOn(shard, authority, check));
   }
 
   private void requireOn(int shard, Authority authority, PermissionCheck check) {
@@ -167,32 +152,17 @@ final class CheckedCatalogAdmin implements CatalogAdmin {
     } else if (removal && edit.kind().equals(CatalogKind.GROUP)) {
       checker.requireToDeleteGroup(broker, edit.name());
     } else {
-      requireToChange(checker, edit.kind(), edit.name(), Optional.empty());
+      requireToChange(checker, edit.kind(), edit.name());
     }
-  }
-
-  private <V> ConfigurationEdit checkingValues(
-      ConfigurationEdit.Update<V> edit, Consumer<PermissionCheck> onAllShards) {
-    return new ConfigurationEdit.Update<>(
-        edit.kind(),
-        edit.name(),
-        before -> {
-          Optional<V> after = edit.change().apply(before);
-          onAllShards.accept(checker -> requireToChange(checker, edit.kind(), edit.name(), after));
-          return after;
-        });
   }
 
   @Override
   public CatalogResult resolve(CatalogKind<?> kind, String name, int shard) {
-    Optional<?> value =
-        admin.find(kind, name).flatMap(it -> Optional.ofNullable(it.byShard().get(shard)));
-    var _ = requireOnAllShards(checker -> requireToChange(checker, kind, name, value));
+    requireOnAllShards(checker -> requireToChange(checker, kind, name));
     return permissionChecker.asAuthor(() -> admin.resolve(kind, name, shard));
   }
 
-  private void requireToChange(
-      PermissionChecker checker, CatalogKind<?> kind, String name, Optional<?> value) {
+  private void requireToChange(PermissionChecker checker, CatalogKind<?> kind, String name) {
     if (kind.equals(CatalogKind.TOPIC)) {
       checker.requireToChangeTopic(broker, name);
     } else if (kind.equals(CatalogKind.GROUP)) {

@@ -60,6 +60,7 @@ final class RouteResolverTest {
           "POST /api/v1/cluster/placement/plans FIRST_BROKER",
           "PUT /api/v1/cluster/shards FIRST_BROKER",
           "DELETE /api/v1/cluster/members/{member} FIRST_BROKER",
+          "POST /api/v1/intakes/{source}/fence FIRST_BROKER",
           "GET /api/v1/devices FIRST_BROKER",
           "GET /api/v1/devices/session FIRST_BROKER",
           "DELETE /api/v1/devices/session FIRST_BROKER",
