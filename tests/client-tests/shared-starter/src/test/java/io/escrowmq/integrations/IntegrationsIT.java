@@ -72,7 +72,9 @@ class IntegrationsIT {
     return new ApplicationContextRunner()
         .withUserConfiguration(Shop.class)
         .withPropertyValues(
-            "escrowmq.client.servers=" + server.address(), "escrowmq.client.group=integrations");
+            "escrowmq.client.servers=" + server.address(),
+            "escrowmq.client.group=integrations",
+            "escrowmq.client.send.without-transaction=outbox");
   }
 
   private static TransactionTemplate transaction(ApplicationContext context) {

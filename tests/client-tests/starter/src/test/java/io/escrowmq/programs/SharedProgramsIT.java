@@ -243,6 +243,7 @@ final class SharedProgramsIT {
           .withPropertyValues(
               "name=" + name,
               "escrowmq.client.group=" + name,
+              "escrowmq.client.send.without-transaction=direct",
               "escrowmq.client.servers=" + running.address(),
               "escrowmq.client.create-tables=always")
           .run(context -> {

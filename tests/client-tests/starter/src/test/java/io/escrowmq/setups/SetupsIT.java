@@ -144,7 +144,7 @@ final class SetupsIT {
     Booking booking = new Booking(setup.toString(), application.items(setup.listenersAccess()));
     application
         .beans(running.address())
-        .withPropertyValues("group=" + group)
+        .withPropertyValues("group=" + group, "escrowmq.client.group=" + group)
         .withBean(Booking.class, () -> booking)
         .run(beans -> {
           if (setup.startsWithListeners()) {

@@ -57,7 +57,8 @@ final class CertificatesIT {
                 "--escrowmq.client.ssl.bundle=servers",
                 "--escrowmq.client.send.without-transaction=outbox",
                 "--spring.ssl.bundle.pem.servers.truststore.certificate=file:" + trusted)) {
-      assertThat(application.getBean(EscrowListeners.class).problems())
+      EscrowListeners listeners = application.getBean(EscrowListeners.class);
+      assertThat(await().atMost(AWAIT_TIMEOUT).until(listeners::problems, it -> !it.isEmpty()))
           .singleElement()
           .asString()
           .contains("CN=forgotten", "expired on 20", "renew it on the server")

@@ -226,6 +226,7 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
     io.escrowmq.light.Subscription current = receiving;
     return Optional.ofNullable(checkpoints)
         .flatMap(CheckpointSupervisor::problem)
+        .map(it -> ServerCertificates.refusal((ServerAddress) client.address()).orElse(it))
         .or(() -> Optional.ofNullable(renameGuard).flatMap(GroupRenameGuard::problem))
         .or(() -> current == null ? Optional.empty() : current.lastError().map(this::describe));
   }

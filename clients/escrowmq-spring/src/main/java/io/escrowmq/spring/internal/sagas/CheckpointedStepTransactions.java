@@ -17,6 +17,7 @@ import io.escrowmq.saga.LocalTransactions;
 import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -102,6 +103,11 @@ record CheckpointedStepTransactions(LocalTransactions plain, GroupSession sessio
                 command.broker(), List.of(ProcessedRows.stepKey(command.stepId(), row.state()))));
       }
       return result;
+    }
+
+    @Override
+    public void verify(Connection connection) throws SQLException {
+      work.verify(connection);
     }
 
     @Override
