@@ -2,7 +2,6 @@ package io.escrowmq.server.overview;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.escrowmq.server.overview.Finding.Code;
 import io.escrowmq.spi.protocol.outbox.OutboxLease;
 import io.escrowmq.spi.protocol.outbox.OutboxReport;
 import io.escrowmq.spi.protocol.outbox.OutboxStatus;

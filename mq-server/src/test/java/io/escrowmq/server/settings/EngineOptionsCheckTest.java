@@ -90,7 +90,8 @@ final class EngineOptionsCheckTest {
     assertThat(NodeSettingsFactory.storage(settings).options())
         .containsEntry("password", "s3cret$")
         .containsEntry("password-file", file.toString());
-    assertThat(settings.outbox().get("bank").database("bank").password().current()).isEqualTo("s3cret$");
+    assertThat(settings.outbox().get("bank").database("bank").password().current())
+        .isEqualTo("s3cret$");
     assertThat(problems(written, "escrowmq.storage.jdbc.password", "other"))
         .singleElement(as(STRING))
         .contains("jdbc.password-file=", "jdbc.password is set too");

@@ -233,7 +233,7 @@ final class Modules {
                   "protocol.mqtt",
                   "storage.raft")),
           Map.entry("org.bouncycastle", Set.of("certificates")),
-          Map.entry("org.apache.commons", Set.of("codec")),
+          Map.entry("org.apache.commons.io", Set.of("codec")),
           Map.entry("software.amazon", Set.of("archive")),
           Map.entry("io.opentelemetry", Set.of("server.tracing")),
           Map.entry("org.eclipse.californium", Set.of("protocol.coap")),

@@ -1,6 +1,5 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.common.ScriptPrinter;
 import io.escrowmq.storage.jdbc.placement.ShardGrants;
 import io.escrowmq.tables.ApplicationTable;

@@ -134,9 +134,11 @@ final class SourceTreeCommandIT {
   void theModulesAfterAFailedOneAreTestedToo() throws Exception {
     String first =
         "[INFO] Running a.FirstTest$Inner\\n" + totals("ERROR", 1) + "[INFO] b SKIPPED\\n";
-    String run = "EXIT=1 OUTPUT='%s' SECOND_OUTPUT='%s' sh mq test --all";
+    String run =
+        "EXIT=1 OUTPUT='%s' SECOND_OUTPUT='%s' sh mq test --all"
+            .formatted(first, totals("ERROR", 2));
 
-    assertThat(shell(1, run.formatted(first, totals("ERROR", 2)))).endsWith("3 passed, 3 failed\n");
+    assertThat(shell(1, run)).endsWith("3 passed, 3 failed\n");
     assertThat(tree.resolve("target/finished-tests")).hasContent("a/FirstTest.java");
   }
 

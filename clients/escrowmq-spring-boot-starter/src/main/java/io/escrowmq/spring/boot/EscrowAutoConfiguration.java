@@ -132,12 +132,14 @@ public class EscrowAutoConfiguration {
   Outbox escrowOutbox(
       ServerAddress address,
       EscrowClientProperties properties,
-      EscrowCommitProperties commit,
       EscrowSendProperties send,
       EscrowRecoveryProperties recovery,
       Environment environment,
       ObjectProvider<BusinessDatabase> database) {
     Optional<BusinessDatabase> target = Optional.ofNullable(database.getIfAvailable());
+    EscrowCommitProperties commit =
+        Binder.get(environment)
+            .bindOrCreate("escrowmq.client.commit", EscrowCommitProperties.class);
     return Outboxes.create(
         address,
         new OutboxSettings(
