@@ -5,7 +5,7 @@
 
 # ---- server ----
 
-# Replaces the defaults with [those for production](production.md#the-preset): users, TLS, and their files beside the settings file. An explicit setting wins. Default: none.
+# Replaces the defaults with [those for production](../operating/production.md#the-preset): users, TLS, and their files beside the settings file. An explicit setting wins. Default: none.
 #escrowmq.preset:
 # Address at which the server accepts all connections, server.port included. Any address but loopback needs users and TLS, or allow-insecure-bind.
 #escrowmq.bind-address: 127.0.0.1
@@ -13,7 +13,7 @@
 #escrowmq.advertised-address:
 # Directory of this server's files: the store, endpoints.json, logs.
 #escrowmq.data-dir: ./data
-# Runs a [store for development](development.md), as --dev does. A store keeps the kind with which it was created, and the server does not start on a store of the other kind.
+# Runs a [store for development](../operating/development.md), as --dev does. A store keeps the kind with which it was created, and the server does not start on a store of the other kind.
 #escrowmq.disposable: false
 # Accepts connections from the network although security is off or TLS is not enforced; the log says what is missing. Without security, everybody who reaches the port can read and write every message.
 #escrowmq.allow-insecure-bind: false
@@ -21,7 +21,7 @@
 #escrowmq.shutdown-grace: 20s
 # Also writes the log to <data-dir>/logs/escrowmq.log.
 #escrowmq.log-to-file: false
-# Name of this server or cluster in [links](edge.md), and its user at other sites: lower-case letters, digits and hyphens.
+# Name of this server or cluster in [links](../operating/edge.md), and its user at other sites: lower-case letters, digits and hyphens.
 #escrowmq.site: centre
 
 # ---- cluster ----
@@ -122,7 +122,7 @@
 #escrowmq.storage.jdbc.bucket-bytes: 1GB
 # Time between two runs of the retention, milliseconds; 0 for none.
 #escrowmq.storage.jdbc.retention-interval-ms: 60000
-# [Another database](scale-out.md) for shards, of the same product as storage.jdbc.url. It inherits neither credentials nor URL parameters, such as those for TLS. A running server reads a new database's settings from its files. Default: required.
+# [Another database](../operating/scale-out.md) for shards, of the same product as storage.jdbc.url. It inherits neither credentials nor URL parameters, such as those for TLS. A running server reads a new database's settings from its files. Default: required.
 #escrowmq.storage.jdbc.databases.second.url:
 # Database user. Default: as in the URL.
 #escrowmq.storage.jdbc.databases.second.username:
@@ -463,7 +463,7 @@
 
 # ---- outbox, here one called bank ----
 
-# Database of an application on PostgreSQL, MySQL or MariaDB, for example jdbc:mysql://db:3306/bank. The server [relays](outboxes.md#run-the-relay-in-the-server) its table escrow_outbox. Default: required.
+# Database of an application on PostgreSQL, MySQL or MariaDB, for example jdbc:mysql://db:3306/bank. The server [relays](../operating/outboxes.md#run-the-relay-in-the-server) its table escrow_outbox. Default: required.
 #escrowmq.outbox.bank.url:
 # Database user. Default: as in the URL.
 #escrowmq.outbox.bank.username:
@@ -482,7 +482,7 @@
 
 # ---- link <name> ----
 
-# Product at the other site; rocketmq [continues a migration](live-migration.md).
+# Product at the other site; rocketmq [continues a migration](../operating/live-migration.md).
 #escrowmq.link.bank.kind: escrowmq
 # Name servers of the site <name>, as host:port, separated by semicolons. Default: required.
 #escrowmq.link.bank.servers:
@@ -500,7 +500,7 @@
 #escrowmq.link.bank.up:
 # Topics to copy from the other site, written as for up. Default: none.
 #escrowmq.link.bank.down:
-# Tags or an [SQL92 expression](../filters.md) for the source topic with the second name. Other messages are not copied. Default: all messages.
+# Tags or an [SQL92 expression](filters.md) for the source topic with the second name. Other messages are not copied. Default: all messages.
 #escrowmq.link.bank.filter.bank:
 # Maximum compressed bytes per second, for each direction and broker of this site. Default: no limit.
 #escrowmq.link.bank.max-rate:
@@ -514,7 +514,7 @@
 
 # ---- archive ----
 
-# Address of the [archive](archive.md): https://HOST/BUCKET/PREFIX for an S3 bucket, or file:DIRECTORY. Without an address, the server has no archive.
+# Address of the [archive](../operating/archive.md): https://HOST/BUCKET/PREFIX for an S3 bucket, or file:DIRECTORY. Without an address, the server has no archive.
 #escrowmq.archive.url: ''
 # Id of the access key for the S3 bucket.
 #escrowmq.archive.access-key: ''
