@@ -24,6 +24,7 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /**
  * The JSON format of one type. Two formats for the same type are equal. Uses Jackson 3, or Jackson
@@ -119,6 +120,7 @@ final class JsonFormat<V> implements Format<V> {
   private static final class Jackson3 {
     private static final JsonMapper MAPPER =
         JsonMapper.builder()
+            .addModule(new SimpleModule().setDeserializerModifier(new AbsentPrimitiveModifier()))
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
@@ -232,25 +234,25 @@ final class JsonFormat<V> implements Format<V> {
     V value = read(bytes);
     String stored = jackson.library().text(bytes);
     String rewritten = jackson.library().write(value);
-    if (!stored.equals(rewritten) && !memberNames(rewritten).containsAll(memberNames(stored))) {
+    if (!stored.equals(rewritten) && !memberPaths(rewritten).containsAll(memberPaths(stored))) {
       requirePrimitives(stored, value, rewritten);
     }
     return value;
   }
 
-  /** Returns the names of the members at all depths. */
-  private static Set<String> memberNames(String json) {
-    Set<String> names = new HashSet<>();
+  /** Returns the paths of the members at all depths. The items of an array share one path. */
+  private static Set<String> memberPaths(String json) {
+    Set<String> paths = new HashSet<>();
     if (json.stripLeading().startsWith("{")) {
       JsonElement.rawMembers(json)
           .forEach((name, member) -> {
-            names.add(name);
-            names.addAll(memberNames(member));
+            paths.add(name);
+            memberPaths(member).forEach(inner -> paths.add(name + "/" + inner));
           });
     } else if (json.stripLeading().startsWith("[")) {
-      JsonElement.rawItems(json).forEach(item -> names.addAll(memberNames(item)));
+      JsonElement.rawItems(json).forEach(item -> paths.addAll(memberPaths(item)));
     }
-    return names;
+    return paths;
   }
 
   private void requirePrimitives(String received, V value, String rewritten) {

@@ -137,6 +137,33 @@ class JsonFormatTest {
         .hasMessageContaining("@JsonAlias");
   }
 
+  static final class Fee {
+    public long amount;
+  }
+
+  static final class Charge {
+    public long cents;
+    public Fee fee;
+  }
+
+  record Limit(long cents, long limitCents) {}
+
+  @Test
+  void aNestedMemberWithTheFormerNameHidesNoRename() {
+    byte[] stored = "{\"amount\":500,\"fee\":{\"amount\":3}}".getBytes(UTF_8);
+
+    assertThatThrownBy(() -> StandardFormats.decoded(Format.json(Charge.class), stored))
+        .hasMessageContaining("[cents] are required");
+  }
+
+  @Test
+  void aRecordOfStoredStateNeedsAllItsPrimitives() {
+    byte[] stored = "{\"cents\":500}".getBytes(UTF_8);
+
+    assertThatThrownBy(() -> StandardFormats.decoded(Format.json(Limit.class), stored))
+        .hasMessageContaining("long field limitCents");
+  }
+
   @Test
   void aClassWithItsOwnSerializerIsAccepted() {
     assertThat(Format.json(Serialized.class).encode(new Serialized(100)))

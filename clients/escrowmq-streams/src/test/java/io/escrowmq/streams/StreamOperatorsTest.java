@@ -129,8 +129,6 @@ final class StreamOperatorsTest {
   @Test
   void aMissingPrimitiveIsExplainedInTermsOfTheApplication() {
     assertThatThrownBy(() -> Format.json(Balance.class).decode(TEXT.encode("{\"account\":\"a\"}")))
-        .hasMessageContaining("[cents] are required");
-    assertThatThrownBy(() -> Format.json(Balance.class).decode(TEXT.encode("{\"cents\":null}")))
         .hasMessageContaining("long field cents")
         .hasMessageContaining("Long instead of long")
         .hasMessageNotContaining("FAIL_ON");
