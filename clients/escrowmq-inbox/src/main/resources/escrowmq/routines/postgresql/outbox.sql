@@ -250,6 +250,10 @@ begin
         'a message of an outbox cannot be a half message; remove the property TRAN_MSG');
       if property.key = 'TIMER_DELIVER_MS' then
         perform ${schema}escrow_internal_delivery_ms('deliverAt', property.content);
+      elsif property.key in ('DELAY', 'TIMER_DELAY_SEC', 'TIMER_DELAY_MS') then
+        perform ${schema}escrow_internal_require(case when property.content ~ '^ *[+-]?[0-9]{1,18} *$' then
+            property.key = 'DELAY' or property.content::bigint <= case property.key when 'TIMER_DELAY_SEC' then 31536000 else 31536000000 end end,
+          format('the property %s must be a whole number, for a delay of at most 365 days', property.key));
       end if;
       encoded := encoded || property.key || chr(1) || property.content || chr(2);
     end loop;

@@ -134,14 +134,13 @@ final class NodeMetrics implements MultiCollector {
     }
     ParallelScrape.run(
         NodeLifecycle.brokers(node).stream()
-            .<Runnable>map(broker -> () -> addBroker(node, broker, nowMs, gauges))
+            .<Runnable>map(broker -> () -> addBroker(broker, nowMs, gauges))
             .toList(),
         SLOW_BROKER_TIMEOUT);
     return gauges;
   }
 
-  private void addBroker(
-      RunningServer node, BrokerServices broker, long nowMs, GaugeCollector gauges) {
+  private void addBroker(BrokerServices broker, long nowMs, GaugeCollector gauges) {
     GroupLags lags = GroupLags.ofAll(broker);
     ConsumerMetrics.add(broker, lags, nowMs, gauges);
     FindingMetrics.add(broker, lags, nowMs, gauges);

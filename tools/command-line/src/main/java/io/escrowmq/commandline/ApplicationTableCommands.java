@@ -70,7 +70,7 @@ final class ApplicationTableCommands {
         arity = "0..1",
         paramLabel = "TABLE",
         description =
-            "outbox, inbox, journal, saga or recovery; by default all five, which covers escrowmq.client.defaults=1.2. Or routines: the stored"
+            "outbox, inbox, journal, saga or recovery; by default all five. Or routines: the stored"
                 + " procedures for these tables, on postgresql, mysql or mariadb.")
     private @Nullable Table table;
 

@@ -49,10 +49,16 @@ public final class IntakeConverter {
       where privilege_type in ('INSERT', 'DELETE')
       """;
 
+  /** A database's default privileges may keep new functions from all roles. */
   private static final String SENDER_GRANT =
-      "grant insert (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body) on escrow_outbox to ";
+      """
+      grant insert (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body) on escrow_outbox to %1$s;
+      grant execute on function escrow_internal_insert, escrow_internal_require, escrow_internal_now_ms,
+        escrow_internal_delivery_ms, escrow_internal_derived_id, escrow_internal_id_part to %1$s
+      """;
+
   private static final String RELAY_GRANT =
-      "grant select, insert, update, delete on escrow_outbox, escrow_outbox_relay, escrow_outbox_sent to ";
+      "grant select, insert, update, delete on escrow_outbox, escrow_outbox_relay, escrow_outbox_sent to %s";
 
   /** Selects the row with this id, if its enqueue time is within both bounds. */
   public record StoredRow(long id, long enqueuedFromMs, long enqueuedToMs) {}
@@ -137,10 +143,10 @@ public final class IntakeConverter {
     // A call of the former function that has waited for the lock fails, instead of leaving a row.
     execute("alter table %s rename to %s".formatted(WAITING, CONVERTED));
     if (postgres) {
+      installRoutines();
       for (String statement : grants) {
         execute(statement);
       }
-      installRoutines();
     }
     return Optional.of(counts);
   }
@@ -290,7 +296,8 @@ public final class IntakeConverter {
   }
 
   private static String grantOf(ResultSet row) throws SQLException {
-    return (row.getString(2).equals("INSERT") ? SENDER_GRANT : RELAY_GRANT) + row.getString(1);
+    return (row.getString(2).equals("INSERT") ? SENDER_GRANT : RELAY_GRANT)
+        .formatted(row.getString(1));
   }
 
   private void installRoutines() throws SQLException {
@@ -300,6 +307,9 @@ public final class IntakeConverter {
     for (String statement : SqlRoutines.statements(DatabaseVendor.POSTGRESQL, target)) {
       execute(statement);
     }
+    // The comment would tell a starter of version 1 to insert into the intake directly.
+    execute(
+        "comment on function escrowmq_send(text, bytea, text, text, jsonb, text, timestamptz) is null");
   }
 
   private boolean exists(String table) throws SQLException {

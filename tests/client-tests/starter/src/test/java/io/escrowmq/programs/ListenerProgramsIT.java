@@ -31,9 +31,9 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * With {@code defaults=1.2}, a listener that runs random {@link Program}s has each message's whole
- * effect once, and sends the messages of its committed bookings. Later calls for a message run an
- * empty program. In the last part, the outbox gets each row twice, so that duplicates look new.
+ * A listener that runs random {@link Program}s has each message's whole effect once, and sends the
+ * messages of its committed bookings. Later calls for a message run an empty program. In the last
+ * part, the outbox gets each row twice, so that duplicates look new.
  */
 @ExtendWith(TestServer.class)
 @Tag("campaign")

@@ -119,6 +119,11 @@ final class IntakeConversionIT {
     }
     assertThat(texts("select message_id from escrow_outbox order by id")).isEqualTo(ids);
     assertThat(texts("select distinct key_hash from escrow_outbox")).hasSize(1);
+    assertThat(
+            texts(
+                "select description from pg_description join pg_proc on oid = objoid where pronamespace = '%s'::regnamespace"
+                    .formatted(schema)))
+        .isEmpty();
   }
 
   @Test
@@ -196,6 +201,30 @@ final class IntakeConversionIT {
         .containsExactly("f");
   }
 
+  @Test
+  void aSenderMayCallTheRoutinesThatItsDatabaseKeepsFromThePublic() throws SQLException {
+    create(LATEST, "closed");
+    String role = schema + "_application";
+    execute(
+        """
+        create role %1$s login; grant usage on schema %2$s to %1$s; grant insert on escrow_intake to %1$s;
+        create role %1$s_owner login superuser;
+        alter default privileges for role %1$s_owner revoke execute on functions from public
+        """
+            .formatted(role, schema));
+    String owner = url.replace("user=postgres", "user=" + role + "_owner");
+    assertThat(
+            new ApplicationDatabase(owner, "", "", TableSchema.of(schema))
+                .convertIntake(NOTHING_STORED))
+        .isPresent();
+
+    PostgresServer.execute(
+        url.replace("user=postgres", "user=" + role),
+        "select escrowmq_send('t', 'x', deliver_at => now())");
+
+    assertThat(outbox()).hasSize(1);
+  }
+
   private List<SQLException> send(String role, List<String> committed, AtomicBoolean stop)
       throws SQLException {
     List<SQLException> failures = new ArrayList<>();
@@ -260,6 +289,8 @@ final class IntakeConversionIT {
           't', 'x', tags => chr(2)                               | U+0002
           't', 'x', properties => '{"TRAN_MSG":true}'            | half message
           't', 'x', message_keys => repeat('k', 32660)           | exceed 32660 bytes
+          't', 'x', properties => '{"TIMER_DELAY_SEC":1.5}'      | whole number
+          't', 'x', properties => '{"TIMER_DELAY_SEC":86400000}' | 365 days
           't', 'x', deliver_at => to_timestamp(1798000)          | epoch milliseconds
           't', 'x', deliver_at => now() + interval '366 days'    | 365 days
           """)
