@@ -212,11 +212,13 @@ class TypeDispatcherTest {
   }
 
   @Test
-  void theOnlyMethodThatFitsReceivesItsCopyOfTheSendersClass() throws Exception {
+  void theOnlyMethodForASimpleNameReceivesNoOtherClass() throws Exception {
     assertThatThrownBy(() -> call(new Billing(), from("Completed", "orders.OrderEvents$Completed")))
         .hasMessageContaining("cannot tell");
-    assertThat(call(new Billing(), fixture.sent(new PayloadFixture.Payment.Completed(2))))
-        .isEqualTo(2L);
+    assertThatThrownBy(
+            () -> call(new Billing(), fixture.sent(new PayloadFixture.Payment.Completed(2))))
+        .as("the receiver has both classes")
+        .hasMessageContaining("cannot tell");
     assertThatThrownBy(() -> call(new Billing(), fixture.sent(new Refund.Completed(1))))
         .as("another class of the listener's own package")
         .hasMessageContaining("has no @EscrowHandler method");
