@@ -257,8 +257,10 @@ final class MembershipManagerIT {
   }
 
   /** Fakes a server that waits to be added, and never catches up. */
-  private static MemberTransport newcomer(Endpoint at, String name, int shards) {
-    return newcomer(new MemberTransport(at, Optional.empty()), state(List.of(at), name, shards));
+  private MemberTransport newcomer(Endpoint at, String name, int shards) throws IOException {
+    MemberSecret secret =
+        MemberSecret.in(folder.resolve("newcomer-" + at.getPort()), name, TimeSource.system());
+    return newcomer(new MemberTransport(at, Optional.of(secret)), state(List.of(at), name, shards));
   }
 
   private static MemberState state(List<Endpoint> members, String name, int shards) {
@@ -294,7 +296,7 @@ final class MembershipManagerIT {
   }
 
   @Test
-  void thereIsOneChangeAtATime() {
+  void thereIsOneChangeAtATime() throws IOException {
     try (TestServers servers = new TestServers(folder, SHARDS);
         MemberTransport _ = newcomer(b, b.toString(), SHARDS);
         MemberTransport _ = newcomer(c, "c.bank:9870", SHARDS);
