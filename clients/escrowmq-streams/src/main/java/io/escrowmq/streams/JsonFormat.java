@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.escrowmq.light.internal.JsonElement;
 import io.escrowmq.light.internal.payload.JsonLibrary;
-import io.escrowmq.light.internal.payload.LossHandler;
 import io.escrowmq.light.internal.payload.PayloadWriter;
 import io.escrowmq.light.internal.payload.RequiredPrimitives;
 import java.io.IOException;
@@ -38,19 +37,6 @@ final class JsonFormat<V> implements Format<V> {
   private static final Pattern MISSING_PRIMITIVE =
       Pattern.compile(
           "(?s).*?into type `?(\\w+)`?.*FAIL_ON_NULL_FOR_PRIMITIVES.*?(?:\\[\"([^\"]*)\"]\\))?");
-
-  private static final LossHandler REFUSING =
-      new LossHandler() {
-        @Override
-        public void onIncompleteWrite(String subject, String problem) {
-          throw new IllegalArgumentException(problem);
-        }
-
-        @Override
-        public void onAbsentPrimitives(String typeName, String problem) {
-          throw new IllegalArgumentException(problem);
-        }
-      };
 
   private final Type type;
   private final Binding<V> jackson;
@@ -210,7 +196,7 @@ final class JsonFormat<V> implements Format<V> {
   @Override
   public byte[] encode(V value) {
     byte[] bytes = jackson.writer().apply(value);
-    jackson.library().classes().check(value, type.element(), jackson.library(), REFUSING);
+    jackson.library().classes().check(value, type.element(), jackson.library());
     return bytes;
   }
 

@@ -88,20 +88,6 @@ public final class PayloadWriter {
    *
    * @param declared the class as which the payload or its elements are read; {@code Object} if
    *     unknown
-   * @param losses decides about a payload that loses only a part of an object, or a subclass
-   * @throws IllegalArgumentException if an object of the payload loses all its state
-   */
-  public void check(Object payload, Class<?> declared, JsonLibrary library, LossHandler losses) {
-    Search search = new Search(new JsonSamples(library));
-    search.visit(payload, declared, 0);
-    search.problems.forEach((type, problem) -> losses.onIncompleteWrite(type.getName(), problem));
-  }
-
-  /**
-   * Checks a payload that the library has written without an error.
-   *
-   * @param declared the class as which the payload or its elements are read; {@code Object} if
-   *     unknown
    * @throws IllegalArgumentException if a field or the class of a nested object is not written
    */
   public void check(Object payload, Class<?> declared, JsonLibrary library) {
