@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -156,18 +157,20 @@ public final class InboxWorkload implements Workload {
         statement.execute(sql);
       }
       connection.commit();
-      CostRun.Step calls =
-          () -> {
-            statement.execute("call escrow_inbox_begin_key('g0', 'routine', 'content')");
-            statement.execute("call escrow_send('t', 'body', null)");
-            statement.execute("call escrow_inbox_finish(true)");
-            statement.execute("call escrow_step_begin(" + command + ")");
-            statement.execute("call escrow_send('t', 'body', null)");
-            statement.execute("call escrow_step_finish(" + command + ", 'do', null)");
-            connection.commit();
-          };
-      run.measure("routines", calls);
-      run.measure("routines with duplicates", calls);
+      BiFunction<Boolean, String, CostRun.Step> calls =
+          (isNew, action) ->
+              () -> {
+                statement.execute("call escrow_inbox_begin_key('g0', 'routine', 'content')");
+                statement.execute("call escrow_send('t', 'body', null)");
+                statement.execute("call escrow_inbox_finish(" + isNew + ")");
+                statement.execute("call escrow_step_begin(" + command + ")");
+                statement.execute("call escrow_send('t', 'body', null)");
+                statement.execute(
+                    "call escrow_step_finish(%s, '%s', null)".formatted(command, action));
+                connection.commit();
+              };
+      run.measure("routines", calls.apply(true, "do"));
+      run.measure("routines with duplicates", calls.apply(false, "none"));
       run.measure(
           "routines that clean",
           () -> {

@@ -77,6 +77,7 @@ final class StoreWorkload implements Workload {
         Map.entry("ShardSizeQuery:", noTable),
         Map.entry("SessionLocks:", noTable),
         Map.entry("PoolerCheck:", noTable),
+        Map.entry("IntakeConverter:", "an operator runs these once"),
         Map.entry("OwnerScripts:", "an operator runs these once"),
         Map.entry("ApplicationDatabase:", "an operator's lookups of single rows"),
         Map.entry("IndexUpgrader:", noTable),
