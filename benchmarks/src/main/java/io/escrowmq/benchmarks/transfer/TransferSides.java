@@ -39,6 +39,7 @@ final class TransferSides implements AutoCloseable {
           "outbox",
           "outbox-batch",
           "outbox-shared",
+          "outbox-saving",
           "half",
           "half-jdbc",
           "outbox-jdbc");
@@ -227,7 +228,9 @@ final class TransferSides implements AutoCloseable {
 
   /** Returns the settings that differ from the defaults. */
   private static Map<String, Object> settingsOf(String name) {
-
+    if (name.equals("outbox-saving")) {
+      return Map.of(SAVE_ROUND_TRIPS, true);
+    }
     return name.startsWith("outbox")
         ? Map.of()
         : Map.of("escrowmq.client.transactions", name.split("-", -1)[0]);

@@ -32,7 +32,8 @@ class TransferCostIT {
   void onPostgres() throws Exception {
     assertThat(measure(BenchmarkDatabase.postgres()))
         .containsEntry("local", new Counts(8, 6, 2))
-        .containsEntry("outbox", new Counts(18, 8, 3))
+        .containsEntry("outbox", new Counts(19, 10, 3))
+        .containsEntry("outbox-saving", new Counts(18, 8, 3))
         .containsEntry("half", new Counts(12, 8, 2));
   }
 
@@ -41,7 +42,8 @@ class TransferCostIT {
   void onMySql() throws Exception {
     assertThat(measure(BenchmarkDatabase.mySql()))
         .containsEntry("local", new Counts(10, 10, 2))
-        .containsEntry("outbox", new Counts(18, 18, 4))
+        .containsEntry("outbox", new Counts(21, 21, 4))
+        .containsEntry("outbox-saving", new Counts(18, 18, 4))
         .containsEntry("half", new Counts(15, 15, 2));
   }
 
@@ -51,7 +53,7 @@ class TransferCostIT {
     try (database;
         TransferCostMeter meter = new TransferCostMeter(database);
         TransferSides sides = new TransferSides(setup, database)) {
-      for (String name : List.of("local", "half", "outbox")) {
+      for (String name : List.of("local", "half", "outbox", "outbox-saving")) {
         RunningSide side = sides.start(name);
         side.traffic().excludeWhile(TransferCostIT::isCheckingIdleConnection);
         awaitFullPool(side);
@@ -103,8 +105,11 @@ class TransferCostIT {
   }
 
   private static boolean isFinished(RunningSide side, TransferCostMeter meter) {
-    return (!side.name().equals("outbox")
-            || meter.number("select count(*) from bank_outbox.escrow_outbox") == 0)
+    return (!side.name().startsWith("outbox")
+            || meter.number(
+                    "select count(*) from bank_%s.escrow_outbox"
+                        .formatted(side.name().replace('-', '_')))
+                == 0)
         && poolOf(side).getHikariPoolMXBean().getActiveConnections() == 0;
   }
 

@@ -36,11 +36,16 @@ record ResendCursor(int queue, long offset, List<Long> ends, long fromMs) {
                     ? offsets.bounds(queue).max()
                     : offsets.offsetAt(queue, range.toMs() + 1, false))
             .toList();
-    return text == null ? new ResendCursor(0, 0, ends, range.fromMs()) : parse(text, ends);
+    return text == null
+        ? new ResendCursor(0, 0, ends, range.fromMs())
+        : parse(text, ends, range.fromMs());
   }
 
-  /** Parses the output of {@link #text()}. The request's own end of the range applies too. */
-  private static ResendCursor parse(String text, List<Long> ends) {
+  /**
+   * Parses the output of {@link #text()}. The request's own range applies too, because the text
+   * omits a start of 0.
+   */
+  private static ResendCursor parse(String text, List<Long> ends, long fromMs) {
     List<Long> numbers = new ArrayList<>();
     try {
       for (String number : text.split("-", -1)) {
@@ -50,6 +55,9 @@ record ResendCursor(int queue, long offset, List<Long> ends, long fromMs) {
       numbers.clear();
     }
     int length = NUMBERS_BEFORE_ENDS + ends.size();
+    if (numbers.size() == length) {
+      numbers.add(fromMs);
+    }
     if (numbers.size() != length + 1 || numbers.getFirst() > ends.size()) {
       throw MessageRequestValidator.invalid("'cursor' was not issued by this API");
     }

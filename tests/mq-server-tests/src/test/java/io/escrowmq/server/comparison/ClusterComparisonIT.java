@@ -39,6 +39,7 @@ final class ClusterComparisonIT {
           "REST \\w+ cluster(/(id|status|drain|shards|members.*|placement.*))?",
               "describes or changes the servers and shards themselves",
           "REST \\w+ backups.*", "writes to the disk of the server that is asked",
+          "REST POST intakes/.*", "reads what only an earlier release has stored",
           "REST \\w+ imports/.*", "fills the one broker that the request names",
           "REST GET encryption-keys", "reports the key file of the server that is asked",
           "REST POST (sql/sample|transactions/peer-calls)",
