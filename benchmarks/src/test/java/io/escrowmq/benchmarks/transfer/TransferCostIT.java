@@ -44,7 +44,7 @@ class TransferCostIT {
         .containsEntry("local", new Counts(10, 10, 2))
         .containsEntry("outbox", new Counts(21, 21, 4))
         .containsEntry("outbox-saving", new Counts(18, 18, 4))
-        .containsEntry("half", new Counts(15, 15, 2));
+        .containsEntry("half", new Counts(16, 16, 2));
   }
 
   private Map<String, Counts> measure(BenchmarkDatabase database) throws Exception {

@@ -59,7 +59,6 @@ public final class InboxWorkload implements Workload {
         Map.entry("SqlRoutines: select prosrc", "reads only the catalog"),
         Map.entry("SqlRoutines: select routine_comment", "reads only the catalog"),
         Map.entry("InboxWriter: insert ignore", "MySQL only"),
-        Map.entry("InboxWriter: select has_table_privilege", "reads no table of the application"),
         Map.entry("InboxWriter: select cast(", "Oracle only"),
         Map.entry("JournalTable: select ?, ? from dual", "MySQL only"),
         Map.entry("JournalTable: select ?, 'C' from dual", "MySQL only"),
