@@ -7,14 +7,14 @@ import io.escrowmq.benchmarks.harness.RoundResults;
 import io.escrowmq.benchmarks.harness.ServerFlags;
 import io.escrowmq.benchmarks.harness.ThrowingRunnable;
 import io.escrowmq.server.process.ServerProcess;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowTemplate;
-import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
-import io.escrowmq.spring.Outboxes;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,12 +42,12 @@ record SpringBenchmark(BenchmarkSetup setup) {
     try (ServerProcess server = BenchmarkSetup.server(setup.folder("spring"), flags, List.of())) {
       JdbcDataSource source = new JdbcDataSource();
       source.setUrl("jdbc:h2:mem:bench;DB_CLOSE_DELAY=-1");
-      BusinessDatabase database = new BusinessDatabase(source);
+      ApplicationDatabase database = new ApplicationDatabase(source);
       database.createTables();
       TransactionTemplate transaction =
           new TransactionTemplate(new DataSourceTransactionManager(source));
-      try (Outbox outbox =
-          Outboxes.create(
+      try (DefaultOutbox outbox =
+          DefaultOutbox.create(
               ServerAddress.of(server.nameServer()),
               new OutboxSettings(
                   Optional.of("bench"),
@@ -59,7 +59,7 @@ record SpringBenchmark(BenchmarkSetup setup) {
                   WithoutTransaction.DIRECT,
                   Optional.empty()),
               Optional.of(database))) {
-        EscrowTemplate template = new EscrowTemplate(outbox, new ByteArrayMessageConverter());
+        EscrowTemplate template = EscrowBeans.template(outbox, new ByteArrayMessageConverter());
         ThrowingRunnable within =
             () -> transaction.executeWithoutResult(status -> template.send("spring", BODY));
         long begin = System.nanoTime();

@@ -8,7 +8,7 @@ import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.outbox.OutboxTable;
-import io.escrowmq.spring.PayloadConverter;
+import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.SentPayload;
 import io.escrowmq.tables.ApplicationTable;
 import java.time.Duration;

@@ -1,12 +1,10 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.messages.ListenerHints;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Marks a method that receives the dead letters of a listener: the original messages, with the same
@@ -19,7 +17,6 @@ import org.springframework.aot.hint.annotation.Reflective;
  * of its own, with the default delays; the message then becomes a dead letter of that group.
  */
 @Documented
-@Reflective(ListenerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface EscrowDeadLetters {

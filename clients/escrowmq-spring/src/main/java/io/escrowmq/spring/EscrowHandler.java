@@ -1,13 +1,10 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.messages.ListenerHints;
-import io.escrowmq.spring.internal.messages.PayloadType;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Marks a method that receives the messages of one payload type, in a class with {@link
@@ -22,13 +19,12 @@ import org.springframework.aot.hint.annotation.Reflective;
  * converted.
  */
 @Documented
-@Reflective(ListenerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface EscrowHandler {
 
   /** The header in which {@link EscrowTemplate} sends the payload's {@link TypeName}. */
-  String TYPE_HEADER = PayloadType.HEADER;
+  String TYPE_HEADER = "ESCROW_TYPE";
 
   /**
    * The names of the types, or the binary names of the senders' classes, that the method receives.

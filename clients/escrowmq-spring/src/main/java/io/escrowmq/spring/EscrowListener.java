@@ -1,12 +1,10 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.messages.ListenerHints;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Marks a method that receives messages. The first parameter is the payload: {@code byte[]}, {@code
@@ -27,7 +25,6 @@ import org.springframework.aot.hint.annotation.Reflective;
  * <p>String attributes may contain placeholders: {@code "${billing.topic}"}.
  */
 @Documented
-@Reflective(ListenerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.TYPE})
 public @interface EscrowListener {

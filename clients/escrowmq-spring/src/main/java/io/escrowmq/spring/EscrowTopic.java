@@ -1,6 +1,5 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.light.internal.TopicNames;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,11 +16,12 @@ import java.util.stream.Stream;
  * @param attributes the attributes by name; others keep their defaults, and are not compared
  */
 public record EscrowTopic(String name, int queues, Map<String, String> attributes) {
+  private static final Pattern NAME = Pattern.compile("(?!%)[\\w|%-]{1,127}");
   private static final Pattern ATTRIBUTE_TEXT = Pattern.compile("[^\\s,=]+");
 
   /** Throws {@link IllegalArgumentException} for an invalid declaration. */
   public EscrowTopic {
-    if (!TopicNames.isApplicationTopic(name)) {
+    if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
           "'"
               + name

@@ -4,13 +4,11 @@ import io.escrowmq.saga.Step;
 import io.escrowmq.saga.StepCall;
 import io.escrowmq.saga.StepRefused;
 import io.escrowmq.saga.StepRetryPolicy;
-import io.escrowmq.spring.internal.messages.ListenerHints;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Marks a method that executes a saga step. The first parameter is the command; another may be a
@@ -19,7 +17,6 @@ import org.springframework.aot.hint.annotation.Reflective;
  * throws {@link StepRefused} to reject the command; after any other exception it is retried.
  */
 @Documented
-@Reflective(ListenerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface SagaStep {

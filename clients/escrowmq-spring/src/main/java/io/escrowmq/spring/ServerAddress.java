@@ -1,6 +1,5 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.client.SharedClient;
 import java.util.regex.Pattern;
 
 /**
@@ -11,8 +10,7 @@ import java.util.regex.Pattern;
  * @param secret the user's secret
  * @param tls whether connections use TLS, with verification of the server's certificate
  */
-public record ServerAddress(String servers, String user, String secret, boolean tls)
-    implements SharedClient.Address {
+public record ServerAddress(String servers, String user, String secret, boolean tls) {
 
   private static final Pattern ADDRESSES =
       Pattern.compile("([^;\\s]+:\\d{1,5})(;[^;\\s]+:\\d{1,5})*");

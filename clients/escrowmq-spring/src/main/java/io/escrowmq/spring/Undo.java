@@ -1,13 +1,11 @@
 package io.escrowmq.spring;
 
 import io.escrowmq.saga.StepCall;
-import io.escrowmq.spring.internal.messages.ListenerHints;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.springframework.aot.hint.annotation.Reflective;
 
 /**
  * Marks a method that compensates a {@link SagaStep}, in a transaction like the step's. It receives
@@ -15,7 +13,6 @@ import org.springframework.aot.hint.annotation.Reflective;
  * cannot reject the command: it is retried until it succeeds.
  */
 @Documented
-@Reflective(ListenerHints.class)
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 public @interface Undo {

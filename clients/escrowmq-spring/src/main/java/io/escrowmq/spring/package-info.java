@@ -9,8 +9,9 @@
  *       IncomingMessage}, {@link ReceiveInterceptor}, {@link ReceiveErrorHandler}.
  *   <li>Sagas: {@link Sagas}, {@link SagaStep}, {@link Undo}, {@link Confirm}.
  *   <li>Optional beans: {@link EscrowTopic}, {@link EscrowTenants}, {@link StreamsCustomizer}.
- *   <li>Set-up without Spring Boot: {@link Outboxes}, {@link BusinessDatabase}, {@link
- *       EscrowListeners}, {@link SagaServices}, {@link EscrowStreams}.
+ *   <li>Beans that choose the database and the servers: {@link BusinessDatabase}, {@link
+ *       OnceInDatabase}, {@link ServerAddress}. The package {@code setup} creates the others by
+ *       hand.
  * </ul>
  *
  * <p>The packages below {@code internal} are not part of the API.

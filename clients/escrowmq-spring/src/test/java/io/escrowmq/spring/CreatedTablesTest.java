@@ -2,6 +2,7 @@ package io.escrowmq.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,15 +24,15 @@ class CreatedTablesTest {
           @Override
           public Connection getConnection() throws SQLException {
             if (looked.getAndSet(true)) {
-              new BusinessDatabase(source).createTables();
+              new ApplicationDatabase(source).createTables();
             }
             return super.getConnection();
           }
         };
 
-    new BusinessDatabase(slow).createTables();
+    new ApplicationDatabase(slow).createTables();
 
-    assertThat(new BusinessDatabase(source).access().hasTable("escrow_tx")).isTrue();
-    assertThat(new BusinessDatabase(source).access().hasTable("escrow_inbox")).isTrue();
+    assertThat(new ApplicationDatabase(source).access().hasTable("escrow_tx")).isTrue();
+    assertThat(new ApplicationDatabase(source).access().hasTable("escrow_inbox")).isTrue();
   }
 }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.NoDatabasePath;
 import io.escrowmq.spring.internal.sending.PlainSender;
+import io.escrowmq.spring.internal.template.DefaultOutgoingMessage;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +22,7 @@ import org.springframework.messaging.support.MessageBuilder;
 
 final class DeclaredKeysTest {
   private final EscrowTemplate template =
-      new EscrowTemplate(
+      EscrowBeans.template(
           Drafts.outbox(
               new PlainSender(Drafts.unconnected()), new NoDatabasePath(), Drafts.settings("shop")),
           new SimpleMessageConverter() {
@@ -58,12 +60,13 @@ final class DeclaredKeysTest {
   }
 
   private List<String> keysOf(Object payload) {
-    return template.to("transfers").draftOf(payload).keys();
+    return ((DefaultOutgoingMessage) template.to("transfers")).draftOf(payload).keys();
   }
 
   @Test
   void aMarkedMemberBecomesAKeyButNoOrderingKeyOrId() {
-    MessageDraft draft = template.to("transfers").draftOf(new Transfer("t-1", "bob"));
+    MessageDraft draft =
+        ((DefaultOutgoingMessage) template.to("transfers")).draftOf(new Transfer("t-1", "bob"));
 
     assertThat(draft.keys()).containsExactly("t-1");
     assertThat(draft.orderingKey()).isNull();
@@ -82,7 +85,10 @@ final class DeclaredKeysTest {
   void theSendersKeysTakePrecedence() {
     Transfer transfer = new Transfer("t-1", "bob");
 
-    assertThat(template.to("transfers").keys("own").draftOf(transfer).keys())
+    assertThat(
+            ((DefaultOutgoingMessage) template.to("transfers").keys("own"))
+                .draftOf(transfer)
+                .keys())
         .containsExactly("own");
     assertThat(keysOf(MessageBuilder.withPayload(transfer).setHeader("KEYS", "own").build()))
         .containsExactly("own");
@@ -108,11 +114,20 @@ final class DeclaredKeysTest {
   void anAddedKeyJoinsTheDeclaredKeys() {
     Transfer transfer = new Transfer("t-1", "bob");
 
-    assertThat(template.to("transfers").addKey("bob").draftOf(transfer).keys())
+    assertThat(
+            ((DefaultOutgoingMessage) template.to("transfers").addKey("bob"))
+                .draftOf(transfer)
+                .keys())
         .containsExactly("t-1", "bob");
-    assertThat(template.to("transfers").addKey("bob").addKey("t-1").draftOf(transfer).keys())
+    assertThat(
+            ((DefaultOutgoingMessage) template.to("transfers").addKey("bob").addKey("t-1"))
+                .draftOf(transfer)
+                .keys())
         .containsExactly("t-1", "bob");
-    assertThat(template.to("transfers").keys("own").addKey("bob").draftOf(transfer).keys())
+    assertThat(
+            ((DefaultOutgoingMessage) template.to("transfers").keys("own").addKey("bob"))
+                .draftOf(transfer)
+                .keys())
         .containsExactly("own", "bob");
   }
 

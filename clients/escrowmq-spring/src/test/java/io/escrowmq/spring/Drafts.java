@@ -3,11 +3,13 @@ package io.escrowmq.spring;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.CommitPath;
 import io.escrowmq.spring.internal.sending.HalfMessagePath;
 import io.escrowmq.spring.internal.sending.MessageSender;
 import io.escrowmq.spring.internal.sending.PlainSender;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -49,14 +51,14 @@ public final class Drafts {
         null);
   }
 
-  static Outbox outbox(PlainSender plain, CommitPath path, OutboxSettings settings) {
-    return new Outbox(plain.client(), new MessageSender(plain, path, settings), settings);
+  static DefaultOutbox outbox(PlainSender plain, CommitPath path, OutboxSettings settings) {
+    return new DefaultOutbox(plain.client(), new MessageSender(plain, path, settings), settings);
   }
 
   /** Returns an outbox whose sends without a transaction go directly to a broker. */
-  static Outbox direct(
-      String servers, String group, TransactionMode mode, BusinessDatabase database) {
-    return Outboxes.create(
+  static DefaultOutbox direct(
+      String servers, String group, TransactionMode mode, ApplicationDatabase database) {
+    return DefaultOutbox.create(
         ServerAddress.of(servers),
         OutboxSettings.defaults(group, mode, false),
         Optional.of(database));

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.NoDatabasePath;
 import io.escrowmq.spring.internal.sending.PlainSender;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.internal.template.ReactiveSends;
 import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
+import io.escrowmq.spring.setup.CoroutineSends;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -77,7 +80,7 @@ class ReactiveSendsTest {
   @Test
   void aSendWithinIsRefusedOnWhateverThread() {
     PlainSender nobody = new PlainSender(Drafts.unconnected());
-    Outbox outbox = Drafts.outbox(nobody, new NoDatabasePath(), Drafts.settings("shop"));
+    DefaultOutbox outbox = Drafts.outbox(nobody, new NoDatabasePath(), Drafts.settings("shop"));
     TransactionalOperator transaction = TransactionalOperator.create(new Nothing());
     Mono<Void> sending = Mono.fromRunnable(() -> outbox.sender().send(MESSAGE, false));
 

@@ -3,9 +3,11 @@ package io.escrowmq.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.CommitPath;
 import io.escrowmq.spring.internal.sending.PlainSender;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -39,7 +41,7 @@ class WhoseTransactionTest {
   private final TransactionTemplate inSecond = transaction(second);
 
   /** A commit path that records the messages that join a transaction of the database. */
-  private record Recording(BusinessDatabase database, List<String> events)
+  private record Recording(ApplicationDatabase database, List<String> events)
       implements CommitPath, CommitPath.Participant {
     @Override
     public Participant join() {
@@ -87,7 +89,7 @@ class WhoseTransactionTest {
 
   private static EscrowTemplate template(CommitPath path) {
     PlainSender nobody = new PlainSender(Drafts.unconnected());
-    return new EscrowTemplate(
+    return EscrowBeans.template(
         Drafts.outbox(nobody, path, Drafts.settings("shop")), new ByteArrayMessageConverter());
   }
 
@@ -99,7 +101,7 @@ class WhoseTransactionTest {
   @ValueSource(booleans = {true, false})
   void aTransactionOfAnotherDatabaseIsNeverTakenForItsOwn(boolean autoCommit) {
     DataSource own = database("own", autoCommit);
-    BusinessDatabase database = new BusinessDatabase(own);
+    ApplicationDatabase database = new ApplicationDatabase(own);
 
     inSecond.executeWithoutResult(status -> assertForeign(database));
     inSecond.executeWithoutResult(status -> {
@@ -122,17 +124,17 @@ class WhoseTransactionTest {
     inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
     inFirst.executeWithoutResult(status -> {
-      assertThat(belongs(new BusinessDatabase(proxy))).isTrue();
+      assertThat(belongs(new ApplicationDatabase(proxy))).isTrue();
       inner.executeWithoutResult(
-          another -> assertThat(belongs(new BusinessDatabase(first))).isTrue());
-      assertThat(belongs(new BusinessDatabase(first))).isTrue();
+          another -> assertThat(belongs(new ApplicationDatabase(first))).isTrue());
+      assertThat(belongs(new ApplicationDatabase(first))).isTrue();
     });
   }
 
   @Test
   void whatIsSentWhileTheTransactionCommitsBelongsToIt() {
     for (boolean before : List.of(true, false)) {
-      Recording path = new Recording(new BusinessDatabase(first), new ArrayList<>());
+      Recording path = new Recording(new ApplicationDatabase(first), new ArrayList<>());
       EscrowTemplate messages = template(path);
       inFirst.executeWithoutResult(status ->
           TransactionSynchronizationManager.registerSynchronization(
@@ -187,14 +189,14 @@ class WhoseTransactionTest {
     assertThat(sql.queryForObject("select count(*) from payment", Integer.class)).isZero();
   }
 
-  private static void assertForeign(BusinessDatabase database) {
+  private static void assertForeign(ApplicationDatabase database) {
     assertThatThrownBy(() -> belongs(database))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("another DataSource")
         .hasMessageContaining("@Primary");
   }
 
-  private static boolean belongs(BusinessDatabase database) {
+  private static boolean belongs(ApplicationDatabase database) {
     try {
       return database.access().inTransaction(connection -> !connection.getAutoCommit());
     } catch (SQLException e) {

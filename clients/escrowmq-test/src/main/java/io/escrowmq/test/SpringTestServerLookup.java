@@ -1,7 +1,7 @@
 package io.escrowmq.test;
 
 import io.escrowmq.saga.SagaJson;
-import io.escrowmq.spring.SagaServices;
+import io.escrowmq.spring.internal.sagas.SagaServices;
 import java.util.List;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;

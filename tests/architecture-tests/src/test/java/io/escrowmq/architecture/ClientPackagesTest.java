@@ -40,7 +40,21 @@ final class ClientPackagesTest {
       uses.values().forEach(used -> used.retainAll(uses.keySet()));
     } while (uses.values().removeIf(Set::isEmpty));
 
-    assertThat(uses).as("packages that are in a cycle or depend on one; see ADR 31").isEmpty();
+    assertThat(uses).as("packages that are in a cycle or depend on one").isEmpty();
+  }
+
+  @Test
+  void theSpringApiDependsOnNoMachinery() throws IOException {
+    Map<Path, String> api = sources();
+    api.keySet().removeIf(file -> !file.getParent().endsWith("io/escrowmq/spring"));
+    api.keySet().removeIf(file -> file.endsWith("WatchedTransactions.java"));
+
+    assertThat(api).hasSizeGreaterThan(20);
+    api.forEach((file, source) ->
+        assertThat(source)
+            .as("%s", file)
+            .doesNotContainPattern("io\\.escrowmq[a-z.]*\\.(internal|setup|boot)")
+            .doesNotContain("Not part of the API"));
   }
 
   @Test

@@ -2,12 +2,13 @@ package io.escrowmq.spring.boot;
 
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.outbox.OutboxStatus;
-import io.escrowmq.spring.DeclaredTopics;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.Outbox;
-import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
+import io.escrowmq.spring.internal.client.DeclaredTopics;
+import io.escrowmq.spring.internal.sagas.SagaServices;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +41,7 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
         .getBeanProvider(DeclaredTopics.class)
         .ifAvailable(it -> problems.put("topics", it.problems()));
 
-    Outbox outbox = beans.getBean(Outbox.class);
+    DefaultOutbox outbox = DefaultOutbox.of(beans.getBean(Outbox.class));
     problems.put("tables", outbox.problems());
     Optional<String> refusal = SendReadiness.refusal(beans);
 

@@ -1,6 +1,6 @@
 package io.escrowmq.spring.boot;
 
-import io.escrowmq.spring.ClientLog;
+import io.escrowmq.spring.internal.client.ClientLog;
 import java.util.Arrays;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;

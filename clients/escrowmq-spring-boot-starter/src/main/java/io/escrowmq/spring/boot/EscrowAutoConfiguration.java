@@ -12,14 +12,21 @@ import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
-import io.escrowmq.spring.Outboxes;
-import io.escrowmq.spring.ReactiveSends;
-import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.SendInterceptor;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.WatchedTransactions;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.database.InboxDatabase;
+import io.escrowmq.spring.internal.listening.ListenerDefaults;
+import io.escrowmq.spring.internal.listening.ListenerRegistry;
+import io.escrowmq.spring.internal.sagas.DefaultSagas;
+import io.escrowmq.spring.internal.sagas.SagaServices;
+import io.escrowmq.spring.internal.streams.TopologyRunner;
+import io.escrowmq.spring.internal.template.DefaultEscrowTemplate;
+import io.escrowmq.spring.internal.template.ReactiveSends;
+import io.escrowmq.spring.setup.EscrowBeans;
 import io.escrowmq.streams.Topology;
 import io.micrometer.context.ContextRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -60,7 +67,6 @@ import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.ReactiveTransactionManager;
-import org.springframework.util.function.SingletonSupplier;
 import reactor.core.publisher.Hooks;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -140,7 +146,7 @@ public class EscrowAutoConfiguration {
     EscrowCommitProperties commit =
         Binder.get(environment)
             .bindOrCreate("escrowmq.client.commit", EscrowCommitProperties.class);
-    return Outboxes.create(
+    return EscrowBeans.outbox(
         address,
         new OutboxSettings(
             group(
@@ -163,8 +169,11 @@ public class EscrowAutoConfiguration {
       PayloadConverters payloads,
       ObjectProvider<ObservationRegistry> registry,
       ObjectProvider<SendInterceptor> interceptors) {
-    return new EscrowTemplate(
-        outbox, payloads.all(), observations(registry), interceptors.orderedStream().toList());
+    return new DefaultEscrowTemplate(
+        outbox,
+        payloads.all(),
+        registry.getIfAvailable(() -> ObservationRegistry.NOOP),
+        interceptors.orderedStream().toList());
   }
 
   @Bean
@@ -187,41 +196,30 @@ public class EscrowAutoConfiguration {
   }
 
   @Bean
-  @ConditionalOnMissingBean
-  static EscrowListeners escrowListeners(
-      ObjectProvider<ServerAddress> address,
+  @ConditionalOnMissingBean(EscrowListeners.class)
+  static ListenerRegistry escrowListeners(
+      ConfigurableListableBeanFactory beans,
       ObjectProvider<PayloadConverters> payloads,
       ObjectProvider<MessageHandlerMethodFactory> methods,
-      ObjectProvider<OnceInDatabase> database,
-      ObjectProvider<ObservationRegistry> registry,
       ObjectProvider<EscrowTemplate> template) {
-    return new EscrowListeners(
-        address,
+    return new ListenerRegistry(
+        beans,
         () -> methods.getIfAvailable(() -> payloads.getObject().all().methodFactory()),
-        database,
-        () -> observations(registry),
-        template::getObject);
+        () ->
+            template.getIfUnique() instanceof DefaultEscrowTemplate it
+                ? it.converter()
+                : payloads.getObject().all());
   }
 
-  /**
-   * Applies the listener defaults once all singletons exist. {@link EscrowListeners} cannot get
-   * them in its constructor, because it is a bean post-processor, which is created before settings
-   * are bound.
-   */
   @Bean
-  SmartInitializingSingleton escrowListenerDefaults(
-      ObjectProvider<EscrowListeners> listeners, EscrowListenerProperties properties) {
-    return () -> listeners.ifAvailable(all -> all.setDefaults(properties.defaults()));
+  ListenerDefaults escrowListenerDefaults(EscrowListenerProperties properties) {
+    return properties.defaults();
   }
 
   /** Runs before any bean exists, so that nothing connects with a misspelt setting. */
   @Bean
   static BeanFactoryPostProcessor escrowUnknownSettings(Environment environment) {
     return _ -> UnknownSettings.check(environment);
-  }
-
-  private static ObservationRegistry observations(ObjectProvider<ObservationRegistry> registry) {
-    return registry.getIfAvailable(() -> ObservationRegistry.NOOP);
   }
 
   /**
@@ -297,14 +295,8 @@ public class EscrowAutoConfiguration {
   static class WithSagas {
     @Bean
     @ConditionalOnMissingBean
-    Sagas escrowSagas(
-        ObjectProvider<EscrowTemplate> template,
-        ObjectProvider<SagaJson> json,
-        ObjectProvider<SagaServices> services) {
-      return new Sagas(
-          template::getObject,
-          SingletonSupplier.<SagaJson>of(json::getObject)::obtain,
-          services::getObject);
+    Sagas escrowSagas(ListableBeanFactory beans) {
+      return new DefaultSagas(beans);
     }
 
     @Bean
@@ -324,7 +316,7 @@ public class EscrowAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     EscrowStreams escrowStreams(ListableBeanFactory beans, EscrowStreamsProperties properties) {
-      return new EscrowStreams(beans, properties.enabled(), properties::applyTo);
+      return new TopologyRunner(beans, properties.enabled(), properties::applyTo);
     }
   }
 
@@ -421,7 +413,11 @@ public class EscrowAutoConfiguration {
         ObjectProvider<EscrowTenants> tenants) {
       BusinessDatabase database =
           TableSettings.apply(new BusinessDatabase(source), tables, tenants);
-      TableCreator.create(database, properties.createTables(), properties.transactions(), recovery);
+      TableCreator.create(
+          new ApplicationDatabase(database),
+          properties.createTables(),
+          properties.transactions(),
+          recovery);
       return database;
     }
 
@@ -454,7 +450,7 @@ public class EscrowAutoConfiguration {
                 + " it. Listeners with once = false need neither.");
       }
       OnceInDatabase once =
-          OnceInDatabase.among(
+          InboxDatabase.among(
               target,
               beans.getBeansOfType(PlatformTransactionManager.class),
               managers.getIfUnique());

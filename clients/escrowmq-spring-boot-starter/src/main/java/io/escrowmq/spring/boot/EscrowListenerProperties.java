@@ -1,7 +1,7 @@
 package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.EscrowListener;
-import io.escrowmq.spring.ListenerDefaults;
+import io.escrowmq.spring.internal.listening.ListenerDefaults;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,9 @@ package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListeners;
-import io.escrowmq.spring.InboxCleaner;
 import io.escrowmq.spring.ServerAddress;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.listening.InboxCleaner;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,11 @@ class InboxCleanerConfiguration {
     if (database == null || !properties.clean()) {
       return null;
     }
-    return new InboxCleaner(database, address.getObject(), listeners::states, properties.margin());
+    return new InboxCleaner(
+        new ApplicationDatabase(database),
+        address.getObject(),
+        listeners::states,
+        properties.margin());
   }
 
   @Configuration(proxyBeanMethods = false)

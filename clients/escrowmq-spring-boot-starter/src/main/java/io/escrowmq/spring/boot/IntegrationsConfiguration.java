@@ -1,9 +1,10 @@
 package io.escrowmq.spring.boot;
 
-import io.escrowmq.spring.CoroutineSends;
-import io.escrowmq.spring.DeclaredTopics;
 import io.escrowmq.spring.EscrowTopic;
 import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.internal.client.DeclaredTopics;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.setup.CoroutineSends;
 import org.springframework.aop.Advisor;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -24,7 +25,7 @@ class IntegrationsConfiguration {
   @Bean
   @ConditionalOnMissingBean
   DeclaredTopics escrowDeclaredTopics(Outbox outbox, ObjectProvider<EscrowTopic> topics) {
-    return new DeclaredTopics(outbox, topics.stream().toList());
+    return new DeclaredTopics(DefaultOutbox.of(outbox).client(), topics.stream().toList());
   }
 
   @Bean

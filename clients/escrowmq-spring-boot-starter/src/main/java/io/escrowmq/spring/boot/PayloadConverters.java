@@ -1,7 +1,7 @@
 package io.escrowmq.spring.boot;
 
 import io.cloudevents.spring.messaging.CloudEventMessageConverter;
-import io.escrowmq.spring.PayloadConverter;
+import io.escrowmq.spring.internal.messages.PayloadConverter;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.ObjectProvider;

@@ -2,6 +2,7 @@ package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import java.sql.SQLException;
@@ -37,11 +38,11 @@ final class RequiredTables implements SmartInitializingSingleton {
   public void afterSingletonsInstantiated() {
 
     List<ApplicationTable> tables = TableCreator.tablesOf(client.transactions(), recovery);
-    databases.ifUnique(database -> require(database, tables));
+    databases.ifUnique(database -> require(new ApplicationDatabase(database), tables));
   }
 
   /** Returns whether the starter creates the table of saga steps, and otherwise requires it. */
-  boolean createsStepTable(BusinessDatabase database) throws SQLException {
+  boolean createsStepTable(ApplicationDatabase database) throws SQLException {
     boolean creates = TableCreator.isWanted(database, client.createTables());
     if (!creates) {
       require(database, List.of(ApplicationTable.STEP));
@@ -49,7 +50,7 @@ final class RequiredTables implements SmartInitializingSingleton {
     return creates;
   }
 
-  private static void require(BusinessDatabase database, List<ApplicationTable> tables) {
+  private static void require(ApplicationDatabase database, List<ApplicationTable> tables) {
     try {
       List<String> missing = new ArrayList<>();
       for (String name : tables.stream().flatMap(RequiredTables::namesOf).toList()) {

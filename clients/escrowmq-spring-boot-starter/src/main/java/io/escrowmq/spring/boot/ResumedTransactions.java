@@ -3,6 +3,7 @@ package io.escrowmq.spring.boot;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
@@ -45,7 +46,8 @@ public final class ResumedTransactions {
    */
   @EventListener(ApplicationReadyEvent.class)
   void resume() {
-    outbox.ifAvailable(defersRelays ? Outbox::resumeAsReceiver : Outbox::resume);
+    outbox.ifAvailable(
+        defersRelays ? it -> DefaultOutbox.of(it).resumeAsReceiver() : Outbox::resume);
   }
 
   /** Starts connecting in the background once all beans exist. */
@@ -53,7 +55,8 @@ public final class ResumedTransactions {
     defersRelays =
         application.getEnvironment().containsProperty(TEST) || !sends(application.getBeanFactory());
     if (!defersRelays && application.containsBean(ARGUMENTS)) {
-      outbox.ifAvailable(it -> connecting = DaemonThreads.start("connect", it::connect));
+      outbox.ifAvailable(
+          it -> connecting = DaemonThreads.start("connect", DefaultOutbox.of(it)::connect));
     }
   }
 

@@ -2,6 +2,7 @@ package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.ServerAddress;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -36,9 +37,9 @@ final class SendReadiness extends ApplicationAvailabilityBean {
     this.beans = beans;
   }
 
-  /** Returns {@link Outbox#refusal} for this application. */
+  /** Returns {@link DefaultOutbox#refusal} for this application. */
   static Optional<String> refusal(BeanFactory beans) {
-    return beans.getBean(Outbox.class).refusal(hasSenders(beans));
+    return DefaultOutbox.of(beans.getBean(Outbox.class)).refusal(hasSenders(beans));
   }
 
   private static boolean hasSenders(BeanFactory beans) {
@@ -79,7 +80,7 @@ final class SendReadiness extends ApplicationAvailabilityBean {
   }
 
   private Optional<String> problem() {
-    Outbox outbox = beans.getBean(Outbox.class);
+    DefaultOutbox outbox = DefaultOutbox.of(beans.getBean(Outbox.class));
     List<String> unused = outbox.problems(); // checks the tables for the refusal
     Optional<String> refusal = refusal(beans);
     if (refusal.isPresent() || !outbox.needsBroker(hasSenders(beans))) {

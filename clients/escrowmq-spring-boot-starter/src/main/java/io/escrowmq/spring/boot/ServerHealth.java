@@ -2,9 +2,9 @@ package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowStreams;
-import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
-import io.escrowmq.spring.ServerCertificates;
+import io.escrowmq.spring.internal.client.ServerCertificates;
+import io.escrowmq.spring.internal.sagas.SagaServices;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,8 +1,8 @@
 package io.escrowmq.spring.boot;
 
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.boot.EscrowClientProperties.TableCreation;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -13,7 +13,7 @@ final class TableCreator {
 
   private TableCreator() {}
 
-  static boolean isWanted(BusinessDatabase database, TableCreation when) throws SQLException {
+  static boolean isWanted(ApplicationDatabase database, TableCreation when) throws SQLException {
     return when == TableCreation.ALWAYS
         || (when == TableCreation.EMBEDDED && database.isEmbedded());
   }
@@ -35,7 +35,7 @@ final class TableCreator {
   }
 
   static void create(
-      BusinessDatabase database,
+      ApplicationDatabase database,
       TableCreation when,
       TransactionMode mode,
       EscrowRecoveryProperties recovery) {

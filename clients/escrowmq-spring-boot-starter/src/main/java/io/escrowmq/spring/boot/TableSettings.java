@@ -28,7 +28,7 @@ final class TableSettings {
       ObjectProvider<EscrowTenants> tenants) {
     BusinessDatabase wanted = apply(database, tables, tenants);
     if (!wanted.schema().equals(database.schema())
-        || wanted.listsTenants() != database.listsTenants()) {
+        || wanted.tenants().isPresent() != database.tenants().isPresent()) {
       throw new SetupException(
           "The application's BusinessDatabase bean ignores escrowmq.client.schema or the"
               + " EscrowTenants bean",

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.spring.EscrowTemplate;
-import io.escrowmq.spring.InboxCleaner;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.OutgoingMessage;
 import io.escrowmq.spring.SagaStep;
+import io.escrowmq.spring.internal.listening.InboxCleaner;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
@@ -71,8 +72,8 @@ class DefaultsStartTest {
   @Test
   void anEmbeddedDatabaseGetsItsTablesAndTheSafeValues() {
     embedded.run(context -> {
-      assertThat(context.getBean(Outbox.class).writesRows()).isTrue();
-      assertThat(context.getBean(OnceInDatabase.class).hasCheckpoints()).isTrue();
+      assertThat(DefaultOutbox.of(context.getBean(Outbox.class)).writesRows()).isTrue();
+      assertThat(context.getBean(OnceInDatabase.class).checkpoints()).isTrue();
       assertThat(context.getBean(InboxCleaner.class).isRunning()).isTrue();
       assertThat(context.getBean(EscrowCommitProperties.class).timeout())
           .isEqualTo(OutboxSettings.DEFAULT_COMMIT_TIMEOUT);
@@ -152,7 +153,7 @@ class DefaultsStartTest {
     withoutDatabase
         .withUserConfiguration(ListenersStartTest.TwoDatabases.class)
         .run(context -> {
-          assertThat(context.getBean(Outbox.class).writesRows()).isFalse();
+          assertThat(DefaultOutbox.of(context.getBean(Outbox.class)).writesRows()).isFalse();
           assertThat(ApplicationHealth.of(context).status()).isEqualTo("DOWN");
         });
   }

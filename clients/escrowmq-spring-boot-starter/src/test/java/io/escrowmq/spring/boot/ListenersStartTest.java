@@ -3,15 +3,18 @@ package io.escrowmq.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
-import io.escrowmq.spring.PayloadConverter;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.PayloadType;
+import io.escrowmq.spring.internal.messages.SentPayload;
+import io.escrowmq.spring.internal.template.DefaultEscrowTemplate;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.util.List;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
@@ -99,7 +102,7 @@ class ListenersStartTest {
           bank.setURL("jdbc:h2:mem:without-inbox;DB_CLOSE_DELAY=-1");
           EscrowListeners listeners = context.getBean(EscrowListeners.class);
           assertThat(listeners.problems()).anyMatch(it -> it.contains("escrow_inbox is missing"));
-          new BusinessDatabase(bank).createTables();
+          new ApplicationDatabase(bank).createTables();
           assertThat(listeners.problems()).noneMatch(it -> it.contains("escrow_inbox is missing"));
         });
   }
@@ -172,10 +175,10 @@ class ListenersStartTest {
     application
         .withUserConfiguration(OwnTemplate.class)
         .run(context -> {
-          EscrowTemplate template = context.getBean(EscrowTemplate.class);
-          assertThatThrownBy(() -> template.payload(empty, PayloadType.of(Credit.class)))
+          PayloadConverter converter = context.getBean(DefaultEscrowTemplate.class).converter();
+          assertThatThrownBy(() -> converter.read(empty, PayloadType.of(Credit.class)))
               .hasMessageContaining("[cents] are required");
-          assertThatThrownBy(() -> template.converted(new WithoutOneGetter(100)))
+          assertThatThrownBy(() -> SentPayload.of(new WithoutOneGetter(100), null, converter))
               .hasMessageContaining("does not write the fields [cents]");
         });
   }
@@ -183,7 +186,7 @@ class ListenersStartTest {
   static final class OwnTemplate {
     @Bean
     EscrowTemplate escrowTemplate(Outbox outbox) {
-      return new EscrowTemplate(outbox, new JacksonJsonMessageConverter());
+      return EscrowBeans.template(outbox, new JacksonJsonMessageConverter());
     }
   }
 

@@ -1,6 +1,7 @@
 /**
- * Not part of the API. The packages {@code sending}, {@code listening} and {@code sagas} depend on
- * the API, which depends on {@code client}, {@code messages} and {@code transactions}.
+ * The implementation of {@code io.escrowmq.spring}, which depends on none of these packages. {@code
+ * template}, {@code listening}, {@code sagas} and {@code streams} have the beans. Not part of the
+ * API.
  */
 @NullMarked
 package io.escrowmq.spring.internal;

@@ -10,10 +10,11 @@ import io.escrowmq.saga.Saga;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
-import io.escrowmq.spring.Outboxes;
+import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.spring.setup.EscrowBeans;
 import io.escrowmq.test.EscrowServer;
 import java.io.IOException;
 import java.net.URLClassLoader;
@@ -185,26 +186,24 @@ abstract class MethodMatrixContract {
   @Test
   void aHalfMessageOfATransactionThatTheDatabaseHasEndedIsNotDelivered() throws SQLException {
     BusinessDatabase database = application.getBean(BusinessDatabase.class);
-    database.createTables();
+    EscrowBeans.createTables(database);
     try (Outbox outbox =
-        Outboxes.create(
+        EscrowBeans.outbox(
             application.getBean(ServerAddress.class),
-            "half",
-            TransactionMode.HALF,
+            OutboxSettings.defaults("half", TransactionMode.HALF, true),
             Optional.of(database))) {
-      sendInBrokenTransactions(new EscrowTemplate(outbox, new StringMessageConverter()), "half");
+      sendInBrokenTransactions(EscrowBeans.template(outbox, new StringMessageConverter()), "half");
     }
   }
 
   @Test
   void aMessageAfterACommitThatWasARollbackIsNotSent() {
     try (Outbox outbox =
-        Outboxes.create(
+        EscrowBeans.outbox(
             application.getBean(ServerAddress.class),
-            "after-commit",
-            TransactionMode.AFTER_COMMIT,
+            OutboxSettings.defaults("after-commit", TransactionMode.AFTER_COMMIT, false),
             Optional.empty())) {
-      sendInBrokenTransactions(new EscrowTemplate(outbox, new StringMessageConverter()), "after");
+      sendInBrokenTransactions(EscrowBeans.template(outbox, new StringMessageConverter()), "after");
     }
   }
 

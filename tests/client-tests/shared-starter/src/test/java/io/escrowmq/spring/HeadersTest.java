@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.SentHeaders;
+import io.escrowmq.spring.internal.template.DefaultOutgoingMessage;
 import java.time.Instant;
 import java.util.Currency;
 import java.util.Date;
@@ -69,12 +70,12 @@ class HeadersTest {
       OutgoingMessage copy = fixture.template.to("accounts");
       texts.forEach((name, value) -> copy.header(name, (String) value));
 
-      assertThat(copy.draftOf(new Closed("a")).headers())
+      assertThat(((DefaultOutgoingMessage) copy).draftOf(new Closed("a")).headers())
           .containsEntry("ESCROW_TYPE", "Closed")
           .containsEntry("ESCROW_CLASS", Closed.class.getName());
       assertThat(fixture.sent(new GenericMessage<>(new Closed("a"), texts)).header("ESCROW_TYPE"))
           .contains("Closed");
-      assertThat(copy.draftOf("{}").headers())
+      assertThat(((DefaultOutgoingMessage) copy).draftOf("{}").headers())
           .as("a forwarded body keeps its type")
           .containsEntry("ESCROW_TYPE", received.header("ESCROW_TYPE").orElseThrow());
     }
@@ -84,7 +85,8 @@ class HeadersTest {
   void aTypeThatTheApplicationChoosesIsKept() {
     OutgoingMessage message = fixture.template.to("accounts").header("ESCROW_TYPE", "Ended");
 
-    assertThat(message.draftOf(new Closed("a")).headers()).containsEntry("ESCROW_TYPE", "Ended");
+    assertThat(((DefaultOutgoingMessage) message).draftOf(new Closed("a")).headers())
+        .containsEntry("ESCROW_TYPE", "Ended");
   }
 
   @ParameterizedTest

@@ -219,8 +219,8 @@ class PayloadConverterTest {
   void arraysAndBuffersAreSentAsCopiesOfTheirBytes() {
     byte[] array = {1, 2, 3};
     ByteBuffer buffer = ByteBuffer.wrap(array, 1, 2);
-    SentPayload ofArray = fixture.template.converted(array);
-    SentPayload ofBuffer = fixture.template.converted(buffer);
+    SentPayload ofArray = SentPayload.of(array, null, fixture.converter);
+    SentPayload ofBuffer = SentPayload.of(buffer, null, fixture.converter);
     Arrays.fill(array, (byte) 9);
 
     assertThat(ofArray.body().array()).containsExactly(1, 2, 3);

@@ -5,14 +5,17 @@ import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.spring.internal.listening.ListenerMethodBinder;
 import io.escrowmq.spring.internal.messages.MessageArguments;
-import io.escrowmq.spring.internal.messages.MessageContent;
+import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.PayloadType;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import io.escrowmq.spring.internal.messages.SentPayload;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.messaging.converter.MessageConverter;
@@ -43,13 +46,19 @@ public final class PayloadFixture {
             null);
     converter =
         PayloadConverter.of(List.of(own), BeanUtils.instantiateClass(json, MessageConverter.class));
-    template = new EscrowTemplate(null, converter);
-    binder = new ListenerMethodBinder(beans, converter.methodFactory(), () -> template);
+    template =
+        EscrowBeans.template(
+            EscrowBeans.outbox(
+                ServerAddress.of("127.0.0.1:1"),
+                OutboxSettings.defaults("fixture", TransactionMode.OUTBOX, false),
+                Optional.empty()),
+            converter);
+    binder = new ListenerMethodBinder(beans, converter.methodFactory(), () -> converter);
   }
 
   /** Returns the message that a listener receives after a send of the payload. */
   public IncomingMessage sent(Object payload, String... headers) {
-    SentPayload sent = template.converted(payload);
+    SentPayload sent = SentPayload.of(payload, null, converter);
     Map<String, String> all = new HashMap<>(sent.headers().properties());
     for (int i = 0; i < headers.length; i += 2) {
       all.put(headers[i], headers[i + 1]);
@@ -58,7 +67,7 @@ public final class PayloadFixture {
     for (Map.Entry<String, String> header : all.entrySet()) {
       message = Wire.with(message, header.getKey(), header.getValue());
     }
-    return new IncomingMessage(new MessageContent(Received.of(message, 1)));
+    return new ReceivedMessage(Received.of(message, 1));
   }
 
   /** Returns a message with JSON, in which single quotes stand for double quotes. */
@@ -80,7 +89,7 @@ public final class PayloadFixture {
   }
 
   Object read(IncomingMessage message, Type type) {
-    return template.payload(MessageArguments.withHeaders(message), PayloadType.of(type));
+    return converter.read(MessageArguments.withHeaders(message), PayloadType.of(type));
   }
 
   static Method method(Object bean, String name) {

@@ -3,7 +3,6 @@ package io.escrowmq.kitchen;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowTemplate;
@@ -14,6 +13,7 @@ import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.TestServer;
 import io.escrowmq.spring.TransactionSharingInterceptor;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.micrometer.core.instrument.observation.DefaultMeterObservationHandler;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
@@ -127,7 +127,7 @@ final class SharedTransactionsIT {
 
   private DataSource database(String schema) throws Exception {
     DataSource created = new DriverManagerDataSource(running.postgres().url(schema));
-    new BusinessDatabase(created).createTables();
+    new ApplicationDatabase(created).createTables();
     new JdbcTemplate(created)
         .execute(
             "create table booking (id serial, text text, tx bigint default txid_current());"

@@ -7,10 +7,10 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.internal.SystemTls;
 import io.escrowmq.server.process.TestCertificates;
-import io.escrowmq.spring.Outbox;
-import io.escrowmq.spring.Outboxes;
+import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.test.EscrowServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -85,11 +85,10 @@ final class SystemTlsIT {
                 gateway
                     .getServerSocketFactory()
                     .createServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        Outbox outbox =
-            Outboxes.create(
+        DefaultOutbox outbox =
+            DefaultOutbox.create(
                 ServerAddress.of("127.0.0.1:" + port.getLocalPort()),
-                "shop",
-                TransactionMode.AFTER_COMMIT,
+                OutboxSettings.defaults("shop", TransactionMode.AFTER_COMMIT, false),
                 Optional.empty())) {
       port.setNeedClientAuth(true);
       Thread.ofVirtual().start(outbox::connect);

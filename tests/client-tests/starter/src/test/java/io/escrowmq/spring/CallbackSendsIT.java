@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +59,7 @@ class CallbackSendsIT {
     pool.setJdbcUrl(server.postgres().url("c" + UUID.randomUUID().toString().replace("-", "")));
     pool.setMaximumPoolSize(1);
     observer = new JdbcTemplate(new DriverManagerDataSource(pool.getJdbcUrl()));
-    SendingApplication.withTables(new BusinessDatabase(observer.getDataSource()));
+    SendingApplication.withTables(new ApplicationDatabase(observer.getDataSource()));
     observer.execute(
         """
         create table written (id serial, text text);
@@ -133,7 +136,7 @@ class CallbackSendsIT {
     pool.setAutoCommit(autoCommit);
     pool.setMaximumPoolSize(2);
     try (SendingApplication bank =
-        new SendingApplication(running, mode, new BusinessDatabase(pool))) {
+        new SendingApplication(running, mode, new ApplicationDatabase(pool))) {
       for (int cents : List.of(-1, 5)) {
         Runnable payment =
             () -> {
@@ -161,7 +164,7 @@ class CallbackSendsIT {
     pool.setAutoCommit(false);
     pool.setMaximumPoolSize(2);
     try (SendingApplication bank =
-        new SendingApplication(running, mode, new BusinessDatabase(pool))) {
+        new SendingApplication(running, mode, new ApplicationDatabase(pool))) {
       bank.commit(
           () -> afterCompletion(() -> bank.commit(() -> afterCommit(() -> bank.send("late")))));
 
@@ -175,7 +178,7 @@ class CallbackSendsIT {
   void aCaughtDeadlockFailsATransactionalMethodInACallback() throws Exception {
     try (DevMariaDb server = DevMariaDb.start()) {
       DataSource source = new DriverManagerDataSource(server.url("callbacks"));
-      SendingApplication.withTables(new BusinessDatabase(source));
+      SendingApplication.withTables(new ApplicationDatabase(source));
       try (SendingApplication bank =
           application(source, new DataSourceTransactionManager(source))) {
         List<String> returned = new ArrayList<>();
@@ -203,7 +206,7 @@ class CallbackSendsIT {
     try (DevMariaDb server = DevMariaDb.start()) {
       DataSource source =
           new LazyConnectionDataSourceProxy(new DriverManagerDataSource(server.url("implicit")));
-      SendingApplication.withTables(new BusinessDatabase(source));
+      SendingApplication.withTables(new ApplicationDatabase(source));
       try (SendingApplication bank =
           application(source, new DataSourceTransactionManager(source))) {
         bank.sql.execute("create table staging (id int)");
@@ -347,12 +350,12 @@ class CallbackSendsIT {
     new WatchedTransactions().postProcessBeforeInitialization(manager, "manager");
     for (WithoutTransaction setting : WithoutTransaction.values()) {
       try (Outbox outbox =
-          Outboxes.create(
+          DefaultOutbox.create(
               ServerAddress.of(running.address()),
               settings(TransactionMode.OUTBOX, setting),
-              Optional.of(new BusinessDatabase(pool)))) {
+              Optional.of(new ApplicationDatabase(pool)))) {
         OutgoingMessage message =
-            new EscrowTemplate(outbox, new ByteArrayMessageConverter()).to("unbound");
+            EscrowBeans.template(outbox, new ByteArrayMessageConverter()).to("unbound");
         if (setting == WithoutTransaction.REFUSE) {
           new TransactionTemplate(manager)
               .executeWithoutResult(status -> afterCompletion(() -> message.send("callback")));
@@ -399,7 +402,7 @@ class CallbackSendsIT {
 
   private SendingApplication application(DataSource source, PlatformTransactionManager manager) {
     return new SendingApplication(
-        running, TransactionMode.OUTBOX, new BusinessDatabase(source), manager);
+        running, TransactionMode.OUTBOX, new ApplicationDatabase(source), manager);
   }
 
   private PlatformTransactionManager jpa(DataSource source) {

@@ -17,6 +17,9 @@ import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.StepRefused;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.database.InboxDatabase;
+import io.escrowmq.spring.internal.sagas.SagaServices;
 import io.escrowmq.tables.ApplicationTable;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -183,7 +186,7 @@ final class CheckpointsIT {
       for (ApplicationTable table :
           List.of(
               ApplicationTable.INBOX, ApplicationTable.INBOX_CHECKPOINT, ApplicationTable.STEP)) {
-        new BusinessDatabase(direct).create(table);
+        new ApplicationDatabase(direct).create(table);
       }
       open();
     }
@@ -367,7 +370,8 @@ final class CheckpointsIT {
   @Test
   void checkpointsAreRefusedWithoutTheirTable() {
     DataSource source = new DriverManagerDataSource(running.postgres().url(name));
-    OnceInDatabase once = OnceInDatabase.among(new BusinessDatabase(source), Map.of(), null);
+    InboxDatabase once =
+        InboxDatabase.of(InboxDatabase.among(new BusinessDatabase(source), Map.of(), null));
 
     assertThat(once.hasCheckpoints()).isTrue();
     assertThatThrownBy(once::checkpointDatabase)

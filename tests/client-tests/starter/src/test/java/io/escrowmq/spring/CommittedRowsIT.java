@@ -8,6 +8,8 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.outbox.OutboxTable;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.setup.EscrowBeans;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
@@ -55,7 +57,7 @@ class CommittedRowsIT {
   private final LocalContainerEntityManagerFactoryBean entities =
       new LocalContainerEntityManagerFactoryBean();
   private TestServer.Running running;
-  private BusinessDatabase database;
+  private ApplicationDatabase database;
 
   /** An entity that runs an action when JPA flushes it. */
   @Entity(name = "flushed")
@@ -83,7 +85,9 @@ class CommittedRowsIT {
         });
     pool.setAutoCommit(false);
     pool.setMinimumIdle(1);
-    database = SendingApplication.withTables(new BusinessDatabase(pool).withSchema("messaging"));
+    database =
+        SendingApplication.withTables(
+            new ApplicationDatabase(new BusinessDatabase(pool).withSchema("messaging")));
     entities.setDataSource(pool);
     entities.setManagedTypes(PersistenceManagedTypes.of(Flushed.class.getName()));
     entities.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
@@ -363,7 +367,9 @@ class CommittedRowsIT {
     proxy.setReobtainTransactionalConnections(true);
     try (SendingApplication bank =
         new SendingApplication(
-            running, TransactionMode.HALF, new BusinessDatabase(proxy).withSchema("messaging"))) {
+            running,
+            TransactionMode.HALF,
+            new ApplicationDatabase(new BusinessDatabase(proxy).withSchema("messaging")))) {
       bank.commit(() -> List.of("first", "second").forEach(bank::send));
 
       assertThat(bank.delivered()).containsExactly("first", "second");
@@ -432,7 +438,7 @@ class CommittedRowsIT {
                   .formatted(topic));
       Runnable send =
           () ->
-              new EscrowTemplate(bank.outbox, new ByteArrayMessageConverter())
+              EscrowBeans.template(bank.outbox, new ByteArrayMessageConverter())
                   .to(topic)
                   .priority(5)
                   .send(new byte[1]);

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.server.process.ServerProcess;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -59,15 +62,14 @@ final class DataAccessIT {
     server = running.server();
     source.setUrl("jdbc:h2:mem:access-" + System.identityHashCode(this) + ";DB_CLOSE_DELAY=-1");
     jdbc.execute("create table item (id varchar(36) primary key)");
-    BusinessDatabase database = new BusinessDatabase(source);
+    ApplicationDatabase database = new ApplicationDatabase(source);
     database.createTables();
     outbox =
-        Outboxes.create(
+        DefaultOutbox.create(
             ServerAddress.of(server.nameServer()),
-            "warehouse",
-            TransactionMode.OUTBOX,
+            OutboxSettings.defaults("warehouse", TransactionMode.OUTBOX, true),
             Optional.of(database));
-    messages = new EscrowTemplate(outbox, new ByteArrayMessageConverter());
+    messages = EscrowBeans.template(outbox, new ByteArrayMessageConverter());
   }
 
   @AfterEach

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.lang.reflect.Type;
 import java.net.URLEncoder;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
 import org.springframework.messaging.converter.SimpleMessageConverter;
@@ -38,9 +42,9 @@ class DeclaredKeysIT {
         new SendingApplication(
             server,
             TransactionMode.HALF,
-            SendingApplication.withTables(new BusinessDatabase(source)));
+            SendingApplication.withTables(new ApplicationDatabase(source)));
     messages =
-        new EscrowTemplate(
+        EscrowBeans.template(
             bank.outbox,
             new SimpleMessageConverter() {
               @Override
@@ -81,7 +85,10 @@ class DeclaredKeysIT {
   void aSagasKeyFindsItsStartAndThenTheSaga() {
     String key = "PAY " + bank.name;
     Saga<String> saga = Saga.of("wire-" + bank.name, String.class).step(bank.name, it -> it);
-    Sagas sagas = new Sagas(() -> messages, VerbatimJson::new);
+    Sagas sagas =
+        EscrowBeans.sagas(
+            new StaticListableBeanFactory(
+                Map.of("template", messages, "outbox", bank.outbox, "json", new VerbatimJson())));
 
     bank.commit(() -> {
       sagas.start(saga, key, "100");
@@ -90,7 +97,7 @@ class DeclaredKeysIT {
     awaitLookup(key, "\"status\":\"RUNNING\"");
   }
 
-  private static final class VerbatimJson implements SagaJson {
+  static final class VerbatimJson implements SagaJson {
     @Override
     public String write(Object value) {
       return value.toString();

@@ -1,11 +1,14 @@
 package io.escrowmq.spring;
 
 import io.escrowmq.saga.Saga;
+import io.escrowmq.spring.setup.EscrowBeans;
 import io.micrometer.observation.ObservationRegistry;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.messaging.converter.ByteArrayMessageConverter;
 
 /** The stages at which a send within a transaction can fail. */
@@ -39,12 +42,21 @@ public enum FailingSend {
           }
         };
     EscrowTemplate template =
-        new EscrowTemplate(
+        EscrowBeans.template(
             outbox,
             new ByteArrayMessageConverter(),
             ObservationRegistry.NOOP,
             List.of(interceptor));
-    Sagas sagas = new Sagas(() -> template, () -> null);
+    Sagas sagas =
+        EscrowBeans.sagas(
+            new StaticListableBeanFactory(
+                Map.of(
+                    "template",
+                    template,
+                    "outbox",
+                    outbox,
+                    "json",
+                    new DeclaredKeysIT.VerbatimJson())));
     OutgoingMessage message = template.to(topic);
     switch (this) {
       case KEYS -> message.keys("two words");

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
 import io.escrowmq.spring.internal.client.DeliveryHorizonClient;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.listening.InboxCleaner;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.sql.SQLException;
@@ -35,7 +38,7 @@ final class InboxCleanerIT {
   private static DataSource inboxWith(int... days) throws SQLException {
     DataSource source =
         new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
-    new BusinessDatabase(source).createTables();
+    new ApplicationDatabase(source).createTables();
     for (int age : days) {
       new JdbcTemplate(source)
           .update(
@@ -56,7 +59,7 @@ final class InboxCleanerIT {
   }
 
   private static InboxCleaner cleaner(
-      BusinessDatabase database, TestServer.Running running, Duration margin) {
+      ApplicationDatabase database, TestServer.Running running, Duration margin) {
     return new InboxCleaner(
         database,
         ServerAddress.of(running.address()),
@@ -95,7 +98,8 @@ final class InboxCleanerIT {
           assertThat(meters.get("escrowmq.inbox.deleted").functionCounter().count()).isOne();
           ListenerState listener = context.getBean(EscrowListeners.class).states().get(0);
           assertThat(
-                  new DeliveryHorizonClient(context.getBean(Outbox.class).client())
+                  new DeliveryHorizonClient(
+                          DefaultOutbox.of(context.getBean(Outbox.class)).client())
                       .oldestAge(listener.group(), listener.topics()))
               .isPositive();
         });
@@ -107,9 +111,10 @@ final class InboxCleanerIT {
     DataSource first = inboxWith(0, 3, 6, 9);
     DataSource last = inboxWith(9);
     DataSource withoutTable = new DriverManagerDataSource("jdbc:h2:mem:");
-    BusinessDatabase database =
-        new BusinessDatabase(first)
-            .withTenants(EscrowTenants.of(Map.of("a", first, "b", withoutTable, "c", last)));
+    ApplicationDatabase database =
+        new ApplicationDatabase(
+            new BusinessDatabase(first)
+                .withTenants(EscrowTenants.of(Map.of("a", first, "b", withoutTable, "c", last))));
     InboxCleaner cleaner = cleaner(database, running, Duration.ofDays(2));
 
     cleaner.clean(listener -> Duration.ofDays(5), () -> "");

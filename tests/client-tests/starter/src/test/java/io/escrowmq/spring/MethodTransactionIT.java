@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -113,6 +115,7 @@ class MethodTransactionIT {
 
   private static MethodTransaction watched(JdbcTransactionManager manager) {
     new WatchedTransactions().postProcessBeforeInitialization(manager, "manager");
-    return new OnceInDatabase(new BusinessDatabase(manager.getDataSource()), manager).transaction();
+    return new InboxDatabase(new ApplicationDatabase(manager.getDataSource()), manager)
+        .transaction();
   }
 }

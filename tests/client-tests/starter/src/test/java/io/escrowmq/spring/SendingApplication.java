@@ -7,9 +7,12 @@ import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Received;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.messages.DeliveryTime;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.HalfMessagePath;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,22 +35,23 @@ final class SendingApplication implements AutoCloseable {
 
   final String name = "sending-" + NUMBERS.incrementAndGet();
   final List<Received> received = new CopyOnWriteArrayList<>();
-  final BusinessDatabase database;
+  final ApplicationDatabase database;
   final TransactionTemplate transaction;
   final JdbcTemplate sql;
-  final Outbox outbox;
+  final DefaultOutbox outbox;
 
   private final TestServer.Running running;
   private final EscrowClient reader;
 
-  SendingApplication(TestServer.Running running, TransactionMode mode, BusinessDatabase database) {
+  SendingApplication(
+      TestServer.Running running, TransactionMode mode, ApplicationDatabase database) {
     this(running, mode, database, new DataSourceTransactionManager(database.access().source()));
   }
 
   SendingApplication(
       TestServer.Running running,
       TransactionMode mode,
-      BusinessDatabase database,
+      ApplicationDatabase database,
       PlatformTransactionManager manager) {
     new WatchedTransactions().postProcessBeforeInitialization(manager, "manager");
     running.server().request("POST", "/api/v1/topics", "{\"name\":\"" + name + "\",\"queues\":1}");
@@ -56,18 +60,23 @@ final class SendingApplication implements AutoCloseable {
     this.transaction = new TransactionTemplate(manager);
     this.sql = new JdbcTemplate(database.access().source());
     this.outbox =
-        Outboxes.create(ServerAddress.of(running.address()), name, mode, Optional.of(database));
+        DefaultOutbox.create(
+            ServerAddress.of(running.address()),
+            OutboxSettings.defaults(name, mode, true),
+            Optional.of(database));
     this.reader = EscrowClient.at(running.address()).start();
     reader.listen(Listening.to(name, name).ordered(), received::add);
   }
 
-  static BusinessDatabase withTables(BusinessDatabase database) throws SQLException {
+  static ApplicationDatabase withTables(ApplicationDatabase database) throws SQLException {
     database.createTables();
     return database;
   }
 
   OutgoingMessage to(String topic) {
-    return new EscrowTemplate(outbox, new ByteArrayMessageConverter()).to(topic).orderingKey("ann");
+    return EscrowBeans.template(outbox, new ByteArrayMessageConverter())
+        .to(topic)
+        .orderingKey("ann");
   }
 
   void send(String text) {
@@ -80,7 +89,7 @@ final class SendingApplication implements AutoCloseable {
     MessageDraft draft =
         new MessageDraft(
             name, UTF_8.encode(text), null, List.of(), "ann", time, null, Map.of(), null);
-    to(name).submit(new byte[0], (sender, _) -> sender.send(draft, false));
+    outbox.sender().send(draft, false);
   }
 
   void commit(Runnable work) {

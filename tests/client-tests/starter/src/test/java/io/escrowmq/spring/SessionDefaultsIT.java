@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.inbox.Inbox;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -19,11 +21,11 @@ class SessionDefaultsIT {
     try (DevMySql server = DevMySql.start("--autocommit=0")) {
       server.execute("create database bank");
       DataSource source = new DriverManagerDataSource(server.adminUrl("bank"));
-      BusinessDatabase database = new BusinessDatabase(source);
+      ApplicationDatabase database = new ApplicationDatabase(source);
       database.createTables();
       JdbcTransactionManager manager = new JdbcTransactionManager(source);
       new WatchedTransactions().postProcessBeforeInitialization(manager, "manager");
-      MethodTransaction transaction = new OnceInDatabase(database, manager).transaction();
+      MethodTransaction transaction = new InboxDatabase(database, manager).transaction();
       MethodTransaction.Work<Boolean> work =
           connection -> Inbox.create().once(connection, "ledger", "paid", new byte[0], same -> {});
 

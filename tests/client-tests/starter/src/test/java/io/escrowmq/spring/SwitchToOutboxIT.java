@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.TableSchema;
@@ -45,7 +46,7 @@ final class SwitchToOutboxIT {
   @Test
   void oneErrorNamesTheTablesAndNoMessageIsLost() throws SQLException {
     sql.execute("create table ledger (id serial, entry text)");
-    BusinessDatabase database = new BusinessDatabase(source);
+    ApplicationDatabase database = new ApplicationDatabase(source);
     database.create(ApplicationTable.JOURNAL);
     database.create(ApplicationTable.INBOX);
     String name = leaveOpenWork(database);
@@ -73,7 +74,7 @@ final class SwitchToOutboxIT {
   /**
    * Leaves an unread message and two undecided transactions, and returns the application's name.
    */
-  private String leaveOpenWork(BusinessDatabase database) {
+  private String leaveOpenWork(ApplicationDatabase database) {
     SendingApplication former = new SendingApplication(running, TransactionMode.HALF, database);
     try (former;
         ConfigurableApplicationContext listener =

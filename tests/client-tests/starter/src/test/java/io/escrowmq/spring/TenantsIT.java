@@ -12,6 +12,7 @@ import io.escrowmq.light.Outcome;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.sending.HalfMessagePath;
 import io.escrowmq.spring.internal.sending.JournalDirectory;
 import java.lang.reflect.InvocationHandler;
@@ -59,7 +60,7 @@ class TenantsIT {
   private DataSource routing(Function<String, String> urls) throws SQLException {
     for (String name : List.of("north", "south")) {
       DataSource source = new DriverManagerDataSource(urls.apply(name + SCHEMAS.incrementAndGet()));
-      SendingApplication.withTables(new BusinessDatabase(source));
+      SendingApplication.withTables(new ApplicationDatabase(source));
       new JdbcTemplate(source)
           .update("insert into escrow_tx (tx_id, state) values ('journal:0123456789ab', 'J')");
       tenants.put(name, source);
@@ -81,10 +82,13 @@ class TenantsIT {
   void checkBacksReadTheTenantsJournalAndKeepTheOrder(boolean listed, TestServer.Running running)
       throws SQLException {
     BusinessDatabase database = new BusinessDatabase(routing(running.postgres()::url));
-    assertCheckBacks(running, listed ? database.withTenants(EscrowTenants.of(tenants)) : database);
+    assertCheckBacks(
+        running,
+        new ApplicationDatabase(
+            listed ? database.withTenants(EscrowTenants.of(tenants)) : database));
   }
 
-  private void assertCheckBacks(TestServer.Running running, BusinessDatabase database) {
+  private void assertCheckBacks(TestServer.Running running, ApplicationDatabase database) {
     try (SendingApplication bank =
         new SendingApplication(running, TransactionMode.HALF, database)) {
       TENANT.set("south");
@@ -117,7 +121,7 @@ class TenantsIT {
   private void assertSchemaSwitch(TestServer.Running running, String use) {
     try (SendingApplication bank =
         new SendingApplication(
-            running, TransactionMode.HALF, new BusinessDatabase(tenants.get("north")))) {
+            running, TransactionMode.HALF, new ApplicationDatabase(tenants.get("north")))) {
       String useSouth = use + "south" + SCHEMAS.get();
       bank.commit(() -> bank.send("north"));
       bank.commit(() -> {
@@ -142,7 +146,7 @@ class TenantsIT {
     routing(running.postgres()::url);
     try (SendingApplication bank =
         new SendingApplication(
-            running, TransactionMode.HALF, new BusinessDatabase(tenants.get("north")))) {
+            running, TransactionMode.HALF, new ApplicationDatabase(tenants.get("north")))) {
       Runnable slow =
           () -> {
             bank.send("slow");
@@ -167,8 +171,9 @@ class TenantsIT {
 
   private void assertRelays(TestServer.Running running, DataSource routing) {
     DataSource south = tenants.remove("south");
-    BusinessDatabase database =
-        new BusinessDatabase(routing).withTenants(EscrowTenants.of(tenants));
+    ApplicationDatabase database =
+        new ApplicationDatabase(
+            new BusinessDatabase(routing).withTenants(EscrowTenants.of(tenants)));
     try (SendingApplication bank =
         new SendingApplication(running, TransactionMode.OUTBOX, database)) {
       TENANT.set("north");
@@ -214,7 +219,7 @@ class TenantsIT {
   private void assertDatabases(TestServer.Running running, Function<String, String> urls)
       throws SQLException {
     DataSource routing = routing(urls);
-    assertCheckBacks(running, new BusinessDatabase(routing));
+    assertCheckBacks(running, new ApplicationDatabase(routing));
     assertSchemaSwitch(running, "use ");
     assertRelays(running, routing);
   }
@@ -252,7 +257,7 @@ class TenantsIT {
         reporting(north, DataSource.class, new DriverManagerDataSource(south + otherUser));
     DataSource sameTable = new DriverManagerDataSource(north + otherUser);
     for (DataSource source : List.of(original, clone)) {
-      SendingApplication.withTables(new BusinessDatabase(source));
+      SendingApplication.withTables(new ApplicationDatabase(source));
       new JdbcTemplate(source).execute(createUser);
       new JdbcTemplate(source)
           .update("insert into escrow_tx (tx_id, state) values ('journal:0123456789ab', 'J')");
@@ -277,7 +282,7 @@ class TenantsIT {
   /** Returns the answer for a tenant's transaction whose row the default journal lacks. */
   private static Outcome checkBack(
       TestServer.Running running, DataSource usual, DataSource tenant) {
-    BusinessDatabase database = withUnlisted(usual, tenant);
+    ApplicationDatabase database = withUnlisted(usual, tenant);
     TENANT.set("unlisted");
     try (SendingApplication bank =
         new SendingApplication(running, TransactionMode.HALF, database)) {
@@ -307,8 +312,8 @@ class TenantsIT {
   }
 
   /** Routes by the current tenant, in a way that the starter cannot inspect. */
-  private static BusinessDatabase withUnlisted(DataSource usual, DataSource tenant) {
-    return new BusinessDatabase(
+  private static ApplicationDatabase withUnlisted(DataSource usual, DataSource tenant) {
+    return new ApplicationDatabase(
         new DelegatingDataSource(usual) {
           @Override
           public Connection getConnection() throws SQLException {
@@ -368,7 +373,8 @@ class TenantsIT {
     application
         .withBean(EscrowTenants.class, () -> EscrowTenants.of(tenants))
         .run(beans ->
-            assertThat(new BusinessDatabase(tenants.get("south")).access().hasTable("escrow_inbox"))
+            assertThat(
+                    new ApplicationDatabase(tenants.get("south")).access().hasTable("escrow_inbox"))
                 .isTrue());
   }
 }

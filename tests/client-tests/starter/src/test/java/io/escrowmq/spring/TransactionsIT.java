@@ -8,7 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.sending.HalfMessagePath;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -54,8 +57,8 @@ class TransactionsIT {
   private final DataSourceTransactionManager manager = new DataSourceTransactionManager();
   private final TransactionTemplate transaction = new TransactionTemplate(manager);
   @Parameter private TransactionMode configured;
-  private BusinessDatabase database;
-  private Outbox outbox;
+  private ApplicationDatabase database;
+  private DefaultOutbox outbox;
   private EscrowTemplate messages;
 
   @BeforeAll
@@ -87,13 +90,13 @@ class TransactionsIT {
     source.setUrl("jdbc:h2:mem:" + System.identityHashCode(this) + ";DB_CLOSE_DELAY=-1");
     manager.setDataSource(source);
     manager.setNestedTransactionAllowed(true);
-    database = new BusinessDatabase(source);
+    database = new ApplicationDatabase(source);
     database.createTables();
     database.createTables(); // the second time there is nothing to do
 
     RECEIVED.clear();
     outbox = outbox(configured);
-    messages = new EscrowTemplate(outbox, new BytesOfText());
+    messages = EscrowBeans.template(outbox, new BytesOfText());
   }
 
   @AfterEach
@@ -101,7 +104,7 @@ class TransactionsIT {
     outbox.close();
   }
 
-  private Outbox outbox(TransactionMode mode) {
+  private DefaultOutbox outbox(TransactionMode mode) {
     return Drafts.direct(server.nameServer(), "shop", mode, database);
   }
 
@@ -255,9 +258,9 @@ class TransactionsIT {
 
   @Test
   void anApplicationThatHasSentEndsAtOnce() {
-    List<Outbox> several = Stream.generate(() -> outbox(configured)).limit(10).toList();
+    List<DefaultOutbox> several = Stream.generate(() -> outbox(configured)).limit(10).toList();
     for (Outbox one : several) {
-      EscrowTemplate template = new EscrowTemplate(one, new BytesOfText());
+      EscrowTemplate template = EscrowBeans.template(one, new BytesOfText());
       template.send("events", "before the end");
       transaction.executeWithoutResult(status -> template.send("events", "with the end"));
     }

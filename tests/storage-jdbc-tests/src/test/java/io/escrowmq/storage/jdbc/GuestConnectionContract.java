@@ -10,6 +10,7 @@ import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.outbox.RelayRun;
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.internal.sending.FirstHalfMessage;
+import io.escrowmq.spring.setup.EscrowBeans;
 import io.escrowmq.storage.jdbc.database.ConnectionPool;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;
 import io.escrowmq.storage.jdbc.journal.JournalCheck;
@@ -198,7 +199,7 @@ abstract class GuestConnectionContract {
   void theLibrariesOnTheApplicationsPool() throws Exception {
     Journal journal = Journal.create();
     OutboxTable.create().send(neighbour, MESSAGE);
-    assertLeavesSession(() -> new BusinessDatabase(pool).createTables());
+    assertLeavesSession(() -> EscrowBeans.createTables(new BusinessDatabase(pool)));
     assertLeavesSession(() -> assertThat(RelayRun.sendAll(pool)).containsExactly("first"));
     assertLeavesSession(() -> Inbox.create().once(pool, "bank", "1", BODY, _ -> {}));
     assertLeavesSession(() -> {

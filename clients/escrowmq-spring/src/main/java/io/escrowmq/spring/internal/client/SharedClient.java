@@ -3,6 +3,7 @@ package io.escrowmq.spring.internal.client;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.SystemTls;
+import io.escrowmq.spring.ServerAddress;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -18,40 +19,29 @@ public final class SharedClient implements AutoCloseable {
   /** The request timeout, which is longer than a server restart or a failover takes. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(8);
 
-  private final Address address;
+  private final ServerAddress address;
   private final String group;
   private final boolean compressBatches;
   private final Lock starting = new ReentrantLock();
   private volatile @Nullable EscrowClient client;
   private boolean closed;
 
-  /** The servers and credentials; implemented by {@code ServerAddress}. */
-  public interface Address {
-    String servers();
-
-    String user();
-
-    String secret();
-
-    boolean tls();
-  }
-
   /**
    * Creates the holder without connecting.
    *
    * @param group identifies the application
    */
-  public SharedClient(Address address, String group) {
+  public SharedClient(ServerAddress address, String group) {
     this(address, group, false);
   }
 
-  public SharedClient(Address address, String group, boolean compressBatches) {
+  public SharedClient(ServerAddress address, String group, boolean compressBatches) {
     this.compressBatches = compressBatches;
     this.address = address;
     this.group = group;
   }
 
-  public Address address() {
+  public ServerAddress address() {
     return address;
   }
 

@@ -1,9 +1,9 @@
 package io.escrowmq.spring.internal.listening;
 
-import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.messages.MessageArguments;
+import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -18,12 +18,12 @@ import org.springframework.messaging.support.GenericMessage;
 /**
  * Builds the list argument of a batch listener. Thread-safe.
  *
- * @param template converts payloads
+ * @param converter converts payloads
  * @param element the element type of the list
  * @param withHeaders whether each payload is wrapped in a Spring message
  */
 record BatchPayloadBuilder(
-    Supplier<EscrowTemplate> template, PayloadType element, boolean withHeaders) {
+    Supplier<PayloadConverter> converter, PayloadType element, boolean withHeaders) {
 
   /**
    * Creates the builder for a method's list parameter.
@@ -31,14 +31,14 @@ record BatchPayloadBuilder(
    * @throws SetupException if the method has no such parameter
    */
   static BatchPayloadBuilder of(
-      Method method, Class<?> beanClass, Supplier<EscrowTemplate> template) {
+      Method method, Class<?> beanClass, Supplier<PayloadConverter> converter) {
     for (int i = 0; i < method.getParameterCount(); i++) {
       MethodParameter parameter = new MethodParameter(method, i).withContainingClass(beanClass);
       if (parameter.getParameterType() == List.class) {
         ResolvableType element = ResolvableType.forMethodParameter(parameter).getGeneric(0);
         boolean withHeaders = Message.class.isAssignableFrom(element.toClass());
         return new BatchPayloadBuilder(
-            template,
+            converter,
             new PayloadType(parameter, withHeaders ? element.getGeneric(0) : element),
             withHeaders);
       }
@@ -58,7 +58,7 @@ record BatchPayloadBuilder(
       return MessageArguments.as(message, type).orElseThrow();
     }
     Message<byte[]> received = MessageArguments.withHeaders(message);
-    Object payload = template.get().payload(received, element);
+    Object payload = converter.get().read(received, element);
     return withHeaders ? new GenericMessage<>(payload, received.getHeaders()) : payload;
   }
 }

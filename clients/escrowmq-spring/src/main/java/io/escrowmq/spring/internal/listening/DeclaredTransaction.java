@@ -6,8 +6,8 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRES_NEW;
 
-import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
 import java.lang.reflect.Modifier;
@@ -91,7 +91,7 @@ record DeclaredTransaction(
    * Returns the transaction that commits the method's effects together with its deduplication row
    * in {@code escrow_inbox} or {@code escrow_step}.
    */
-  MethodTransaction withRowIn(OnceInDatabase database) {
+  MethodTransaction withRowIn(InboxDatabase database) {
     rejectSeparateTransaction();
     rejectReadOnly();
     rejectCommitAfterException();
@@ -221,7 +221,7 @@ record DeclaredTransaction(
     }
   }
 
-  private PlatformTransactionManager managerFor(OnceInDatabase database) {
+  private PlatformTransactionManager managerFor(InboxDatabase database) {
     PlatformTransactionManager usual = database.transaction().manager();
     TransactionManager wanted = manager().orElse(usual);
     if (wanted instanceof PlatformTransactionManager blocking

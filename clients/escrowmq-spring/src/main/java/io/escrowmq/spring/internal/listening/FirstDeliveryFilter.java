@@ -4,6 +4,7 @@ import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import java.util.List;
 
 /**
@@ -24,7 +25,7 @@ record FirstDeliveryFilter(ListenerConfig config) {
     return config.deliveryMode().batch() == 1
         && !config.deliveryMode().shareTransaction()
         && config.listenerRetryPolicy().maxAttempts() > 1
-        && isFirstDelivery(messages.get(0).content().received());
+        && isFirstDelivery(ReceivedMessage.of(messages.get(0)).received());
   }
 
   private static boolean isFirstDelivery(Received message) {

@@ -1,7 +1,7 @@
 package io.escrowmq.spring.internal.listening;
 
-import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.transactions.CommitVerifyingInvoker;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import java.lang.reflect.AnnotatedElement;
@@ -112,7 +112,7 @@ public record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean,
   }
 
   /** Returns the transaction that commits the method's effects with an inbox or step row. */
-  public MethodTransaction transactionWithRow(OnceInDatabase database) {
+  public MethodTransaction transactionWithRow(InboxDatabase database) {
     return DeclaredTransaction.of(this)
         .map(declared -> declared.withRowIn(database))
         .orElseGet(() -> {

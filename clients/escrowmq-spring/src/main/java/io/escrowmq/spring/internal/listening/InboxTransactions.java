@@ -3,9 +3,10 @@ package io.escrowmq.spring.internal.listening;
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Wire;
 import io.escrowmq.spring.IncomingMessage;
-import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
+import io.escrowmq.spring.internal.database.InboxDatabase;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.DeferrableTable;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
@@ -37,7 +38,7 @@ public final class InboxTransactions {
   private final DeferrableTable deferrable;
   private volatile boolean ready;
 
-  InboxTransactions(OnceInDatabase once) {
+  InboxTransactions(InboxDatabase once) {
     this.defaultTransaction = once.transaction();
     this.database = defaultTransaction.database();
     this.inbox = database.schema().name().map(Inbox::inSchema).orElseGet(Inbox::create);
@@ -141,7 +142,7 @@ public final class InboxTransactions {
         rows.messages().stream()
             .collect(
                 Collectors.groupingBy(
-                    it -> Wire.broker(it.content().received()).orElseThrow(),
+                    it -> Wire.broker(ReceivedMessage.of(it).received()).orElseThrow(),
                     Collectors.mapping(IncomingMessage::id, Collectors.toList())));
     CheckpointedTransaction checkpointed = new CheckpointedTransaction(session);
     ListenerMethod deriving =

@@ -9,6 +9,7 @@ import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.ReceiveInterceptor;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.messages.OfficialClientDetector;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import java.lang.reflect.Method;
 import java.util.AbstractList;
 import java.util.ArrayList;
@@ -77,7 +78,7 @@ public record ListenerBeanResolver(BeanFactory beans) {
             new FailedDelivery(
                 error.group(),
                 OfficialClientDetector.IS_PRESENT
-                    ? error.message().content().official().message()
+                    ? ReceivedMessage.of(error.message()).official().message()
                     : null,
                 error.attempt(),
                 error.failure(),
@@ -88,7 +89,7 @@ public record ListenerBeanResolver(BeanFactory beans) {
     return new AbstractList<>() {
       @Override
       public MessageExt get(int index) {
-        return messages.get(index).content().official().message();
+        return ReceivedMessage.of(messages.get(index)).official().message();
       }
 
       @Override

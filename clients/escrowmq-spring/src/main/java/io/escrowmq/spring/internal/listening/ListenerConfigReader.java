@@ -4,7 +4,6 @@ import io.escrowmq.light.internal.SubscriptionFilter;
 import io.escrowmq.light.internal.TopicNames;
 import io.escrowmq.spring.EscrowDeadLetters;
 import io.escrowmq.spring.EscrowListener;
-import io.escrowmq.spring.ListenerDefaults;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import java.lang.reflect.Method;

@@ -4,7 +4,6 @@ import io.escrowmq.inbox.ReusedKeyException;
 import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
-import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.NextStep;
 import io.escrowmq.spring.ReceiveError;
@@ -12,8 +11,9 @@ import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.ReceiveInterceptor;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
-import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageObservations;
+import io.escrowmq.spring.internal.messages.PayloadConverter;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -51,13 +51,13 @@ final class ListenerInvoker {
    * The components around a listener.
    *
    * @param observations record each delivery
-   * @param template converts replies
+   * @param converter converts replies
    * @param interceptors wrap each call, the first one outermost
    * @param errors decides the next step for messages on which the method fails
    */
   record Collaborators(
       MessageObservations observations,
-      Supplier<EscrowTemplate> template,
+      Supplier<PayloadConverter> converter,
       List<ReceiveInterceptor> interceptors,
       ReceiveErrorHandler errors) {}
 
@@ -111,7 +111,7 @@ final class ListenerInvoker {
   private void callTogether(List<Received> received, @Nullable GroupSession session)
       throws Exception {
     IncomingMessage[] incoming = new IncomingMessage[received.size()];
-    Arrays.setAll(incoming, index -> new IncomingMessage(new MessageContent(received.get(index))));
+    Arrays.setAll(incoming, index -> new ReceivedMessage(received.get(index)));
     List<IncomingMessage> messages = List.of(incoming);
     if (sharing != null && messages.size() > 1) {
       sharing.process(messages, shared -> processShared(sharing, shared, session));
@@ -138,7 +138,7 @@ final class ListenerInvoker {
     MessageObservations observations = collaborators.observations();
     try (SharedCalls calls =
         new SharedCalls(sharing, it -> observations.startReceiving(it, listenerConfig.group()))) {
-      boolean request = messages.get(0).content().received().isRequest();
+      boolean request = ReceivedMessage.of(messages.get(0)).received().isRequest();
       boolean plain = messages.size() == 1 && (request || !sharing.isUnverified());
       ListenerAttempt attempt = new ListenerAttempt(plain ? null : calls, session);
       try {
@@ -154,7 +154,8 @@ final class ListenerInvoker {
         }
         for (IncomingMessage message : messages) {
           // The verdict is not needed, because the inbox would skip a retry.
-          attempt.withLogContext(() -> verdict(message.content().received(), e, true, false));
+          attempt.withLogContext(
+              () -> verdict(ReceivedMessage.of(message).received(), e, true, false));
         }
       }
     }
@@ -166,9 +167,11 @@ final class ListenerInvoker {
         collaborators
             .observations()
             .receiving(first, listenerConfig.group(), () -> invokeChain(messages, attempt, 0));
-    if (answer != null && messages.size() == 1 && first.content().received().isRequest()) {
+    if (answer != null
+        && messages.size() == 1
+        && ReceivedMessage.of(first).received().isRequest()) {
       ListenerReplies.reply(
-          first.content().received(), answer, collaborators.template().get(), method);
+          ReceivedMessage.of(first).received(), answer, collaborators.converter().get(), method);
     }
   }
 
@@ -258,7 +261,7 @@ final class ListenerInvoker {
                   .handle(
                       new ReceiveError(
                           listenerConfig.declaredGroup(),
-                          new IncomingMessage(new MessageContent(message)),
+                          new ReceivedMessage(message),
                           attempt,
                           failure,
                           defaultStep)));

@@ -1,9 +1,9 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.spring.EscrowHandler;
-import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.messages.ListenerMethodFactory;
+import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.ValidatingHandlerMethod;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
@@ -22,7 +22,7 @@ import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
 
 /** Prepares the methods of beans for calls with converted and validated arguments. */
 public record ListenerMethodBinder(
-    BeanFactory beans, MessageHandlerMethodFactory methods, Supplier<EscrowTemplate> template) {
+    BeanFactory beans, MessageHandlerMethodFactory methods, Supplier<PayloadConverter> converter) {
 
   private static final Logger log = LoggerFactory.getLogger(ListenerMethodBinder.class);
 
@@ -40,7 +40,7 @@ public record ListenerMethodBinder(
             .<InvocableHandlerMethod>map(it -> new ValidatingHandlerMethod(plain, it::validate))
             .orElse(plain),
         batch
-            ? Optional.of(BatchPayloadBuilder.of(method, AopUtils.getTargetClass(bean), template))
+            ? Optional.of(BatchPayloadBuilder.of(method, AopUtils.getTargetClass(bean), converter))
             : Optional.empty());
   }
 
@@ -76,6 +76,6 @@ public record ListenerMethodBinder(
               AnnotatedElementUtils.findMergedAnnotation(handler, EscrowHandler.class)));
     }
 
-    return new TypeDispatcher(bound, type, template);
+    return new TypeDispatcher(bound, type, converter);
   }
 }

@@ -1,18 +1,20 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
+import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
-import io.escrowmq.spring.EscrowTemplate;
-import io.escrowmq.spring.Implementation;
-import io.escrowmq.spring.ListenerDefaults;
 import io.escrowmq.spring.ListenerState;
-import io.escrowmq.spring.OnceInDatabase;
+import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.listening.ListenerScanner.AnnotatedMethod;
 import io.escrowmq.spring.internal.messages.MessageObservations;
+import io.escrowmq.spring.internal.messages.PayloadConverter;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.spring.internal.transactions.CommitVerifyingInvoker;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.micrometer.observation.ObservationRegistry;
@@ -23,68 +25,77 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Creates and runs a container for each of an application's listeners. Thread-safe. */
-public final class ListenerRegistry implements Implementation.Listeners {
+public final class ListenerRegistry implements EscrowListeners, BeanPostProcessor {
 
   private static final Logger log = LoggerFactory.getLogger(EscrowListeners.class);
 
   private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
 
-  private final SingletonSupplier<InboxTransactions> inbox;
+  private final ConfigurableListableBeanFactory beans;
   private final Supplier<MessageHandlerMethodFactory> methods;
-  private final ObjectProvider<OnceInDatabase> database;
-  private final Supplier<ObservationRegistry> registry;
-  private final Supplier<EscrowTemplate> template;
+  private final Supplier<PayloadConverter> converter;
+  private final SingletonSupplier<Optional<InboxDatabase>> database;
+  private final SingletonSupplier<InboxTransactions> inbox;
   private final ListenerScanner scanner = new ListenerScanner();
 
   /** The containers by group. */
   private final Map<String, ListenerContainer> running = new LinkedHashMap<>();
 
+  /** Set only if the application's outbox has no client for the listeners' servers. */
+  private @Nullable SharedClient ownClient;
+
+  /**
+   * Creates the registry. No bean is resolved before the first listener starts.
+   *
+   * @param methods reads the payloads of single messages
+   * @param converter reads the payloads of batches and handlers, and writes replies
+   */
   public ListenerRegistry(
+      ConfigurableListableBeanFactory beans,
       Supplier<MessageHandlerMethodFactory> methods,
-      ObjectProvider<OnceInDatabase> database,
-      Supplier<ObservationRegistry> registry,
-      Supplier<EscrowTemplate> template) {
+      Supplier<PayloadConverter> converter) {
+    this.beans = beans;
     this.methods = methods;
-    this.database = database;
-    this.registry = registry;
-    this.template = template;
-    this.inbox = SingletonSupplier.of(() -> new InboxTransactions(database.getObject()));
+    this.converter = SingletonSupplier.of(converter)::obtain;
+    this.database = SingletonSupplier.of(() -> Optional.ofNullable(InboxDatabase.find(beans)));
+    this.inbox = SingletonSupplier.of(() -> new InboxTransactions(database.obtain().orElseThrow()));
   }
 
   @Override
-  public void add(Object bean, String name) {
+  public Object postProcessAfterInitialization(Object bean, String name) {
     scanner.add(bean, name);
+    return bean;
   }
 
   @Override
-  public synchronized void start(
-      @Nullable ConfigurableBeanFactory beans,
-      Function<BeanFactory, SharedClient> client,
-      ListenerDefaults defaults) {
-    if (beans instanceof ConfigurableListableBeanFactory factory) {
-      scanner.addRemainingBeans(factory);
+  public synchronized void start() {
+    try {
+      startContainers();
+    } catch (RuntimeException e) {
+      stop();
+      throw e;
     }
+  }
+
+  private void startContainers() {
+    scanner.addRemainingBeans(beans);
     // Validates all listeners before any of them waits for a server.
-    running.putAll(containers(beans, client, defaults));
+    running.putAll(containers());
     databaseProblem()
         .ifPresentOrElse(log::error, () -> running.values().forEach(ListenerContainer::checkGroup));
 
@@ -101,27 +112,39 @@ public final class ListenerRegistry implements Implementation.Listeners {
     }
   }
 
-  private Map<String, ListenerContainer> containers(
-      @Nullable ConfigurableBeanFactory beans,
-      Function<BeanFactory, SharedClient> client,
-      ListenerDefaults defaults) {
+  /** Shares the connections and threads of the outbox, if it uses the same servers. */
+  private SharedClient client() {
+    ServerAddress servers = beans.getBean(ServerAddress.class);
+    if (beans.getBeanProvider(Outbox.class).getIfUnique() instanceof DefaultOutbox outbox
+        && outbox.client().address().equals(servers)) {
+      return outbox.client();
+    }
+    ownClient = new SharedClient(servers, SharedClient.UNNAMED);
+    return ownClient;
+  }
+
+  /** Returns null if the listener runs without an inbox. */
+  private @Nullable InboxDatabase databaseOf(AnnotatedMethod one) {
+    return one.once() ? database.obtain().orElse(null) : null;
+  }
+
+  private Map<String, ListenerContainer> containers() {
     Map<String, ListenerContainer> all = new LinkedHashMap<>();
     if (scanner.listeners().isEmpty()) {
       return all;
     }
-    ConfigurableBeanFactory application =
-        Objects.requireNonNull(beans, "the bean factory is not set");
-    SharedClient shared = client.apply(application);
+
+    SharedClient shared = client();
     MessageHandlerMethodFactory factory = methods.get();
     MethodFactoryCheck.requireVerifying(factory);
-    ListenerMethodBinder binder = new ListenerMethodBinder(application, factory, template);
+    ListenerMethodBinder binder = new ListenerMethodBinder(beans, factory, converter);
     List<AnnotatedMethod> listeners = scanner.listeners();
-    List<ListenerConfig> configs = configsOf(application, listeners, defaults);
+    List<ListenerConfig> configs = configsOf(listeners);
     GroupRenameDetector.Application identity =
         new GroupRenameDetector.Application(
             shared.group(),
-            resolved(application, "${spring.application.name:}"),
-            resolved(application, "${HOSTNAME:}"),
+            resolved("${spring.application.name:}"),
+            resolved("${HOSTNAME:}"),
             configs);
     for (int i = 0; i < listeners.size(); i++) {
       AnnotatedMethod one = listeners.get(i);
@@ -129,19 +152,20 @@ public final class ListenerRegistry implements Implementation.Listeners {
       ListenerContainer container =
           new ListenerContainer(
               shared,
-              invokerOf(application, binder, one, config),
-              one.once() && database.getIfAvailable() != null,
+              invokerOf(binder, one, config),
+              databaseOf(one) != null,
               checkpointsOf(shared, one, config),
-              renameGuardOf(application, identity, one, config));
+              renameGuardOf(identity, one, config));
       requireOwnNames(container, one.method(), all.values());
       all.put(config.group(), container);
     }
     return all;
   }
 
-  private static List<ListenerConfig> configsOf(
-      ConfigurableBeanFactory beans, List<AnnotatedMethod> listeners, ListenerDefaults defaults) {
-    ListenerConfigReader reader = new ListenerConfigReader(it -> resolved(beans, it), defaults);
+  private List<ListenerConfig> configsOf(List<AnnotatedMethod> listeners) {
+    ListenerDefaults defaults =
+        beans.getBeanProvider(ListenerDefaults.class).getIfAvailable(() -> ListenerDefaults.NONE);
+    ListenerConfigReader reader = new ListenerConfigReader(this::resolved, defaults);
     List<List<String>> names =
         listeners.stream()
             .flatMap(one -> one.listener().map(it -> reader.names(it, one.method())).stream())
@@ -176,20 +200,14 @@ public final class ListenerRegistry implements Implementation.Listeners {
    * The topic of a dead-letter listener changes with its group, so it cannot read a letter again.
    */
   private @Nullable GroupRenameGuard renameGuardOf(
-      ConfigurableBeanFactory beans,
-      GroupRenameDetector.Application application,
-      AnnotatedMethod one,
-      ListenerConfig config) {
-    OnceInDatabase once =
-        one.once() && one.listener().isPresent() ? database.getIfAvailable() : null;
+      GroupRenameDetector.Application application, AnnotatedMethod one, ListenerConfig config) {
+    InboxDatabase once = one.listener().isPresent() ? databaseOf(one) : null;
     if (once == null) {
       return null;
     }
     Class<?> beanClass = ClassUtils.getUserClass(AopUtils.getTargetClass(one.bean()));
     List<String> replaced =
-        Stream.of(one.listener().orElseThrow().replacedGroups())
-            .map(it -> resolved(beans, it))
-            .toList();
+        Stream.of(one.listener().orElseThrow().replacedGroups()).map(this::resolved).toList();
     return new GroupRenameGuard(
         once.transaction().database(),
         new GroupRenameDetector(application, config, replaced, beanClass, one.method()));
@@ -197,7 +215,7 @@ public final class ListenerRegistry implements Implementation.Listeners {
 
   private @Nullable CheckpointSupervisor checkpointsOf(
       SharedClient client, AnnotatedMethod one, ListenerConfig config) {
-    OnceInDatabase once = one.once() ? database.getIfAvailable() : null;
+    InboxDatabase once = databaseOf(one);
     // A checkpoint would create a group that keeps its messages.
     return once == null
             || !once.hasCheckpoints()
@@ -213,10 +231,7 @@ public final class ListenerRegistry implements Implementation.Listeners {
   }
 
   private ListenerInvoker invokerOf(
-      ConfigurableBeanFactory beans,
-      ListenerMethodBinder binder,
-      AnnotatedMethod one,
-      ListenerConfig config) {
+      ListenerMethodBinder binder, AnnotatedMethod one, ListenerConfig config) {
     boolean batch = config.deliveryMode().batch() > 1;
     ListenerMethod method =
         one.handlers().isEmpty()
@@ -226,23 +241,23 @@ public final class ListenerRegistry implements Implementation.Listeners {
     String errorHandler = one.listener().map(EscrowListener::errorHandler).orElse("");
     ListenerInvoker.Collaborators collaborators =
         new ListenerInvoker.Collaborators(
-            new MessageObservations(registry.get()),
-            template,
+            new MessageObservations(
+                beans
+                    .getBeanProvider(ObservationRegistry.class)
+                    .getIfAvailable(() -> ObservationRegistry.NOOP)),
+            converter,
             beanResolver.interceptors(),
-            beanResolver.errorHandler(resolved(beans, errorHandler), one.method()));
-    return new ListenerInvoker(config, method, callOf(beans, one, method, config), collaborators);
+            beanResolver.errorHandler(resolved(errorHandler), one.method()));
+    return new ListenerInvoker(config, method, callOf(one, method, config), collaborators);
   }
 
   /** Returns the call that uses the transaction of the method for the message's type. */
   private ListenerInvoker.TransactionalCall callOf(
-      ConfigurableBeanFactory beans,
-      AnnotatedMethod one,
-      ListenerMethod method,
-      ListenerConfig config) {
+      AnnotatedMethod one, ListenerMethod method, ListenerConfig config) {
     List<Method> declared = one.handlers().isEmpty() ? List.of(one.method()) : one.handlers();
     List<HandlerMethodValidator> validators =
         declared.stream().map(it -> HandlerMethodValidator.of(beans, one.bean(), it)).toList();
-    OnceInDatabase once = one.once() ? database.getIfAvailable() : null;
+    InboxDatabase once = databaseOf(one);
     List<MethodTransaction> withRow =
         once == null
             ? List.of()
@@ -265,7 +280,7 @@ public final class ListenerRegistry implements Implementation.Listeners {
     };
   }
 
-  private static String resolved(ConfigurableBeanFactory beans, String text) {
+  private String resolved(String text) {
     try {
       String value = beans.resolveEmbeddedValue(text);
       return value == null ? "" : value.strip();
@@ -289,7 +304,25 @@ public final class ListenerRegistry implements Implementation.Listeners {
     ends.forEach(CompletableFuture::join);
     synchronized (this) {
       running.clear();
+      if (ownClient != null) {
+        ownClient.close();
+        ownClient = null;
+      }
     }
+  }
+
+  /** Stops on another thread, so that listeners and saga steps finish their work concurrently. */
+  @Override
+  public void stop(Runnable stopped) {
+    DaemonThreads.start(
+        "stop",
+        () -> {
+          try {
+            stop();
+          } finally {
+            stopped.run();
+          }
+        });
   }
 
   @Override
@@ -330,8 +363,7 @@ public final class ListenerRegistry implements Implementation.Listeners {
   }
 
   private boolean usesInbox() {
-    return scanner.listeners().stream().anyMatch(AnnotatedMethod::once)
-        && database.getIfAvailable() != null;
+    return scanner.listeners().stream().anyMatch(it -> databaseOf(it) != null);
   }
 
   private Optional<String> databaseProblem() {

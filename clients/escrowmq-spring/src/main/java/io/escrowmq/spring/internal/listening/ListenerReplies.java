@@ -5,8 +5,8 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
-import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.SentPayload;
 import io.escrowmq.spring.internal.sending.FailureNotices;
 import java.sql.SQLException;
@@ -30,9 +30,9 @@ final class ListenerReplies {
    * effects are already complete and the request must not be redelivered.
    */
   static void reply(
-      Received request, Object result, EscrowTemplate template, ListenerMethod method) {
+      Received request, Object result, PayloadConverter converter, ListenerMethod method) {
     try {
-      SentPayload answer = template.converted(result);
+      SentPayload answer = SentPayload.of(result, null, converter);
       Outgoing reply = Wire.replyTo(request, answer.body().array());
       if (!Wire.reply(request, MessageDraft.withHeaders(reply, answer.headers().properties()))) {
         log.warn(NOT_SENT + ", which is no longer connected", method, request.id());

@@ -6,6 +6,7 @@ import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.ReceiveInterceptor;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TransactionSharingInterceptor;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import java.sql.SQLException;
@@ -133,7 +134,8 @@ final class TransactionSharing {
       Object key = keyOf(message);
       List<IncomingMessage> shared = open.get(key);
       if (shared == null || shared.size() == size) {
-        if (config.deliveryMode().ordered() || Wire.isOrdered(message.content().received())) {
+        if (config.deliveryMode().ordered()
+            || Wire.isOrdered(ReceivedMessage.of(message).received())) {
           open.clear(); // only consecutive messages may share
         }
         shared = new ArrayList<>();
@@ -150,7 +152,7 @@ final class TransactionSharing {
    * message that has failed is likely to fail again.
    */
   private Object keyOf(IncomingMessage message) {
-    if (message.content().received().isRequest() || message.attempt() > 1) {
+    if (ReceivedMessage.of(message).received().isRequest() || message.attempt() > 1) {
       return message;
     }
     List<Object> keys = new ArrayList<>();

@@ -3,12 +3,12 @@ package io.escrowmq.spring.internal.listening;
 import static io.escrowmq.spring.internal.messages.TypeHeaders.simpleName;
 
 import io.escrowmq.spring.EscrowHandler;
-import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.listening.ExpectedArguments.Fit;
 import io.escrowmq.spring.internal.listening.HandlerRoutes.Route;
 import io.escrowmq.spring.internal.messages.MessageArguments;
+import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.TypeArguments;
 import java.util.List;
@@ -43,7 +43,7 @@ final class TypeDispatcher implements ListenerMethod {
   private final ConcurrentLruCache<Names, Choice> chosen =
       new ConcurrentLruCache<>(MAX_CACHED_NAMES, this::choose);
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
-  private final Supplier<EscrowTemplate> template;
+  private final Supplier<PayloadConverter> converter;
   private final List<BeanListenerMethod> handlers;
 
   /**
@@ -54,9 +54,9 @@ final class TypeDispatcher implements ListenerMethod {
   TypeDispatcher(
       Map<BeanListenerMethod, EscrowHandler> handlers,
       Class<?> listener,
-      Supplier<EscrowTemplate> template) {
+      Supplier<PayloadConverter> converter) {
 
-    this.template = template;
+    this.converter = converter;
     this.classes = new ClassNameMatcher(listener);
     this.handlers = List.copyOf(handlers.keySet());
     this.routes = new HandlerRoutes(handlers, listener);
@@ -221,7 +221,7 @@ final class TypeDispatcher implements ListenerMethod {
       return route.handler().call(messages);
     }
     Message<byte[]> received = MessageArguments.withHeaders(message);
-    Object payload = template.get().payload(received, PayloadType.of(route.subtype().getType()));
+    Object payload = converter.get().read(received, PayloadType.of(route.subtype().getType()));
     return route.handler().call(message, new GenericMessage<>(payload, received.getHeaders()));
   }
 

@@ -1,18 +1,41 @@
 package io.escrowmq.spring.internal.messages;
 
-import java.lang.reflect.AnnotatedElement;
+import io.escrowmq.spring.Confirm;
+import io.escrowmq.spring.EscrowDeadLetters;
+import io.escrowmq.spring.EscrowHandler;
+import io.escrowmq.spring.EscrowListener;
+import io.escrowmq.spring.SagaStep;
+import io.escrowmq.spring.Undo;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
 import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.ReflectionHints;
-import org.springframework.aot.hint.annotation.ReflectiveProcessor;
+import org.springframework.beans.factory.aot.BeanRegistrationAotContribution;
+import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
+import org.springframework.beans.factory.support.RegisteredBean;
+import org.springframework.core.MethodIntrospector;
 import org.springframework.core.MethodParameter;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Registers the reflection hints that ahead-of-time processing needs for a listener or step: the
  * method is invoked, its payload read and its reply written by reflection.
  */
-public final class ListenerHints implements ReflectiveProcessor {
+public final class ListenerHints implements BeanRegistrationAotProcessor {
+
+  private static final List<Class<? extends Annotation>> ANNOTATIONS =
+      List.of(
+          EscrowListener.class,
+          EscrowDeadLetters.class,
+          EscrowHandler.class,
+          SagaStep.class,
+          Undo.class,
+          Confirm.class);
 
   private final BindingReflectionHintsRegistrar json = new BindingReflectionHintsRegistrar();
 
@@ -27,8 +50,21 @@ public final class ListenerHints implements ReflectiveProcessor {
   }
 
   @Override
-  public void registerReflectionHints(ReflectionHints hints, AnnotatedElement element) {
-    if (element instanceof Method method) {
+  public @Nullable BeanRegistrationAotContribution processAheadOfTime(RegisteredBean bean) {
+    Set<Method> methods =
+        MethodIntrospector.selectMethods(
+            bean.getBeanClass(),
+            (ReflectionUtils.MethodFilter)
+                method ->
+                    ANNOTATIONS.stream()
+                        .anyMatch(it -> AnnotatedElementUtils.hasAnnotation(method, it)));
+    return methods.isEmpty()
+        ? null
+        : (generation, _) -> register(generation.getRuntimeHints().reflection(), methods);
+  }
+
+  private void register(ReflectionHints hints, Set<Method> methods) {
+    for (Method method : methods) {
       hints.registerMethod(method, ExecutableMode.INVOKE);
       hints.registerMethod(ValidatingHandlerMethod.RESOLVE_ARGUMENTS, ExecutableMode.INVOKE);
       for (int i = 0; i < method.getParameterCount(); i++) {

@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.messages;
 
+import io.escrowmq.spring.IncomingMessage;
 import java.util.Optional;
 import org.springframework.core.MethodParameter;
 import org.springframework.messaging.Message;
@@ -13,22 +14,22 @@ public final class MessageArguments {
   private MessageArguments() {}
 
   /** Returns a Spring message with the body and the {@link ReceivedHeaders}. */
-  public static Message<byte[]> withHeaders(ReceivedMessage message) {
-    return new GenericMessage<>(message.content().body(), new ReceivedHeaders(message.content()));
+  public static Message<byte[]> withHeaders(IncomingMessage message) {
+    return new GenericMessage<>(message.body(), new ReceivedHeaders(ReceivedMessage.of(message)));
   }
 
   /** Returns whether the type represents a whole message rather than a payload. */
   public static boolean isWhole(Class<?> type) {
-    return ReceivedMessage.class.isAssignableFrom(type)
+    return IncomingMessage.class.isAssignableFrom(type)
         || type.getName().equals("org.apache.rocketmq.common.message.MessageExt");
   }
 
   /** Returns the message as an argument of the given type; empty if the type is a payload type. */
-  public static Optional<Object> as(ReceivedMessage message, Class<?> type) {
+  public static Optional<Object> as(IncomingMessage message, Class<?> type) {
     if (OfficialClientDetector.IS_PRESENT && OfficialMessage.fits(type)) {
-      return Optional.of(message.content().official().message());
+      return Optional.of(ReceivedMessage.of(message).official().message());
     }
-    return type.isInstance(message) ? Optional.of(message) : Optional.empty();
+    return type.isAssignableFrom(IncomingMessage.class) ? Optional.of(message) : Optional.empty();
   }
 
   /** Returns whether a parameter takes the payload, rather than headers or the whole message. */

@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.messages;
 
+import io.escrowmq.spring.IncomingMessage;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
@@ -111,27 +112,25 @@ public record MessageObservations(ObservationRegistry registry) {
    * @param group the listener's group
    */
   public @Nullable Object receiving(
-      ReceivedMessage message, String group, Callable<@Nullable Object> working) throws Exception {
+      IncomingMessage message, String group, Callable<@Nullable Object> working) throws Exception {
     if (registry.isNoop()) {
       return working.call();
     }
-    return observation("receive", message.content().topic(), group, receiverContext(message))
+    return observation("receive", message.topic(), group, receiverContext(message))
         .<@Nullable Object, Exception>observeChecked(working::call);
   }
 
   /** Like {@link #receiving}, for a caller that opens the scope and stops the observation. */
-  public Observation startReceiving(ReceivedMessage message, String group) {
+  public Observation startReceiving(IncomingMessage message, String group) {
     return registry.isNoop()
         ? Observation.NOOP
-        : observation("receive", message.content().topic(), group, receiverContext(message))
-            .start();
+        : observation("receive", message.topic(), group, receiverContext(message)).start();
   }
 
   /** Returns the context that continues the trace of a received message. */
-  public static ReceiverContext<ReceivedMessage> receiverContext(ReceivedMessage message) {
-    ReceiverContext<ReceivedMessage> context =
-        new ReceiverContext<>(
-            (carrier, name) -> carrier.content().header(name).orElse(null), Kind.CONSUMER);
+  public static ReceiverContext<IncomingMessage> receiverContext(IncomingMessage message) {
+    ReceiverContext<IncomingMessage> context =
+        new ReceiverContext<>((carrier, name) -> carrier.header(name).orElse(null), Kind.CONSUMER);
     context.setCarrier(message);
     context.setRemoteServiceName(SYSTEM);
     return context;

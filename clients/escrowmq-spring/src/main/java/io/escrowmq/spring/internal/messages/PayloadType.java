@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.messages;
 
+import io.escrowmq.spring.EscrowHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ import org.springframework.util.ReflectionUtils;
  * MethodParameter}.
  */
 public final class PayloadType extends MethodParameter {
-  public static final String HEADER = "ESCROW_TYPE";
+  public static final String HEADER = EscrowHandler.TYPE_HEADER;
 
   /** The binary name of a class without a declared type name, whose simple name is not unique. */
   public static final String CLASS_HEADER = "ESCROW_CLASS";

@@ -26,7 +26,7 @@ public final class ReceivedHeaders extends MessageHeaders {
   /** The headers of the delivery, including those that a sender's header hides. */
   private final HashMap<String, Object> delivery = new HashMap<>();
 
-  ReceivedHeaders(MessageContent message) {
+  ReceivedHeaders(ReceivedMessage message) {
     super(null);
     Map<String, Object> headers = getRawHeaders();
     delivery.putAll(headers);

@@ -1,11 +1,12 @@
 package io.escrowmq.spring.internal.sagas;
 
 import io.escrowmq.inbox.Fence;
+import io.escrowmq.inbox.Work;
 import io.escrowmq.saga.LocalTransactions;
 import io.escrowmq.saga.LocalTransactions.Purpose;
 import io.escrowmq.saga.Step;
-import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SagaStep;
+import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
@@ -41,7 +42,7 @@ public record DeclaredStep(
   }
 
   /** Returns the step's transactions, each with the settings of the method that it calls. */
-  public LocalTransactions transactionsIn(OnceInDatabase database) {
+  public LocalTransactions transactionsIn(InboxDatabase database) {
     PoolConsumer calls = poolConsumer();
     PoolConsumer fences = new PoolConsumer(calls.name(), calls.concurrency(), false);
     MethodTransaction usual = database.transaction();

@@ -3,8 +3,8 @@ package io.escrowmq.spring.internal.sagas;
 import io.escrowmq.saga.StepInterceptor;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.ReceiveInterceptor;
-import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageObservations;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
@@ -24,7 +24,7 @@ public record ObservingStepInterceptor(
 
   @Override
   public void intercept(Command command, Callable<Result> next) throws Exception {
-    IncomingMessage message = new IncomingMessage(new MessageContent(command.message()));
+    IncomingMessage message = new ReceivedMessage(command.message());
     if (registry.isNoop()) {
       proceed(0, message, next::call);
       return;

@@ -7,13 +7,12 @@ import io.escrowmq.saga.LocalTransactions;
 import io.escrowmq.saga.LocalTransactions.Purpose;
 import io.escrowmq.saga.Step;
 import io.escrowmq.spring.Confirm;
-import io.escrowmq.spring.Implementation;
-import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.Undo;
 import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.listening.ListenerBeanResolver;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
@@ -42,7 +41,7 @@ import org.springframework.util.ReflectionUtils;
  * Builds saga steps from the methods with {@link SagaStep}, {@link Undo} and {@link Confirm}. Not
  * thread-safe.
  */
-public final class StepMethods implements Implementation.Steps {
+public final class StepMethods {
   private static final List<Class<? extends Annotation>> ANNOTATIONS =
       List.of(SagaStep.class, Undo.class, Confirm.class);
 
@@ -103,7 +102,6 @@ public final class StepMethods implements Implementation.Steps {
   }
 
   /** Whether the application has no method with one of the annotations. */
-  @Override
   public boolean isEmpty() {
     return steps.isEmpty() && undos.isEmpty() && confirmations.isEmpty();
   }
@@ -113,7 +111,7 @@ public final class StepMethods implements Implementation.Steps {
    *
    * @param database empty if the application has none
    */
-  public List<DeclaredStep> steps(Optional<OnceInDatabase> database) {
+  public List<DeclaredStep> steps(Optional<InboxDatabase> database) {
     for (Map<String, StepMethod> followUps : List.of(undos, confirmations)) {
       followUps.forEach((name, stepMethod) -> {
         if (!steps.containsKey(name)) {
@@ -133,11 +131,16 @@ public final class StepMethods implements Implementation.Steps {
     return steps.keySet().stream().map(name -> declared(name, database)).toList();
   }
 
-  @Override
-  public Map<String, CheckpointSupervisor> serve(
+  /**
+   * Validates and serves the steps, and reports the name and subscription of each.
+   *
+   * @return the supervisors by step, if the database has checkpoints; they subscribe later, and
+   *     again after a restore
+   */
+  Map<String, CheckpointSupervisor> serve(
       SharedClient client,
       EscrowSagas sagas,
-      @Nullable OnceInDatabase database,
+      @Nullable InboxDatabase database,
       BiConsumer<String, Subscription> onServed) {
     List<DeclaredStep> steps = steps(Optional.ofNullable(database));
     Map<String, PoolConsumer> consumers = new TreeMap<>();
@@ -185,7 +188,7 @@ public final class StepMethods implements Implementation.Steps {
     return supervisors;
   }
 
-  private DeclaredStep declared(String name, Optional<OnceInDatabase> database) {
+  private DeclaredStep declared(String name, Optional<InboxDatabase> database) {
     StepMethod stepMethod = Objects.requireNonNull(steps.get(name));
     SagaStep annotation = annotationOf(stepMethod.method(), SagaStep.class).orElseThrow();
     requireConsistent(annotation);

@@ -2,14 +2,13 @@ package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.outbox.OutboxRelay;
-import io.escrowmq.spring.BusinessDatabase;
-import io.escrowmq.spring.Implementation;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.ApplicationTable;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * paths. That work does not depend on the mode, because other instances may use or have used
  * another mode. Thread-safe.
  */
-public final class DatabasePaths implements CommitPath, Implementation.Tables {
+public final class DatabasePaths implements CommitPath {
 
   private static final Logger log = LoggerFactory.getLogger(DatabasePaths.class);
 
@@ -49,7 +48,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(1);
 
   private final TransactionMode mode;
-  private final BusinessDatabase database;
+  private final ApplicationDatabase database;
   private final boolean keepsSent;
   private final boolean sendsDirectly;
   private final HalfMessagePath half;
@@ -64,7 +63,7 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   private volatile Optional<String> missingTable = Optional.empty();
   private volatile Optional<String> databaseFailure = Optional.empty();
 
-  public DatabasePaths(PlainSender plain, OutboxSettings settings, BusinessDatabase database) {
+  public DatabasePaths(PlainSender plain, OutboxSettings settings, ApplicationDatabase database) {
     this.mode = settings.transactions();
     this.database = database;
     this.keepsSent = mode == TransactionMode.OUTBOX && settings.relay();
@@ -107,7 +106,6 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
    * even if its database is unavailable or lacks tables that only some features need. Only a relay
    * without the table of sent messages is refused.
    */
-  @Override
   public void resume() {
     requireSentTable();
     startBackgroundWork();
@@ -115,7 +113,6 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     missingTable.ifPresent(it -> log.warn("Transactional messages cannot be sent yet: {}", it));
   }
 
-  @Override
   public void deferRelays() {
     outbox.deferRelays();
   }
@@ -132,25 +129,21 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     }
   }
 
-  @Override
   public Optional<String> missingTable() {
 
     BoundedWait.onNewThread("tables", this::checkTables, CHECK_WAIT_MS);
     return missingTable;
   }
 
-  @Override
   public boolean failsAllSends() {
     return refusal(false).isPresent();
   }
 
-  @Override
   public boolean hasSent() {
     return joined;
   }
 
   /** A missing table proves nothing while all sends may go directly to a broker. */
-  @Override
   public Optional<String> refusal(boolean hasSenders) {
     if (!joined && !hasSenders) {
       return Optional.empty();
@@ -205,7 +198,6 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     return database.access().hasTable(table) ? Optional.empty() : Optional.of(problem);
   }
 
-  @Override
   public long flush(Duration timeout) {
     try {
       return outbox.flush(timeout);
@@ -215,7 +207,6 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   }
 
   /** Connects ahead of the first message. If that fails, the first message connects. */
-  @Override
   public void connect() {
     try {
       if (mode == TransactionMode.HALF) {
@@ -227,7 +218,6 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
     }
   }
 
-  @Override
   public List<OutboxRelay> relays() {
     return outbox.relays();
   }
@@ -259,7 +249,6 @@ public final class DatabasePaths implements CommitPath, Implementation.Tables {
   }
 
   /** Stops the background work without an interrupt, which would close an embedded database. */
-  @Override
   public void close() {
     background.shutdown();
     if (started.get()) {

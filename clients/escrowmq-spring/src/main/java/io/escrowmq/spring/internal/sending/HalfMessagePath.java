@@ -1,11 +1,11 @@
 package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.light.internal.DaemonThreads;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -35,7 +35,8 @@ public final class HalfMessagePath implements CommitPath {
   private volatile @Nullable HalfProducer producer;
 
   /** Creates the path, which connects at the first transactional message. */
-  public HalfMessagePath(SharedClient client, OutboxSettings settings, BusinessDatabase database) {
+  public HalfMessagePath(
+      SharedClient client, OutboxSettings settings, ApplicationDatabase database) {
     this.client = client;
     this.settings = settings;
     this.database = database.access();

@@ -4,7 +4,7 @@ import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Transaction;
 import io.escrowmq.spring.SendFailedException;
-import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.JournalDirectory.Identity;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
@@ -46,7 +46,7 @@ final class HalfTransaction implements CommitPath.Participant {
   private final DatabaseAccess database;
   private final JournalDirectory journals;
   private final HalfProducer producer;
-  private final SharedClient.Address address;
+  private final ServerAddress address;
   private final Optional<CurrentTransaction> transaction = CurrentTransaction.find();
   private final List<Row> unheld = new ArrayList<>();
   private final List<Held> held = new ArrayList<>();
@@ -74,7 +74,7 @@ final class HalfTransaction implements CommitPath.Participant {
       DatabaseAccess database,
       JournalDirectory journals,
       HalfProducer producer,
-      SharedClient.Address address) {
+      ServerAddress address) {
     this.database = database;
     this.journals = journals;
     this.producer = producer;

@@ -3,7 +3,6 @@ package io.escrowmq.spring.internal.sending;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.MessageValidator;
-import io.escrowmq.spring.Implementation;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
@@ -28,7 +27,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Decides whether a message joins a transaction, gets a row of its own, or goes directly to a
  * broker. Thread-safe.
  */
-public final class MessageSender implements Implementation.Sender {
+public final class MessageSender {
   private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
   private final PlainSender plain;
@@ -43,12 +42,10 @@ public final class MessageSender implements Implementation.Sender {
     this.settings = settings;
   }
 
-  @Override
-  public Optional<Implementation.Tables> tables() {
+  public Optional<DatabasePaths> tables() {
     return path instanceof DatabasePaths paths ? Optional.of(paths) : Optional.empty();
   }
 
-  @Override
   public SendReceipt send(MessageDraft draft, boolean forReceipt) {
     MessageDraft message = withDerivedId(draft);
     Phase phase = permittedPhase(message);
@@ -83,7 +80,6 @@ public final class MessageSender implements Implementation.Sender {
     return new SendReceipt(id, Optional.empty());
   }
 
-  @Override
   public CompletableFuture<SendReceipt> sendAsync(MessageDraft draft, boolean forReceipt) {
     MessageDraft message = withDerivedId(draft);
     Phase phase = permittedPhase(message);
@@ -104,12 +100,10 @@ public final class MessageSender implements Implementation.Sender {
     }
   }
 
-  @Override
   public Received request(MessageDraft request, Duration timeout) {
     return plain.request(awaitable(request), timeout);
   }
 
-  @Override
   public SendReceipt sendAwaited(MessageDraft message) {
     return plain.send(awaitable(message));
   }

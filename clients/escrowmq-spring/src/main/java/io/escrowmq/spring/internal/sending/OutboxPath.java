@@ -4,12 +4,12 @@ import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.outbox.OutboxTable;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.transactions.DeferrableTable;
 import io.escrowmq.spring.internal.transactions.DeferredStatement;
@@ -58,7 +58,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private static final long LOCATE_WAIT_MS = 5_000;
 
   private final SharedClient client;
-  private final BusinessDatabase database;
+  private final ApplicationDatabase database;
   private final OutboxTable table;
   private final DeferrableTable deferrable;
   private final boolean selected;
@@ -75,7 +75,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   /** Tenants with equal places share a table, and therefore a relay. */
   private record Place(String location, DatabaseLogin login) {}
 
-  OutboxPath(SharedClient client, OutboxSettings settings, BusinessDatabase database) {
+  OutboxPath(SharedClient client, OutboxSettings settings, ApplicationDatabase database) {
     OutboxTable located = OutboxTable.create().inSchema(database.schema().orElse(null));
     this.client = client;
     this.database = database;
@@ -234,7 +234,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   }
 
   private boolean wasUsed() {
-    for (BusinessDatabase tenant : database.tenants().values()) {
+    for (ApplicationDatabase tenant : database.tenants().values()) {
       try {
         if (tenant.access().hasRow(TABLE, "1 = 1")
             || tenant.access().hasRow(TABLE + "_relay", "1 = 1")) {
@@ -277,7 +277,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   }
 
   private void locate(boolean includeKnown) {
-    Map<String, BusinessDatabase> tenants = database.tenants();
+    Map<String, ApplicationDatabase> tenants = database.tenants();
     placeByTenant.keySet().retainAll(tenants.keySet());
     failingTenants.retainAll(tenants.keySet());
     tenants.forEach((name, tenant) -> {
@@ -309,7 +309,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     byLocation = index;
   }
 
-  private void locate(String name, BusinessDatabase tenant) {
+  private void locate(String name, ApplicationDatabase tenant) {
     try {
       if (selected || tenant.access().hasRow(TABLE, "1 = 1")) {
         placeByTenant.put(

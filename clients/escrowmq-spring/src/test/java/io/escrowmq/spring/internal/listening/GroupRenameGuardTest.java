@@ -7,10 +7,9 @@ import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListener;
-import io.escrowmq.spring.ListenerDefaults;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,7 +28,7 @@ final class GroupRenameGuardTest {
 
   private final DataSource source =
       new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
-  private BusinessDatabase database = new BusinessDatabase(source);
+  private ApplicationDatabase database = new ApplicationDatabase(source);
   private List<String> replaced = List.of();
   private String host = "";
 
@@ -193,8 +192,8 @@ final class GroupRenameGuardTest {
     new JdbcTemplate(source)
         .execute("create user bank password ''; grant select, insert on escrow_inbox to bank");
     String url = ((DriverManagerDataSource) source).getUrl().replace(";DB_CLOSE_DELAY=-1", "");
-    BusinessDatabase owned = database;
-    database = new BusinessDatabase(new DriverManagerDataSource(url, "bank", ""));
+    ApplicationDatabase owned = database;
+    database = new ApplicationDatabase(new DriverManagerDataSource(url, "bank", ""));
     start("bank", "credit a");
     start("bank", "credit a,b");
     start("bank", "reward a,b");

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.spring.BusinessDatabase;
-import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import java.io.IOException;
 import java.lang.annotation.Retention;
@@ -46,7 +46,7 @@ class HandlerMethodValidatorTest {
   private final JdbcTransactionManager own = new JdbcTransactionManager(source);
   private final JdbcTransactionManager other =
       new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:guard-other"));
-  private final OnceInDatabase database = new OnceInDatabase(new BusinessDatabase(source), own);
+  private final InboxDatabase database = new InboxDatabase(new ApplicationDatabase(source), own);
   private final AnnotationConfigApplicationContext context =
       new AnnotationConfigApplicationContext();
 

@@ -7,14 +7,13 @@ import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListener;
-import io.escrowmq.spring.ListenerDefaults;
 import io.escrowmq.spring.NextStep;
-import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.ReceiveError;
 import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.ReceiveInterceptor;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.messages.MessageObservations;
 import io.escrowmq.tables.SqlErrors;
 import io.micrometer.observation.ObservationRegistry;
@@ -136,7 +135,7 @@ class ListenerInvokerTest {
     Method credit = ReflectionUtils.findMethod(ListenerInvokerTest.class, name);
     ListenerMethod method =
         new BeanListenerMethod(new InvocableHandlerMethod(this, credit), Optional.empty());
-    OnceInDatabase once = new OnceInDatabase(new BusinessDatabase(source), manager);
+    InboxDatabase once = new InboxDatabase(new ApplicationDatabase(source), manager);
     return new ListenerInvoker(
         new ListenerConfigReader(text -> text, ListenerDefaults.NONE)
             .of(credit.getAnnotation(EscrowListener.class), credit),
@@ -243,7 +242,7 @@ class ListenerInvokerTest {
         };
 
     assertThat(
-            new InboxTransactions(new OnceInDatabase(new BusinessDatabase(needsTenant), manager))
+            new InboxTransactions(new InboxDatabase(new ApplicationDatabase(needsTenant), manager))
                 .trouble()
                 .orElseThrow())
         .contains("no tenant is selected");

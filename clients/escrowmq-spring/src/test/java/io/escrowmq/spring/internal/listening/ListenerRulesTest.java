@@ -11,13 +11,12 @@ import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.spring.EscrowDeadLetters;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.IncomingMessage;
-import io.escrowmq.spring.ListenerDefaults;
 import io.escrowmq.spring.ListenerInterceptor;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import io.escrowmq.spring.internal.messages.MessageArguments;
-import io.escrowmq.spring.internal.messages.MessageContent;
 import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import io.escrowmq.spring.internal.messages.SentHeaders;
 import java.lang.reflect.Method;
 import java.time.Duration;
@@ -155,8 +154,7 @@ class ListenerRulesTest {
   @Test
   void whatAnInterceptorChangesInTheOfficialMessageCounts() throws Exception {
     IncomingMessage message =
-        new IncomingMessage(
-            new MessageContent(Received.of(Outgoing.to("t", "sealed").key("k"), 3)));
+        new ReceivedMessage(Received.of(Outgoing.to("t", "sealed").key("k"), 3));
     ListenerInterceptor opening =
         (group, messages, call) -> {
           MessageExt first = messages.get(0);
@@ -245,8 +243,7 @@ class ListenerRulesTest {
     ListenerMethod listener =
         new BeanListenerMethod(
             methods.createInvocableHandlerMethod(this, method("batchInOrder")), Optional.empty());
-    IncomingMessage message =
-        new IncomingMessage(new MessageContent(Received.of(Outgoing.to("t", "{}"), 1)));
+    IncomingMessage message = new ReceivedMessage(Received.of(Outgoing.to("t", "{}"), 1));
 
     assertThatThrownBy(() -> listener.call(List.of(message)))
         .isInstanceOf(MessageConversionException.class)

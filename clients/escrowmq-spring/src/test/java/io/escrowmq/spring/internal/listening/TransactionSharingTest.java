@@ -7,11 +7,10 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.IncomingMessage;
-import io.escrowmq.spring.ListenerDefaults;
 import io.escrowmq.spring.ReceiveInterceptor;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TransactionSharingInterceptor;
-import io.escrowmq.spring.internal.messages.MessageContent;
+import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -63,7 +62,7 @@ class TransactionSharingTest {
   }
 
   private static IncomingMessage message(String topic, int attempt) {
-    return new IncomingMessage(new MessageContent(Received.of(Outgoing.to(topic, "1"), attempt)));
+    return new ReceivedMessage(Received.of(Outgoing.to(topic, "1"), attempt));
   }
 
   private static List<String> transactions(

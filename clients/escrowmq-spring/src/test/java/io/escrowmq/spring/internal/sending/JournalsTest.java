@@ -12,6 +12,7 @@ import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.DatabaseLogin;
@@ -47,27 +48,27 @@ class JournalsTest {
   private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
 
   /** Returns a schema that has the same name row as all others, as if cloned from a template. */
-  private BusinessDatabase cloned(String schema) throws SQLException {
+  private ApplicationDatabase cloned(String schema) throws SQLException {
     new JdbcTemplate(new DriverManagerDataSource(url)).execute("create schema " + schema);
-    BusinessDatabase database =
-        new BusinessDatabase(new DriverManagerDataSource(url + ";SCHEMA=" + schema));
+    ApplicationDatabase database =
+        new ApplicationDatabase(new DriverManagerDataSource(url + ";SCHEMA=" + schema));
     database.createTables();
     row(database, "journal:" + NAME, "J");
     return database;
   }
 
-  private static String row(BusinessDatabase database, String key, String state) {
+  private static String row(ApplicationDatabase database, String key, String state) {
     new JdbcTemplate(database.access().source())
         .update("insert into escrow_tx (tx_id, state) values (?, ?)", key, state);
     return key;
   }
 
-  private static List<String> rows(BusinessDatabase database) {
+  private static List<String> rows(ApplicationDatabase database) {
     return new JdbcTemplate(database.access().source())
         .queryForList("select tx_id from escrow_tx where state <> 'J'", String.class);
   }
 
-  private static String id(BusinessDatabase application, BusinessDatabase tenant)
+  private static String id(ApplicationDatabase application, ApplicationDatabase tenant)
       throws SQLException {
     return tenant
         .access()
@@ -88,8 +89,8 @@ class JournalsTest {
 
   @Test
   void aMissingRowCountsOnlyInTheJournalThatTheKeyNames() throws SQLException {
-    BusinessDatabase north = cloned("north");
-    BusinessDatabase south = cloned("south");
+    ApplicationDatabase north = cloned("north");
+    ApplicationDatabase south = cloned("south");
     String key = releasedKey(id(south, south));
 
     assertThat(new JournalDirectory(north.access()).outcome(key)).isEqualTo(Outcome.UNKNOWN);
@@ -104,17 +105,18 @@ class JournalsTest {
             new SingleConnectionDataSource("jdbc:h2:mem:", "north", "", true);
         SingleConnectionDataSource south =
             new SingleConnectionDataSource("jdbc:h2:mem:", "south", "", true)) {
-      BusinessDatabase application =
-          new BusinessDatabase(north)
-              .withTenants(EscrowTenants.of(Map.of("north", north, "south", south)));
+      ApplicationDatabase application =
+          new ApplicationDatabase(
+              new BusinessDatabase(north)
+                  .withTenants(EscrowTenants.of(Map.of("north", north, "south", south))));
       application.createTables();
       application.create(ApplicationTable.OUTBOX);
       application.tenants().values().forEach(tenant -> row(tenant, "journal:" + NAME, "J"));
-      String id = id(application, new BusinessDatabase(south));
-      String committed = row(new BusinessDatabase(south), keys.next(id, "", LOGIN, NOW_MS), "C");
+      String id = id(application, new ApplicationDatabase(south));
+      String committed = row(new ApplicationDatabase(south), keys.next(id, "", LOGIN, NOW_MS), "C");
       JournalDirectory journals = new JournalDirectory(application.access());
 
-      assertThat(id(application, new BusinessDatabase(north))).isEqualTo(id);
+      assertThat(id(application, new ApplicationDatabase(north))).isEqualTo(id);
       assertThat(journals.outcome(committed)).isEqualTo(Outcome.COMMIT);
       assertThat(journals.outcome(releasedKey(id))).isEqualTo(Outcome.ROLLBACK);
 
@@ -134,21 +136,26 @@ class JournalsTest {
     assertThat(
             List.<DataSource>of(
                 plain, new TransactionAwareDataSourceProxy(plain), new DelegatingDataSource(plain)))
-        .map(it -> new JournalDirectory(new BusinessDatabase(it).access()).hasSinglePool())
+        .map(it -> new JournalDirectory(new ApplicationDatabase(it).access()).hasSinglePool())
         .containsExactly(true, true, false);
   }
 
   @Test
   void keysOfReleasedVersionsAreAnswered() throws SQLException {
-    BusinessDatabase north = cloned("north");
-    BusinessDatabase south = cloned("south");
+    ApplicationDatabase north = cloned("north");
+    ApplicationDatabase south = cloned("south");
     JournalDirectory alone = new JournalDirectory(north.access());
     JournalDirectory both =
         new JournalDirectory(
-            north
-                .withTenants(
-                    EscrowTenants.of(
-                        Map.of("north", north.access().source(), "south", south.access().source())))
+            new ApplicationDatabase(
+                    new BusinessDatabase(north.access().source())
+                        .withTenants(
+                            EscrowTenants.of(
+                                Map.of(
+                                    "north",
+                                    north.access().source(),
+                                    "south",
+                                    south.access().source()))))
                 .access());
 
     assertThat(alone.outcome(row(north, NAME + ".1", "C"))).isEqualTo(Outcome.COMMIT);
@@ -161,9 +168,11 @@ class JournalsTest {
 
   @Test
   void theCleanerDeletesOnlyOldDecidedRowsOfItsGroup() throws SQLException {
-    BusinessDatabase south = cloned("south");
-    BusinessDatabase application =
-        cloned("north").withTenants(EscrowTenants.of(Map.of("south", south.access().source())));
+    ApplicationDatabase south = cloned("south");
+    ApplicationDatabase application =
+        new ApplicationDatabase(
+            new BusinessDatabase(cloned("north").access().source())
+                .withTenants(EscrowTenants.of(Map.of("south", south.access().source()))));
     String id = id(application, south);
     JournalKeys stopped = new JournalKeys("bank", CLUSTER, false);
     String undecided = stopped.next(id, "", LOGIN, OLD_MS);
@@ -197,7 +206,7 @@ class JournalsTest {
 
   @Test
   void withoutTheBrokersListOnlyOwnConfirmedRowsAreDeleted() throws SQLException {
-    BusinessDatabase database = cloned("north");
+    ApplicationDatabase database = cloned("north");
     String id = id(database, database);
     JournalCleaner cleaner =
         new JournalCleaner(
@@ -219,7 +228,7 @@ class JournalsTest {
   /** Both clusters are {@code localhost:9876} on their hosts, so their keys have one prefix. */
   @Test
   void onlyTheOwnersBrokersMakeTheRowsOfOtherInstancesObsolete() throws SQLException {
-    BusinessDatabase database = cloned("north");
+    ApplicationDatabase database = cloned("north");
     JournalDirectory journals = new JournalDirectory(database.access());
     JournalRegistrar production = registrar(journals, "a@prod");
     String parked = row(database, newKey(production, database, journals, OLD_MS), "C");
@@ -238,7 +247,7 @@ class JournalsTest {
 
   @Test
   void aJournalFromBeforeAKeyAnswersNoRollback() throws SQLException {
-    BusinessDatabase database = cloned("north");
+    ApplicationDatabase database = cloned("north");
     JdbcTemplate jdbc = new JdbcTemplate(database.access().source());
     JournalDirectory journals = new JournalDirectory(database.access());
     JournalRegistrar sender = registrar(journals, "a@prod");
@@ -265,7 +274,7 @@ class JournalsTest {
 
   @Test
   void anotherClusterIsRefusedUnlessItHasReplacedTheOwner() throws SQLException {
-    BusinessDatabase database = cloned("north");
+    ApplicationDatabase database = cloned("north");
     JournalDirectory journals = new JournalDirectory(database.access());
     for (String owner : List.of("a@prod", "b@prod", "c@test")) {
       JournalRegistrar sender = registrar(journals, owner);
@@ -279,7 +288,7 @@ class JournalsTest {
 
   @Test
   void aJournalFollowsItsApplicationOnceTheOwnersSendersHaveStopped() throws SQLException {
-    BusinessDatabase database = cloned("north");
+    ApplicationDatabase database = cloned("north");
     JournalDirectory journals = new JournalDirectory(database.access());
     JournalRegistrar former = registrar(journals, "a@prod");
     newKey(former, database, journals, NOW_MS);
@@ -309,7 +318,7 @@ class JournalsTest {
 
   @Test
   void aDisposableClusterAtTheOwnersAddressIsRefusedOnceItsIdIsKnown() throws SQLException {
-    BusinessDatabase database = cloned("north");
+    ApplicationDatabase database = cloned("north");
     JournalDirectory journals = new JournalDirectory(database.access());
     JournalRegistrar stray = registrar(journals, "dedededede000001@mq");
     for (JournalRegistrar sender : List.of(registrar(journals, "a@mq"), stray)) {
@@ -331,7 +340,7 @@ class JournalsTest {
   }
 
   private static String newKey(
-      JournalRegistrar sender, BusinessDatabase database, JournalDirectory journals, long nowMs)
+      JournalRegistrar sender, ApplicationDatabase database, JournalDirectory journals, long nowMs)
       throws SQLException {
     return database.access().withJournal(it -> sender.newKey(journals.identify(it), it, nowMs));
   }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.BusinessDatabase;
-import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.database.InboxDatabase;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
@@ -90,7 +90,7 @@ class TransactionManagerSelectorTest {
 
   private PlatformTransactionManager select(
       Map<String, PlatformTransactionManager> managers, PlatformTransactionManager preferred) {
-    return OnceInDatabase.among(new BusinessDatabase(bank), managers, preferred)
+    return InboxDatabase.of(InboxDatabase.among(new BusinessDatabase(bank), managers, preferred))
         .transaction()
         .manager();
   }

@@ -7,17 +7,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.saga.Saga;
 import io.escrowmq.server.process.ServerProcess;
-import io.escrowmq.spring.DeclaredTopics;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.EscrowTopic;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.Outbox;
-import io.escrowmq.spring.Outboxes;
+import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.SendReceipt;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.spring.internal.client.DeclaredTopics;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -109,15 +111,15 @@ class DeclaredTopicsIT {
                       .contains("'writeQueues':7", "'reserve.time':'48'"));
         });
     try (Outbox outbox =
-            Outboxes.create(
+            DefaultOutbox.create(
                 new ServerAddress(server.nameServer(), "admin", SECRET, false),
-                "early",
-                TransactionMode.OUTBOX,
+                OutboxSettings.defaults("early", TransactionMode.OUTBOX, false),
                 Optional.empty());
         DeclaredTopics unchecked =
-            new DeclaredTopics(outbox, List.of(EscrowTopic.of("early", 11)))) {
+            new DeclaredTopics(
+                DefaultOutbox.of(outbox).client(), List.of(EscrowTopic.of("early", 11)))) {
       SendReceipt receipt =
-          new EscrowTemplate(outbox, new ByteArrayMessageConverter())
+          EscrowBeans.template(outbox, new ByteArrayMessageConverter())
               .to("early")
               .orderingKey("k")
               .sendForReceipt(new byte[] {1});

@@ -7,13 +7,13 @@ import static org.awaitility.Awaitility.await;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaEnd;
-import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.TestServer;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -138,7 +138,7 @@ class OutboxModeIT {
               .asString()
               .contains(table);
 
-          new BusinessDatabase(source).createTables();
+          new ApplicationDatabase(source).createTables();
 
           await()
               .atMost(Duration.ofMinutes(1))

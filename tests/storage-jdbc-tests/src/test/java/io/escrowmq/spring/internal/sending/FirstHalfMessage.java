@@ -1,6 +1,6 @@
 package io.escrowmq.spring.internal.sending;
 
-import io.escrowmq.spring.BusinessDatabase;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.JournalTable;
@@ -17,7 +17,7 @@ public final class FirstHalfMessage {
 
   /** Identifies the journal, checks its owner, and writes a row in the sender's transaction. */
   public static void write(DataSource pool, Connection sender) throws SQLException {
-    JournalDirectory journals = new JournalDirectory(new BusinessDatabase(pool).access());
+    JournalDirectory journals = new JournalDirectory(new ApplicationDatabase(pool).access());
     JournalRegistrar registrar =
         new JournalRegistrar(
             journals,

@@ -1,9 +1,5 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.messages;
 
-import io.escrowmq.spring.internal.messages.ListenerMethodFactory;
-import io.escrowmq.spring.internal.messages.PayloadType;
-import io.escrowmq.spring.internal.messages.RawPayloadConverter;
-import io.escrowmq.spring.internal.messages.VerifyingJsonConverter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +17,7 @@ import org.springframework.util.MimeTypeUtils;
 /**
  * Converts the payloads of sends, listeners, batches and replies. A JSON payload that would be
  * written incompletely, lacks a primitive member, or cannot be read without changing a value,
- * causes a {@link MessageConversionException}. Spring Boot's starter creates this converter; other
- * applications pass it to the {@link EscrowTemplate}, and its {@link #methodFactory} to the {@link
- * EscrowListeners}. Thread-safe.
+ * causes a {@link MessageConversionException}. Thread-safe.
  */
 public final class PayloadConverter extends CompositeMessageConverter {
 
@@ -49,7 +43,7 @@ public final class PayloadConverter extends CompositeMessageConverter {
   }
 
   /** Adds the verification of JSON to a converter that the application has composed. */
-  static PayloadConverter around(MessageConverter converter) {
+  public static PayloadConverter around(MessageConverter converter) {
     return converter instanceof PayloadConverter complete
         ? complete
         : new PayloadConverter(
@@ -68,7 +62,7 @@ public final class PayloadConverter extends CompositeMessageConverter {
     return new ListenerMethodFactory(this::read);
   }
 
-  /** Reads the payload of a received message. Not part of the API. */
+  /** Reads the payload of a received message. */
   public Object read(Message<?> message, PayloadType wanted) {
     Object contentType = message.getHeaders().get(MessageHeaders.CONTENT_TYPE);
     Object payload = fromMessage(message, wanted.getParameterType(), wanted);

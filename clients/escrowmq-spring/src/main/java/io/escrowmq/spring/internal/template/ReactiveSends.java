@@ -1,4 +1,4 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.template;
 
 import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
 import io.micrometer.context.ContextRegistry;

@@ -1,11 +1,15 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.StoreIdentity;
+import io.escrowmq.spring.ListenerState;
+import io.escrowmq.spring.ServerAddress;
+import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.DeliveryHorizonClient;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.InboxOwnerRow;
 import io.escrowmq.tables.internal.TableLocator;
@@ -44,7 +48,7 @@ public final class InboxCleaner implements SmartLifecycle {
   /** Consecutive deletions overlap by this time, which covers small steps of the clocks. */
   private static final Duration OVERLAP = Duration.ofMinutes(5);
 
-  private final BusinessDatabase database;
+  private final ApplicationDatabase database;
   private final Inbox inbox;
   private final ServerAddress address;
   private final Supplier<List<ListenerState>> listeners;
@@ -70,12 +74,12 @@ public final class InboxCleaner implements SmartLifecycle {
   /**
    * Creates the cleaner without starting it.
    *
-   * @param listeners normally {@link EscrowListeners#states}
+   * @param listeners normally {@code EscrowListeners.states}
    * @param margin how much longer rows are kept, to allow for wrong clocks; at least one hour
    * @throws SetupException if the margin is too short, or the tenants are unknown
    */
   public InboxCleaner(
-      BusinessDatabase database,
+      ApplicationDatabase database,
       ServerAddress address,
       Supplier<List<ListenerState>> listeners,
       Duration margin) {
@@ -107,7 +111,7 @@ public final class InboxCleaner implements SmartLifecycle {
   }
 
   /** Runs one pass. Passes are rare, so no connection to the brokers is kept between them. */
-  void clean() {
+  public void clean() {
     try (SharedClient client = new SharedClient(address, "inbox-cleaner")) {
       clean(
           it -> new DeliveryHorizonClient(client).oldestAge(it.group(), it.topics()),
@@ -123,7 +127,7 @@ public final class InboxCleaner implements SmartLifecycle {
    * Deletes the rows that were obsolete in both this pass and the previous one. A single pass would
    * miss a message that a consumer still has in memory.
    */
-  void clean(Function<ListenerState, Duration> oldestAge, Supplier<String> cluster) {
+  public void clean(Function<ListenerState, Duration> oldestAge, Supplier<String> cluster) {
     for (ListenerState listener : listeners.get()) {
       String group = listener.group();
       try {
@@ -142,7 +146,7 @@ public final class InboxCleaner implements SmartLifecycle {
   private void delete(
       String group,
       String tenantName,
-      BusinessDatabase tenant,
+      ApplicationDatabase tenant,
       Horizon horizon,
       Supplier<String> cluster) {
     try {
@@ -168,7 +172,8 @@ public final class InboxCleaner implements SmartLifecycle {
    * Only the brokers of the inbox's owner know which messages can arrive again. An inbox without an
    * owner may be that of production, so a server with {@code --dev} leaves it alone.
    */
-  private boolean mayClean(BusinessDatabase tenant, Supplier<String> cluster) throws SQLException {
+  private boolean mayClean(ApplicationDatabase tenant, Supplier<String> cluster)
+      throws SQLException {
     TableSchema schema = tenant.access().schema();
     TableOwner owner =
         tenant

@@ -1,7 +1,10 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.listening;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.escrowmq.spring.ListenerState;
+import io.escrowmq.spring.ServerAddress;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,7 +28,7 @@ class InboxCleanerTest {
       throws SQLException {
     var source =
         new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
-    BusinessDatabase database = new BusinessDatabase(source);
+    ApplicationDatabase database = new ApplicationDatabase(source);
     database.createTables();
     JdbcTemplate sql = new JdbcTemplate(source);
     sql.update("insert into escrow_inbox values ('bank', 'old', 1000, null)");

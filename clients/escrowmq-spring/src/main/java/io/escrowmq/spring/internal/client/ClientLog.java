@@ -1,4 +1,4 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.client;
 
 import java.util.List;
 import java.util.Properties;

@@ -1,11 +1,17 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.sagas;
 
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
+import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.database.InboxDatabase;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -23,7 +29,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Serves the application's {@link SagaStep} methods and {@link Saga} beans while the application
+ * Serves the application's {@code SagaStep} methods and {@link Saga} beans while the application
  * runs. As a lifecycle bean, it starts last and stops first.
  */
 public final class SagaServices implements SmartLifecycle {
@@ -43,13 +49,13 @@ public final class SagaServices implements SmartLifecycle {
   @FunctionalInterface
   public interface TablePolicy {
     /** Called once, at startup. */
-    boolean allows(BusinessDatabase database) throws SQLException;
+    boolean allows(ApplicationDatabase database) throws SQLException;
   }
 
   /**
    * Creates the service. No bean is resolved before it starts.
    *
-   * @param beans must contain an {@link Outbox} and a {@link SagaJson}, and an {@link
+   * @param beans must contain an {@link Outbox} and a {@link SagaJson}, and an {@code
    *     OnceInDatabase} if there is a database
    * @param createsTables whether {@code escrow_step} is created if it is missing
    */
@@ -61,7 +67,7 @@ public final class SagaServices implements SmartLifecycle {
   @Override
   public synchronized void start() {
     try {
-      Implementation.Steps methods = Implementation.load().steps(beans);
+      StepMethods methods = new StepMethods(beans);
       List<Saga<?>> composing = composing();
       if (!methods.isEmpty() || !composing.isEmpty()) {
         serve(methods, composing);
@@ -83,19 +89,15 @@ public final class SagaServices implements SmartLifecycle {
     return byName.values().stream().filter(Saga::composes).toList();
   }
 
-  private void serve(Implementation.Steps methods, List<Saga<?>> composing) {
-    OnceInDatabase database =
-        methods.isEmpty() ? null : beans.getBeanProvider(OnceInDatabase.class).getIfAvailable();
+  private void serve(StepMethods methods, List<Saga<?>> composing) {
+    InboxDatabase database = methods.isEmpty() ? null : InboxDatabase.find(beans);
     EscrowSagas sagas = newSagas();
     if (database != null) {
       prepare(database.database());
     }
     checkpoints =
         methods.serve(
-            beans.getBean(Outbox.class).client(),
-            sagas,
-            database,
-            (name, served) -> running.put("step " + name, served));
+            client(), sagas, database, (name, served) -> running.put("step " + name, served));
     composing.forEach(saga -> running.put("saga " + saga.name(), sagas.serve(saga)));
     serving = sagas;
     for (CheckpointSupervisor step : checkpoints.values()) {
@@ -105,9 +107,12 @@ public final class SagaServices implements SmartLifecycle {
     }
   }
 
+  private SharedClient client() {
+    return DefaultOutbox.of(beans.getBean(Outbox.class)).client();
+  }
+
   private EscrowSagas newSagas() {
-    EscrowSagas sagas =
-        new EscrowSagas(beans.getBean(Outbox.class).client().get(), beans.getBean(SagaJson.class));
+    EscrowSagas sagas = new EscrowSagas(client().get(), beans.getBean(SagaJson.class));
     sagas.setApplicationName(
         Objects.requireNonNullElse(beans.resolveEmbeddedValue("${spring.application.name:}"), ""));
 
@@ -132,7 +137,7 @@ public final class SagaServices implements SmartLifecycle {
    * Creates the table {@code escrow_step} if the policy allows that, and otherwise logs an error if
    * the table is missing. Until the table exists, steps fail and the server retries them.
    */
-  private void prepare(BusinessDatabase database) {
+  private void prepare(ApplicationDatabase database) {
     try {
       if (createsTables.allows(database)) {
         database.create(ApplicationTable.STEP);
@@ -150,7 +155,7 @@ public final class SagaServices implements SmartLifecycle {
     }
   }
 
-  /** Returns whether a {@link SagaStep} method of this application handles the step's commands. */
+  /** Returns whether a {@code SagaStep} method of this application handles the step's commands. */
   public boolean serves(String step) {
     return running.containsKey("step " + step) || checkpoints.containsKey(step);
   }

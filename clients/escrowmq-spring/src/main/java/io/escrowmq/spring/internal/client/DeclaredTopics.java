@@ -1,10 +1,11 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.client;
 
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.ProtocolCodes;
-import io.escrowmq.spring.internal.client.TopicCreator;
+import io.escrowmq.spring.EscrowTopic;
+import io.escrowmq.spring.SetupException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,11 +50,10 @@ public final class DeclaredTopics implements SmartInitializingSingleton, AutoClo
    *
    * @throws SetupException if a topic has two different declarations
    */
-  public DeclaredTopics(Outbox outbox, List<EscrowTopic> topics) {
+  public DeclaredTopics(SharedClient client, List<EscrowTopic> topics) {
     for (EscrowTopic topic : Set.copyOf(topics)) {
       TopicCreator creator =
-          new TopicCreator(
-              outbox.client().wire(), topic.name(), topic.queues(), topic.attributes());
+          new TopicCreator(client.wire(), topic.name(), topic.queues(), topic.attributes());
       if (creators.put(topic.name(), creator) != null) {
         throw new SetupException(
             "Two EscrowTopic beans declare the topic " + topic.name() + " differently",
@@ -61,7 +61,7 @@ public final class DeclaredTopics implements SmartInitializingSingleton, AutoClo
       }
     }
     if (!topics.isEmpty()) {
-      outbox.client().wire().onMissingTopic(this::createForSend);
+      client.wire().onMissingTopic(this::createForSend);
     }
   }
 

@@ -1,6 +1,7 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.client;
 
 import io.escrowmq.light.internal.SystemTls;
+import io.escrowmq.spring.ServerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

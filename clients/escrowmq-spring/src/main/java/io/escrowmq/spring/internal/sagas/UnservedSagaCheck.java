@@ -1,12 +1,11 @@
-package io.escrowmq.spring.internal.client;
+package io.escrowmq.spring.internal.sagas;
 
 import io.escrowmq.saga.Saga;
+import io.escrowmq.spring.Sagas;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /**
@@ -15,27 +14,23 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * stall at such a step. The start is not rejected, because another application may have the bean.
  * Thread-safe.
  */
-public final class UnservedSagaCheck {
-  private static final Logger log = LoggerFactory.getLogger("io.escrowmq.spring.Sagas");
+final class UnservedSagaCheck {
+  private static final Logger log = LoggerFactory.getLogger(Sagas.class);
   private static final int MAX_REMEMBERED_NAMES = 1_000;
 
   private final Set<String> checked = ConcurrentHashMap.newKeySet();
-  private volatile @Nullable ListableBeanFactory beans;
+  private final ListableBeanFactory beans;
 
-  public void lookIn(BeanFactory factory) {
-    beans = factory instanceof ListableBeanFactory listable ? listable : null;
+  UnservedSagaCheck(ListableBeanFactory beans) {
+    this.beans = beans;
   }
 
   /** Logs the warning at the first start of the saga. */
-  public void warnIfUnserved(Saga<?> saga) {
-    ListableBeanFactory known = beans;
-    if (known == null
-        || !saga.composes()
-        || checked.size() >= MAX_REMEMBERED_NAMES
-        || !checked.add(saga.name())) {
+  void warnIfUnserved(Saga<?> saga) {
+    if (!saga.composes() || checked.size() >= MAX_REMEMBERED_NAMES || !checked.add(saga.name())) {
       return;
     }
-    if (known.getBeansOfType(Saga.class, false, false).values().stream()
+    if (beans.getBeansOfType(Saga.class, false, false).values().stream()
         .noneMatch(bean -> bean.name().equals(saga.name()) && bean.composes())) {
       log.warn(
           "Saga {} has a function with two parameters, but is not a bean, so this application"

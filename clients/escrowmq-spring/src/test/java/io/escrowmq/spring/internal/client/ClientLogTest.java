@@ -1,4 +1,4 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

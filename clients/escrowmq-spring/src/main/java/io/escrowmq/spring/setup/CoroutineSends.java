@@ -1,4 +1,4 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.setup;
 
 import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
 import java.lang.reflect.Method;
@@ -21,8 +21,8 @@ import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.reactive.TransactionContext;
 
 /**
- * Extends {@link ReactiveSends} to Kotlin coroutines. A coroutine resumes on a thread of its
- * dispatcher, which Reactor's context propagation does not reach. Needs {@code
+ * Rejects messages that Kotlin coroutines send within a reactive transaction. A coroutine resumes
+ * on a thread of its dispatcher, which Reactor's context propagation does not reach. Needs {@code
  * kotlinx-coroutines-reactor}.
  */
 public final class CoroutineSends {

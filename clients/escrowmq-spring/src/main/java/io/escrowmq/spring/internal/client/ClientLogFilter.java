@@ -1,4 +1,4 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.client;
 
 import java.util.Set;
 import org.apache.rocketmq.client.exception.MQClientException;

@@ -1,5 +1,7 @@
-package io.escrowmq.spring;
+package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.spring.EscrowListener;
+import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import java.time.Duration;
 import java.util.List;
