@@ -6,7 +6,7 @@ import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.CommitPath;
-import io.escrowmq.spring.internal.sending.HalfMessagePath;
+import io.escrowmq.spring.internal.half.HalfMessagePath;
 import io.escrowmq.spring.internal.sending.MessageSender;
 import io.escrowmq.spring.internal.sending.PlainSender;
 import io.escrowmq.spring.internal.template.DefaultOutbox;

@@ -1,5 +1,7 @@
 package io.escrowmq.spring.boot;
 
+import io.escrowmq.spring.internal.events.SendingEventListeners;
+
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
 import io.escrowmq.spring.BusinessDatabase;
@@ -16,7 +18,7 @@ import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.SendInterceptor;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.WatchedTransactions;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.listening.ListenerDefaults;
@@ -235,18 +237,16 @@ public class EscrowAutoConfiguration {
         : Optional.of(application.replaceAll("[^A-Za-z0-9_%|-]", "-"));
   }
 
-  /**
-   * Observes the transaction managers, so that a send can determine which database its transaction
-   * belongs to.
-   */
+  /** Observes the transaction managers, and the connections of their transactions. */
   @Bean
   @ConditionalOnMissingBean
-  static WatchedTransactions escrowWatchedTransactions(Environment environment) {
-    return Binder.get(environment)
-            .bind("escrowmq.client.commit.save-round-trips", Boolean.class)
-            .orElse(false)
-        ? WatchedTransactions.savingRoundTrips()
-        : new WatchedTransactions();
+  static WatchedTransactions escrowWatchedTransactions() {
+    return new WatchedTransactions();
+  }
+
+  @Bean
+  static SendingEventListeners escrowSendingEventListeners(ConfigurableListableBeanFactory beans) {
+    return new SendingEventListeners(beans);
   }
 
   /**

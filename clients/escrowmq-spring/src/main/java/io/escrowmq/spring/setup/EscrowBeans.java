@@ -1,5 +1,9 @@
 package io.escrowmq.spring.setup;
 
+import org.springframework.context.event.EventListenerFactory;
+import io.escrowmq.spring.internal.events.SendingEventListeners;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
+
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.EscrowTemplate;
@@ -41,6 +45,21 @@ public final class EscrowBeans {
   public static Outbox outbox(
       ServerAddress address, OutboxSettings settings, Optional<BusinessDatabase> database) {
     return DefaultOutbox.create(address, settings, database.map(ApplicationDatabase::new));
+  }
+
+  /**
+   * Creates the bean through which messages join transactions, for a static {@code @Bean} method.
+   */
+  public static BeanPostProcessor transactions() {
+    return new WatchedTransactions();
+  }
+
+  /**
+   * Creates the bean that lets transactional event listeners send, for a static {@code @Bean}
+   * method.
+   */
+  public static EventListenerFactory eventListeners(ConfigurableListableBeanFactory beans) {
+    return new SendingEventListeners(beans);
   }
 
   /** Creates the messaging tables that are missing. */

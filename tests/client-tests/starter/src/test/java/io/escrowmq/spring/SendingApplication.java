@@ -10,7 +10,7 @@ import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.messages.DeliveryTime;
 import io.escrowmq.spring.internal.messages.MessageDraft;
-import io.escrowmq.spring.internal.sending.HalfMessagePath;
+import io.escrowmq.spring.internal.half.HalfMessagePath;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.spring.setup.EscrowBeans;
 import java.sql.SQLException;

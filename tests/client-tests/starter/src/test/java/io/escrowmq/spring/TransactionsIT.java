@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
-import io.escrowmq.spring.internal.sending.HalfMessagePath;
+import io.escrowmq.spring.internal.half.HalfMessagePath;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.spring.setup.EscrowBeans;
 import java.time.Duration;

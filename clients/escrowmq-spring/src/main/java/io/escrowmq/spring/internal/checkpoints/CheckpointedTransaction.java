@@ -1,8 +1,9 @@
 package io.escrowmq.spring.internal.checkpoints;
 
+import org.springframework.transaction.support.TransactionSynchronization;
+
 import io.escrowmq.inbox.checkpoint.CheckpointSession;
 import io.escrowmq.inbox.checkpoint.DerivedIds;
-import io.escrowmq.spring.internal.transactions.PassiveCallback;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -18,7 +19,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * the messages that the transaction sends. Confined to one thread, except that a JTA manager may
  * report the commit from another.
  */
-public final class CheckpointedTransaction implements PassiveCallback, AutoCloseable {
+public final class CheckpointedTransaction implements TransactionSynchronization, AutoCloseable {
 
   private static final ThreadLocal<CheckpointedTransaction> CURRENT = new ThreadLocal<>();
 

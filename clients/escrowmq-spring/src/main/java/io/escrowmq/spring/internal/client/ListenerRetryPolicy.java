@@ -1,5 +1,7 @@
 package io.escrowmq.spring.internal.client;
 
+import io.escrowmq.spring.internal.transactions.PartialCommitException;
+
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
@@ -98,7 +100,7 @@ public record ListenerRetryPolicy(
   /** Returns whether a redelivery may succeed after this failure. */
   public boolean isRetriable(Throwable failure) {
     return CauseChain.of(failure)
-        .noneMatch(cause -> notRetried.stream().anyMatch(type -> type.isInstance(cause)));
+        .noneMatch(cause -> cause instanceof PartialCommitException || notRetried.stream().anyMatch(type -> type.isInstance(cause)));
   }
 
   /** Returns the delay before the next delivery; empty for the default delays. */

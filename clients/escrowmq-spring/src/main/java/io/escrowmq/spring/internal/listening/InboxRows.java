@@ -1,53 +1,32 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.Inbox;
-import io.escrowmq.inbox.InboxBatch;
-import io.escrowmq.inbox.ReusedKeyException;
-import io.escrowmq.spring.IncomingMessage;
-import io.escrowmq.spring.internal.transactions.DeferrableTable;
-import io.escrowmq.spring.internal.transactions.DeferredStatement;
-import io.escrowmq.spring.internal.transactions.DeferredStatement.State;
-import io.escrowmq.spring.internal.transactions.WatchedConnection;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import java.util.Set;
+import io.escrowmq.spring.internal.transactions.WatchedConnection;
 import org.jspecify.annotations.Nullable;
+import java.sql.Connection;
+import java.util.List;
+import io.escrowmq.spring.IncomingMessage;
+import java.util.HashMap;
+import java.util.Arrays;
+import io.escrowmq.inbox.InboxBatch;
+import java.sql.SQLException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import java.util.Map;
 
 /** The inbox rows of one transaction of a listener. Confined to the transaction's thread. */
 final class InboxRows {
-
-  /** The SQLSTATE class "transaction rollback". */
-  private static final String ROLLED_BACK = "40000";
-
   private final Inbox inbox;
   private final String group;
   private final List<IncomingMessage> messages;
-  private final @Nullable DeferrableTable deferrable;
   private @Nullable InboxBatch written;
-  private @Nullable DeferredStatement deferred;
+  private @Nullable WatchedConnection watched;
 
-  /** Stays pending while MySQL cannot have rolled the rows back. */
-  private @Nullable DeferredStatement rollbackWatch;
-
-  /**
-   * Creates rows that are not written yet.
-   *
-   * @param deferrable null unless the only message is delivered for the first time
-   */
-  InboxRows(
-      Inbox inbox,
-      String group,
-      List<IncomingMessage> messages,
-      @Nullable DeferrableTable deferrable) {
+  InboxRows(Inbox inbox, String group, List<IncomingMessage> messages) {
     this.inbox = inbox;
     this.group = group;
     this.messages = messages;
-    this.deferrable = deferrable;
   }
 
   String group() {
@@ -58,47 +37,8 @@ final class InboxRows {
     return messages;
   }
 
-  /** Writes or defers the rows, and returns the ids of the messages that the method must get. */
+  /** Writes the rows, and returns the ids of the messages that the method must get. */
   Set<String> insert(Connection connection) throws SQLException {
-    WatchedConnection watched = WatchedConnection.of(connection).orElse(null);
-    if (watched != null && deferrable != null && defer(watched, deferrable)) {
-      return Set.of(messages.get(0).id());
-    }
-    Set<String> newIds = WatchedConnection.runPlain(connection, this::write);
-    if (watched != null && watched.canDeferPrecaution()) {
-      rollbackWatch = watched.defer(DeferredStatement.precaution(unused -> true));
-    }
-    return newIds;
-  }
-
-  private boolean defer(WatchedConnection watched, DeferrableTable table) throws SQLException {
-    Optional<DeferrableTable.Target> target = table.targetOn(watched);
-    if (target.isPresent()) {
-      IncomingMessage message = messages.get(0);
-      deferred =
-          watched.defer(
-              DeferredStatement.last(
-                  inbox.guardedInsert(group, message.id(), message.body(), target.get().name()),
-                  this::writeNew,
-                  table::onFailure));
-    }
-    return target.isPresent();
-  }
-
-  private boolean writeNew(Connection connection) throws SQLException {
-    String duplicate =
-        "the group " + group + " has already processed the id " + messages.get(0).id();
-    try {
-      if (write(connection).isEmpty()) {
-        throw new SQLException(duplicate, ROLLED_BACK);
-      }
-      return true;
-    } catch (ReusedKeyException e) {
-      throw new SQLException(duplicate, ROLLED_BACK, e);
-    }
-  }
-
-  private Set<String> write(Connection connection) throws SQLException {
     Map<String, byte[]> bodies = new HashMap<>();
     for (IncomingMessage message : messages) {
       byte[] other = bodies.put(message.id(), message.body());
@@ -107,6 +47,7 @@ final class InboxRows {
         throw new IllegalStateException("two different messages have the id " + message.id());
       }
     }
+    watched = CurrentTransaction.find().flatMap(CurrentTransaction::connection).orElse(null);
     InboxBatch batch = inbox.insertEach(connection, group, bodies);
     written = batch;
     return batch.newKeys();
@@ -114,32 +55,17 @@ final class InboxRows {
 
   /** Throws if the transaction has been rolled back since {@link #insert}. */
   void verify(Connection connection) throws SQLException {
-    if (deferred != null && deferred.state() != State.SENT) {
-      if (deferred.state() != State.PENDING
-          || WatchedConnection.of(connection).orElseThrow().isAborted()) {
-        throw new SQLException(
-            "the transaction of the message "
-                + messages.get(0).id()
-                + " was rolled back or ended early, so the message has not been processed. This"
-                + " happens when the work catches an SQL error and continues: let the error"
-                + " propagate, or avoid it",
-            ROLLED_BACK);
-      }
-    } else if (written != null
-        && (rollbackWatch == null || rollbackWatch.state() != State.PENDING)) {
-      written.verify(WatchedConnection.forQueries(connection));
+    if (written != null) {
+      written.verify(connection);
     }
   }
 
-  /**
-   * Returns whether the row was deferred and never written. The transaction has then not committed,
-   * and the method may have received a duplicate.
-   */
-  boolean isUnwritten() {
-    return deferred != null && deferred.state() != State.SENT && deferred.state() != State.IN_DOUBT;
-  }
-
-  boolean hasFailedDeferredInsert() {
-    return deferred != null && deferred.state() == State.FAILED;
+  /** Returns whether the transaction has ended, and may have been committed before its end. */
+  boolean mayBeCommitted() {
+    return written != null
+        && !written.newKeys().isEmpty()
+        && watched != null
+        && watched.isOpaque()
+        && !TransactionSynchronizationManager.isActualTransactionActive();
   }
 }

@@ -1,5 +1,11 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.tables.PooledConnections.Action;
+import io.escrowmq.light.internal.CauseChain;
+import io.escrowmq.spring.internal.transactions.WatchingProxy;
+import io.escrowmq.spring.internal.transactions.PartialCommitException;
+import io.escrowmq.tables.internal.ConfirmedCommit;
+
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Wire;
 import io.escrowmq.spring.IncomingMessage;
@@ -35,14 +41,12 @@ public final class InboxTransactions {
   private final DatabaseAccess database;
   private final MethodTransaction defaultTransaction;
   private final Inbox inbox;
-  private final DeferrableTable deferrable;
   private volatile boolean ready;
 
   InboxTransactions(InboxDatabase once) {
     this.defaultTransaction = once.transaction();
     this.database = defaultTransaction.database();
     this.inbox = database.schema().name().map(Inbox::inSchema).orElseGet(Inbox::create);
-    this.deferrable = new DeferrableTable(database, "escrow_inbox");
   }
 
   /**
@@ -82,54 +86,7 @@ public final class InboxTransactions {
       List<IncomingMessage> messages,
       ListenerAttempt attempt)
       throws Exception {
-    return call(transaction, method, new InboxRows(inbox, group, messages, null), attempt);
-  }
-
-  /**
-   * Like {@link #call}, for a message that cannot have been delivered before. Its row may wait for
-   * the commit. If the message is a duplicate after all, the method's effects are rolled back, and
-   * its failure is not reported.
-   */
-  @Nullable Object callFirstDelivery(
-      MethodTransaction transaction,
-      ListenerMethod method,
-      String group,
-      List<IncomingMessage> messages,
-      ListenerAttempt attempt)
-      throws Exception {
-    // An interceptor's transaction commits later, and could not be repeated here.
-    boolean joins = TransactionSynchronizationManager.isActualTransactionActive();
-    InboxRows rows = new InboxRows(inbox, group, messages, joins ? null : deferrable);
-    try {
-      return call(transaction, method, rows, attempt);
-    } catch (Exception | Error e) { // any exception of the application
-      if (!rows.isUnwritten() || (!rows.hasFailedDeferredInsert() && isNew(rows, e))) {
-        throw e;
-      }
-      log.info(
-          "{} has rolled {} back, and looks it up in the inbox: {}",
-          group,
-          messages.get(0).id(),
-          e.toString());
-    }
-    deferrable.pause();
-    attempt.reset();
-    return call(transaction, method, group, messages, attempt);
-  }
-
-  /** Returns false for a duplicate, which a method may well refuse, and if the check fails. */
-  private boolean isNew(InboxRows rows, Throwable failure) {
-    try {
-      return !findNew(rows).isEmpty();
-    } catch (SQLException | RuntimeException e) {
-      failure.addSuppressed(e);
-      return false;
-    }
-  }
-
-  private @Nullable Object call(
-      MethodTransaction transaction, ListenerMethod method, InboxRows rows, ListenerAttempt attempt)
-      throws Exception {
+    InboxRows rows = new InboxRows(inbox, group, messages);
     GroupSession session = attempt.session();
     if (session == null) {
       return run(
@@ -159,7 +116,7 @@ public final class InboxTransactions {
               connection -> {
                 checkpointed.begin(connection, keys.keySet());
                 Optional<Object> result = callUnprocessed(connection, deriving, rows, attempt);
-                checkpointed.verify(WatchedConnection.forQueries(connection), keys);
+                checkpointed.verify(connection, keys);
                 return result;
               });
       if (attempt.isInDoubt()) { // the transaction manager has no callbacks
@@ -187,7 +144,7 @@ public final class InboxTransactions {
               new MethodTransaction.Work<Optional<Object>>() {
                 @Override
                 public Optional<Object> on(Connection connection) throws Exception {
-                  Optional<Object> result = work.on(connection);
+                  Optional<Object> result = work.on(WatchingProxy.targetOf(connection));
                   attempt.watchCommit();
                   return result;
                 }
@@ -198,12 +155,30 @@ public final class InboxTransactions {
                 }
               })
           .orElse(null);
-    } catch (SQLException | RuntimeException e) {
-      attempt.onTransactionFailure(e);
-      if (attempt.isInDoubt() && !rows.isUnwritten() && areProcessed(rows, e)) {
+    } catch (Exception | Error e) { // any exception of the application
+      if (e instanceof SQLException || e instanceof RuntimeException) {
+        attempt.onTransactionFailure((Exception) e);
+      }
+      if (!attempt.hasReachedCommit() && rows.mayBeCommitted() && hasOwnRows(rows)) {
+        throw new PartialCommitException(e);
+      }
+      if (attempt.isInDoubt() && areProcessed(rows, e)) {
         attempt.markCommitted();
       }
       throw e;
+    }
+  }
+
+  /** Returns whether the rows of a transaction that was rolled back exist after all. */
+  private boolean hasOwnRows(InboxRows rows) {
+    try {
+      return inTrial(connection -> {
+        rows.verify(connection);
+        return true;
+      });
+    } catch (SQLException | RuntimeException e) {
+      log.debug("The rows of a failed listener are gone, or cannot be read", e);
+      return false;
     }
   }
 
@@ -239,9 +214,17 @@ public final class InboxTransactions {
    *
    * @return false also if the check itself fails
    */
-  private boolean areProcessed(InboxRows rows, Exception failure) {
+  private boolean areProcessed(InboxRows rows, Throwable failure) {
+    // A failover can still undo a commit that the standby has not confirmed.
+    if (CauseChain.of(failure)
+        .anyMatch(it ->
+            it instanceof SQLException e && ConfirmedCommit.UNKNOWN_OUTCOME.equals(e.getSQLState()))) {
+      return false;
+    }
     try {
-      return findNew(rows).isEmpty();
+      // An insert, unlike a query, waits for a commit in progress.
+      InboxRows trial = new InboxRows(inbox, rows.group(), rows.messages());
+      return inTrial(connection -> recordInInbox(connection, trial)).isEmpty();
     } catch (SQLException | RuntimeException e) {
       failure.addSuppressed(
           new IllegalStateException("the outcome of the transaction is unknown", e));
@@ -249,13 +232,12 @@ public final class InboxTransactions {
     }
   }
 
-  /** Inserts the rows and rolls back: an insert, unlike a query, waits for a commit in progress. */
-  private Set<String> findNew(InboxRows rows) throws SQLException {
+  /** Runs statements in a transaction that is rolled back. */
+  private <T> T inTrial(Action<T> statements) throws SQLException {
     PlatformTransactionManager manager = defaultTransaction.manager();
     TransactionStatus status = manager.getTransaction(defaultTransaction.definition());
     try {
-      InboxRows trial = new InboxRows(inbox, rows.group(), rows.messages(), null);
-      return database.inTransaction(connection -> recordInInbox(connection, trial));
+      return database.inTransaction(statements);
     } finally {
       manager.rollback(status);
     }

@@ -1,8 +1,9 @@
 package io.escrowmq.spring.internal.listening;
 
+import org.springframework.transaction.support.TransactionSynchronization;
+
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
-import io.escrowmq.spring.internal.transactions.PassiveCallback;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,7 +20,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * failed with. Confined to the listener's thread, except that a JTA manager may report the commit
  * from another thread.
  */
-final class ListenerAttempt implements PassiveCallback {
+final class ListenerAttempt implements TransactionSynchronization {
 
   private final @Nullable SharedCalls sharedCalls;
   private final @Nullable GroupSession session;
@@ -82,11 +83,9 @@ final class ListenerAttempt implements PassiveCallback {
     return outage;
   }
 
-  /** Forgets a transaction that is known to have rolled back. */
-  void reset() {
-    called = false;
-    committing = false;
-    outage = false;
+  /** Returns whether the method has returned, and only the commit has remained. */
+  boolean hasReachedCommit() {
+    return committing;
   }
 
   /** Called in the transaction, when only the commit remains. */

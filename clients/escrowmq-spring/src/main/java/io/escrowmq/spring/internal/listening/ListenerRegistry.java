@@ -271,12 +271,9 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
       return (messages, attempt) ->
           unfenced.get(method.handlerIndexOf(messages.get(0))).call(() -> method.call(messages));
     }
-    FirstDeliveryFilter firstDeliveries = new FirstDeliveryFilter(config);
     return (messages, attempt) -> {
       MethodTransaction chosen = withRow.get(method.handlerIndexOf(messages.get(0)));
-      return firstDeliveries.accepts(messages)
-          ? inbox.obtain().callFirstDelivery(chosen, method, config.group(), messages, attempt)
-          : inbox.obtain().call(chosen, method, config.group(), messages, attempt);
+      return inbox.obtain().call(chosen, method, config.group(), messages, attempt);
     };
   }
 

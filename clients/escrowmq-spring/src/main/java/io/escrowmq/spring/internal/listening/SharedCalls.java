@@ -1,7 +1,8 @@
 package io.escrowmq.spring.internal.listening;
 
+import org.springframework.transaction.support.TransactionSynchronization;
+
 import io.escrowmq.spring.IncomingMessage;
-import io.escrowmq.spring.internal.transactions.PassiveCallback;
 import io.escrowmq.tables.DatabaseVendor;
 import io.micrometer.observation.Observation;
 import java.sql.Connection;
@@ -21,7 +22,7 @@ import org.springframework.util.ClassUtils;
  * sharing if sharing could change a result. Each call has its own observation, which ends with the
  * transaction. Confined to the listener's thread.
  */
-final class SharedCalls implements PassiveCallback, AutoCloseable {
+final class SharedCalls implements TransactionSynchronization, AutoCloseable {
 
   private static final boolean HAS_JPA =
       isPresent("jakarta.persistence.EntityManager")

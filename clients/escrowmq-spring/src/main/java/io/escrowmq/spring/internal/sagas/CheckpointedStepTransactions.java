@@ -1,5 +1,8 @@
 package io.escrowmq.spring.internal.sagas;
 
+import io.escrowmq.spring.internal.transactions.WatchingProxy;
+import io.escrowmq.saga.LocalTransactions.Purpose;
+
 import io.escrowmq.inbox.Fence;
 import io.escrowmq.inbox.Work;
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
@@ -93,12 +96,12 @@ record CheckpointedStepTransactions(LocalTransactions plain, GroupSession sessio
 
     @Override
     public T on(Connection connection) throws Exception {
-      transaction.begin(connection, Set.of(command.broker()));
+      transaction.begin(WatchingProxy.targetOf(connection), Set.of(command.broker()));
       transaction.beforeCall(List.of(command.stepId() + "/" + purpose));
       T result = work.on(connection);
       if (result instanceof Fence.Row row) {
         transaction.verify(
-            connection,
+            WatchingProxy.targetOf(connection),
             Map.of(
                 command.broker(), List.of(ProcessedRows.stepKey(command.stepId(), row.state()))));
       }

@@ -67,7 +67,7 @@ public record DeclaredStep(
         }
         // Spring would also join a transaction that has ended, which never commits the answer.
         return usual.database().phase() == CurrentTransaction.Phase.OPEN
-            ? usual.run(work::on)
+            ? usual.join(work::on)
             : usual.runAlone(work::on);
       }
 
@@ -76,46 +76,23 @@ public record DeclaredStep(
         MethodTransaction transaction = transactions.getOrDefault(purpose, usual);
         return (purpose == Purpose.FENCE ? fences : calls)
             .call(() ->
-                transaction.runAlone(new StepWork<>(work, !annotation.attemptTimeout().isEmpty())));
+                transaction.runAlone(new StepWork<>(work)));
       }
     };
   }
 
-  private static final class StepWork<T> implements MethodTransaction.Work<T> {
-    private final LocalTransactions.Work<T> work;
-    private final boolean hasTimeout;
-    private @Nullable PostgresTransactionMark mark;
-
-    private StepWork(LocalTransactions.Work<T> work, boolean hasTimeout) {
-      this.work = work;
-      this.hasTimeout = hasTimeout;
-    }
-
+  private record StepWork<T>(LocalTransactions.Work<T> work) implements MethodTransaction.Work<T> {
     @Override
     public T on(Connection connection) throws Exception {
-      // Registered only if needed, because any callback costs two statements on MySQL.
-      if (hasTimeout && TransactionSynchronizationManager.isSynchronizationActive()) {
+      if (TransactionSynchronizationManager.isSynchronizationActive()) {
         TransactionSynchronizationManager.registerSynchronization(new CompletionCallback(work));
       }
       return work.on(connection);
     }
 
-    /** Unlike a query of the row, the mark survives a callback that changes the schema. */
-    @Override
-    public void prepareVerify(Connection connection) throws SQLException {
-      mark = PostgresTransactionMark.create(connection).orElse(null);
-      if (mark != null) {
-        try (Statement statement = connection.createStatement()) {
-          statement.execute(mark.appendTo("select 1"));
-        }
-      }
-    }
-
     @Override
     public void verify(Connection connection) throws SQLException {
-      if (mark == null || !mark.isIntact()) {
-        work.verify(connection);
-      }
+      work.verify(connection);
     }
   }
 

@@ -48,8 +48,8 @@ public record AfterCommitPath(PlainSender plain) implements CommitPath {
 
     /** While no name server is reachable, only the first message waits for the timeout. */
     @Override
-    public void afterCompletion(int status) {
-      if (status != STATUS_COMMITTED) {
+    public void complete(boolean commitReturned) {
+      if (!commitReturned) {
         return;
       }
       SendFailedException outage = null;

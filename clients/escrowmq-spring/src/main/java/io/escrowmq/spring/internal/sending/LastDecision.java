@@ -7,19 +7,19 @@ import java.util.concurrent.Future;
  * The commit decision that the current thread has sent last. A thread does not wait for a decision,
  * unless its next message could overtake the committed messages.
  */
-final class LastDecision {
+public final class LastDecision {
 
   private static final long MAX_WAIT_MS = 1_000;
   private static final ThreadLocal<Future<?>> LAST = new ThreadLocal<>();
 
   private LastDecision() {}
 
-  static void set(Future<?> decision) {
+  public static void set(Future<?> decision) {
     LAST.set(decision);
   }
 
   /** Waits briefly until the broker has confirmed this thread's last decision. */
-  static void await() {
+  public static void await() {
     Future<?> decision = LAST.get();
     if (decision != null) {
       LAST.remove();

@@ -1,6 +1,5 @@
 /**
- * Sends messages with a transaction. Start at {@code MessageSender}. Each transaction mode is a
- * {@code CommitPath}; {@code DatabasePaths} selects one. Not part of the API.
+ * Decides how a message leaves: with its transaction, through the {@code CommitPath} of the mode, or directly. Start at {@code MessageSender}. Not part of the API.
  */
 @NullMarked
 package io.escrowmq.spring.internal.sending;

@@ -1,5 +1,7 @@
 package io.escrowmq.spring.internal.template;
 
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.OutboxSettings;
@@ -12,7 +14,6 @@ import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.messages.ExternalizedEvents;
 import io.escrowmq.spring.internal.sending.AfterCommitPath;
 import io.escrowmq.spring.internal.sending.CommitPath;
-import io.escrowmq.spring.internal.sending.DatabasePaths;
 import io.escrowmq.spring.internal.sending.MessageSender;
 import io.escrowmq.spring.internal.sending.NoDatabasePath;
 import io.escrowmq.spring.internal.sending.PlainSender;
@@ -29,13 +30,15 @@ public final class DefaultOutbox implements Outbox {
 
   private final SharedClient client;
   private final MessageSender sender;
+  private final Optional<MessagingTables> tables;
   private final OutboxSettings settings;
   private final LoginCheck login;
   final ExternalizedEvents events = new ExternalizedEvents();
 
-  public DefaultOutbox(SharedClient client, MessageSender sender, OutboxSettings settings) {
+  public DefaultOutbox(SharedClient client, CommitPath path, Optional<DatabaseAccess> database, OutboxSettings settings) {
     this.client = client;
-    this.sender = sender;
+    this.sender = new MessageSender(new PlainSender(client), path, database, settings);
+    this.tables = path instanceof MessagingTables it ? Optional.of(it) : Optional.empty();
     this.settings = settings;
     this.login = new LoginCheck(client);
   }
@@ -48,12 +51,12 @@ public final class DefaultOutbox implements Outbox {
     PlainSender plain = new PlainSender(client);
     CommitPath path;
     if (database.isPresent()) {
-      path = new DatabasePaths(plain, settings, database.get());
+      path = new MessagingTables(plain, settings, database.get());
     } else {
       boolean afterCommit = settings.transactions() == TransactionMode.AFTER_COMMIT;
       path = afterCommit ? new AfterCommitPath(plain) : new NoDatabasePath();
     }
-    return new DefaultOutbox(client, new MessageSender(plain, path, settings), settings);
+    return new DefaultOutbox(client, path, database.map(ApplicationDatabase::access), settings);
   }
 
   /** Returns the implementation of an application's bean. */
@@ -72,17 +75,17 @@ public final class DefaultOutbox implements Outbox {
 
   @Override
   public List<OutboxRelay> relays() {
-    return sender.tables().map(DatabasePaths::relays).orElseGet(List::of);
+    return tables.map(MessagingTables::relays).orElseGet(List::of);
   }
 
   @Override
   public long flush(Duration timeout) {
-    return sender.tables().map(paths -> paths.flush(timeout)).orElse(0L);
+    return tables.map(paths -> paths.flush(timeout)).orElse(0L);
   }
 
   @Override
   public List<String> problems() {
-    return sender.tables().flatMap(DatabasePaths::missingTable).stream().toList();
+    return tables.flatMap(MessagingTables::missingTable).stream().toList();
   }
 
   /**
@@ -100,12 +103,12 @@ public final class DefaultOutbox implements Outbox {
   }
 
   private boolean sends(boolean hasSenders) {
-    return hasSenders || sender.tables().filter(DatabasePaths::hasSent).isPresent();
+    return hasSenders || tables.filter(MessagingTables::hasSent).isPresent();
   }
 
   private Optional<String> databaseRefusal(boolean hasSenders) {
-    if (sender.tables().isPresent()) {
-      return sender.tables().get().refusal(hasSenders);
+    if (tables.isPresent()) {
+      return tables.get().refusal(hasSenders);
     }
     boolean needsDatabase =
         settings.withoutTransaction() != OutboxSettings.WithoutTransaction.DIRECT
@@ -128,7 +131,7 @@ public final class DefaultOutbox implements Outbox {
 
   /** Whether a send in a transaction writes a row of {@code escrow_outbox}, and needs no broker. */
   public boolean writesRows() {
-    return mode() == TransactionMode.OUTBOX && sender.tables().isPresent();
+    return sender.writesRows();
   }
 
   public SharedClient client() {
@@ -141,7 +144,7 @@ public final class DefaultOutbox implements Outbox {
 
   @Override
   public void resume() {
-    sender.tables().ifPresent(DatabasePaths::resume);
+    tables.ifPresent(MessagingTables::resume);
   }
 
   /**
@@ -149,7 +152,7 @@ public final class DefaultOutbox implements Outbox {
    * is sent or the table has been used, because a relay needs the permission to publish.
    */
   public void resumeAsReceiver() {
-    sender.tables().ifPresent(DatabasePaths::deferRelays);
+    tables.ifPresent(MessagingTables::deferRelays);
     resume();
   }
 
@@ -163,12 +166,12 @@ public final class DefaultOutbox implements Outbox {
     } catch (IllegalArgumentException | IllegalStateException e) {
       log.debug("Could not connect in advance; the first message will try again", e);
     }
-    sender.tables().ifPresent(DatabasePaths::connect);
+    tables.ifPresent(MessagingTables::connect);
   }
 
   @Override
   public void close() {
-    sender.tables().ifPresent(DatabasePaths::close);
+    tables.ifPresent(MessagingTables::close);
     client().close();
   }
 }

@@ -38,12 +38,12 @@ public record CommitVerifyingInvoker(Optional<String> transactionName) {
     }
   }
 
-  /** Called by {@code WatchedTransactions} after any transaction has begun on this thread. */
-  public static void onBegin(String name) {
+  /** Called after any transaction has begun on this thread. */
+  static void onBegin(String name, CurrentTransaction transaction) {
     Outcome outcome = CURRENT.get();
     if (outcome != null && outcome.name.equals(name)) {
       TransactionSynchronizationManager.registerSynchronization(outcome);
-      SilentRollbackDetector.require();
+      transaction.reserveCommit();
     }
   }
 

@@ -1,37 +1,35 @@
 package io.escrowmq.spring.internal.transactions;
 
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
-import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.support.ResourceHolderSupport;
-import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Predicate;
+import org.slf4j.LoggerFactory;
+import io.escrowmq.tables.internal.Dialect;
+import java.sql.SQLException;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionSynchronizationUtils;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import java.sql.Connection;
+import java.util.Collections;
+import org.springframework.transaction.PlatformTransactionManager;
+import java.util.Optional;
+import org.springframework.transaction.TransactionExecution;
+import org.slf4j.Logger;
+import org.springframework.transaction.support.TransactionSynchronization;
+import java.util.IdentityHashMap;
+import org.springframework.core.Ordered;
 
 /**
- * The state of the current thread's transaction, as reported by its transaction manager; see {@code
- * WatchedTransactions}. It is suspended and resumed with the transaction. Confined to the
- * transaction's thread.
+ * The state of the current thread's transaction, as {@link WatchedTransactions} reports it. Spring
+ * suspends and resumes it with the transaction. Confined to the transaction's thread.
+ *
+ * <p>The last steps run in the proxy's commit. JTA, and a JPA provider with connections of its own,
+ * bypass the proxy; the steps then run in the last callback before the commit.
  */
-public final class CurrentTransaction implements PassiveCallback, PriorityOrdered {
-
+public final class CurrentTransaction implements TransactionSynchronization, PriorityOrdered {
   private static final Logger log = LoggerFactory.getLogger(CurrentTransaction.class);
 
   /** The innermost transaction in its last callbacks, where Spring may have forgotten it. */
@@ -39,59 +37,79 @@ public final class CurrentTransaction implements PassiveCallback, PriorityOrdere
 
   private final TransactionExecution execution;
   private final @Nullable PlatformTransactionManager jta;
-  private final boolean plainCommit;
-  private final @Nullable WatchedConnection watched;
-  private final IdentityHashMap<Object, Boolean> boundBefore;
-  private final Set<Object> resources = Collections.newSetFromMap(new IdentityHashMap<>(2));
-  private final Map<Object, Object> boundByKey =
-      new HashMap<>(TransactionSynchronizationManager.getResourceMap());
-  private final Optional<JpaTransaction> jpa;
-  private final List<FinalCallback> finalCallbacks = new ArrayList<>();
-  private @Nullable CurrentTransaction outer;
-  private boolean committing;
-  private boolean completed;
 
-  /** Whether the connection may still have the writes of a failed commit or rollback. */
-  private boolean inDoubt;
+  /** The thread-bound resources that this transaction commits. */
+  private final Set<Object> resources = Collections.newSetFromMap(new IdentityHashMap<>(2));
+
+  private final Queue<Runnable> lastSteps = new ArrayDeque<>(2);
+  private @Nullable Connection connection;
+  private @Nullable WatchingProxy proxy;
+  private @Nullable WatchedConnection watched;
+  private @Nullable JpaTransaction unwatchedJpa;
+  private @Nullable CurrentTransaction outer;
+  private Stage stage = Stage.RUNNING;
+  private boolean hasMessages;
+  private boolean ownedByMethod;
+
+  private enum Stage {
+    RUNNING,
+    /** The manager has announced the commit or the rollback. */
+    ENDING,
+    /** Like ENDING, and no further step runs before the commit. */
+    PAST_LAST_STEP,
+    COMMITTED,
+    NOT_COMMITTED
+  }
 
   /** The position of the calling code relative to a transaction. */
   public enum Phase {
     NONE,
     OPEN,
-    /** In an after-commit callback, whose exception would look like a failed commit. */
+    /** In a callback of a transaction that has committed, and may have written. */
     AFTER_COMMIT,
-    /** In an after-completion callback, or in a post-commit listener of a JPA provider. */
-    AFTER_COMPLETION,
-    /**
-     * In a {@code @Transactional} method that an after-completion callback has called. Spring joins
-     * the completed transaction, and runs the callbacks of a commit without committing.
-     */
-    REJOINED
+    /** In a callback of a transaction that has rolled back, or was read-only. */
+    AFTER_NO_CHANGE
   }
 
   /**
    * Creates the state of a transaction that has just begun.
    *
    * @param jta the manager, if databases enlist in its transactions automatically
-   * @param plainCommit whether only synchronizations can run statements during the commit
-   * @param watched the connection, if statements can wait for its commit
-   * @param boundBefore the thread's earlier resources, and whether an outer transaction has each
+   * @param foreign the thread's resources that belong to outer transactions
    */
-  public CurrentTransaction(
-      TransactionExecution execution,
-      @Nullable PlatformTransactionManager jta,
-      boolean plainCommit,
-      @Nullable WatchedConnection watched,
-      IdentityHashMap<Object, Boolean> boundBefore) {
+  CurrentTransaction(
+      TransactionExecution execution, @Nullable PlatformTransactionManager jta, Set<?> foreign) {
     this.execution = execution;
     this.jta = jta;
-    this.plainCommit = plainCommit;
-    this.watched = watched;
-    this.boundBefore = boundBefore;
-    resources.addAll(boundByKey.values());
-    boundByKey.values().removeIf(boundBefore::containsKey);
-    resources.removeIf(resource -> boundBefore.getOrDefault(resource, false));
-    this.jpa = jta == null ? JpaTransaction.among(resources) : Optional.empty();
+    resources.addAll(TransactionSynchronizationManager.getResourceMap().values());
+    resources.removeIf(foreign::contains);
+  }
+
+  /** Attaches this transaction to its connection. */
+  void watch() throws SQLException {
+    for (Object resource : resources) {
+      if (resource instanceof ConnectionHolder holder && holder.getConnectionHandle() != null) {
+        Connection bound = holder.getConnection();
+        connection = bound;
+        // A JDBC manager can begin on the connection of a JPA transaction, which keeps the proxy.
+        proxy = WatchingProxy.behind(bound).filter(it -> !it.isAttached()).orElse(null);
+        watched = new WatchedConnection(proxy == null ? bound : WatchingProxy.targetOf(bound), this);
+        if (proxy != null) {
+          proxy.attach(watched);
+        } else {
+          unwatchedJpa = JpaTransaction.among(resources).orElse(null);
+          if (!isLazy(bound)) {
+            watched.onExposure();
+          }
+        }
+        return;
+      }
+    }
+  }
+
+  /** A lazy connection may select its tenant by what the application does next. */
+  private static boolean isLazy(Connection bound) {
+    return WatchingProxy.targetOf(bound) instanceof ConnectionProxy;
   }
 
   /**
@@ -102,19 +120,28 @@ public final class CurrentTransaction implements PassiveCallback, PriorityOrdere
   public static Phase phase(@Nullable Object bound) {
     boolean reported = TransactionSynchronizationManager.isActualTransactionActive();
     if (!reported || !TransactionSynchronizationManager.isSynchronizationActive()) {
-      return reported || completing(any -> true).isPresent() ? Phase.AFTER_COMPLETION : Phase.NONE;
+      return completing(_ -> true)
+          .map(CurrentTransaction::ownPhase)
+          .orElse(reported ? Phase.AFTER_COMMIT : Phase.NONE);
     }
+    // A @Transactional method in a callback joins the completed transaction, and never commits.
     return find()
+        .or(() -> completing(it -> bound == null || it.resources.contains(bound)))
         .map(CurrentTransaction::ownPhase)
-        .or(() -> completing(it -> bound == null || it.hasBound(bound)).map(it -> Phase.REJOINED))
         .orElse(Phase.OPEN);
   }
 
   private Phase ownPhase() {
-    if (completed) {
-      return Phase.AFTER_COMMIT;
+    if (isOpen()) {
+      return Phase.OPEN;
     }
-    return jpa.map(JpaTransaction::isActive).orElse(true) ? Phase.OPEN : Phase.AFTER_COMPLETION;
+    return stage == Stage.NOT_COMMITTED || execution.isReadOnly()
+        ? Phase.AFTER_NO_CHANGE
+        : Phase.AFTER_COMMIT;
+  }
+
+  boolean isOpen() {
+    return stage.compareTo(Stage.COMMITTED) < 0 && (unwatchedJpa == null || unwatchedJpa.isActive());
   }
 
   /** Returns the innermost matching transaction that runs its last callbacks. */
@@ -127,48 +154,18 @@ public final class CurrentTransaction implements PassiveCallback, PriorityOrdere
     return Optional.empty();
   }
 
-  private boolean hasBound(Object resource) {
-    return resources.contains(resource) && !boundBefore.containsKey(resource);
-  }
-
-  /** Returns a connection of this thread, even a suspended one, whose transaction has ended. */
-  static Optional<ConnectionHolder> reclaim(DataSource source) throws SQLException {
-    Object key = TransactionSynchronizationUtils.unwrapResourceIfNecessary(source);
-    Optional<CurrentTransaction> ended =
-        find()
-            .filter(it -> it.boundByKey.containsKey(key) && it.ownPhase() != Phase.OPEN)
-            .or(() -> completing(it -> it.boundByKey.containsKey(key)));
-    Object resource =
-        ended.isPresent()
-            ? ended.get().boundByKey.get(key)
-            : TransactionSynchronizationManager.getResource(key);
-    if (!(resource instanceof ConnectionHolder holder) || holder.getConnectionHandle() == null) {
-      return Optional.empty();
-    }
-    Connection connection = holder.getConnection();
-    if (connection.getAutoCommit()) {
-      return Optional.of(holder);
-    }
-    if (ended.isPresent() && (ended.get().inDoubt || connection.isReadOnly())) {
-      connection.rollback();
-      ended.get().inDoubt = false;
-    }
-    return ended.map(it -> holder);
-  }
-
-  /** Spring would silently roll a {@link Phase#REJOINED} method back for an outdated mark. */
-  public static void clearOutdatedRollbackMarks() {
-    for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
-      if (resource instanceof ResourceHolderSupport holder
-          && completing(it -> it.hasBound(holder)).isPresent()) {
-        holder.resetRollbackOnly();
-      }
-    }
+  /** Returns the connection of a completed read-write transaction that has bound the resource. */
+  static Optional<Connection> completedConnection(@Nullable Object bound) {
+    return completing(it -> it.resources.contains(bound)).map(it -> it.connection);
   }
 
   /** Returns the current transaction; empty if there is none, or if its manager is not watched. */
   public static Optional<CurrentTransaction> find() {
-    return callback(CurrentTransaction.class, any -> true);
+    return callback(CurrentTransaction.class, _ -> true);
+  }
+
+  static Optional<CurrentTransaction> of(TransactionExecution execution) {
+    return callback(CurrentTransaction.class, it -> it.execution.equals(execution));
   }
 
   /** Returns the first matching callback of the current transaction. */
@@ -188,157 +185,188 @@ public final class CurrentTransaction implements PassiveCallback, PriorityOrdere
     return isGlobal() || (resource != null && resources.contains(resource));
   }
 
-  boolean hasPlainCommit() {
-    return plainCommit;
-  }
-
   /** Returns whether this is a JTA transaction. */
   public boolean isGlobal() {
     return jta != null;
   }
 
-  /** Returns whether a JPA provider runs the commit, and may call the application during it. */
-  public boolean isJpa() {
-    return jpa.isPresent();
+  /** Returns whether no code of the application can run between the last steps and the commit. */
+  public boolean endsAfterLastSteps() {
+    return !isGlobal() && unwatchedJpa == null;
   }
 
-  /** Schedules a check after JPA's final flush; false if no such check follows. */
-  boolean runAfterFlush(Runnable check) {
-    return jpa.filter(it -> it.runAfterFlush(check)).isPresent();
+  /** Returns the transaction's connection; empty under JTA, or if it is read-only. */
+  public Optional<WatchedConnection> connection() {
+    return Optional.ofNullable(watched);
+  }
+
+  /** Called before each of EscrowMQ's own uses of the connection. */
+  void beforeUse() throws SQLException {
+    if (watched != null && proxy != null) {
+      watched.begin();
+    } else if (watched != null && connection != null) {
+      if (isLazy(connection) && watched.begin() == Dialect.MYSQL) {
+        throw new IllegalStateException(
+            "a deadlock could go unnoticed behind this lazy connection: declare the"
+                + " EntityManagerFactory as a LocalContainerEntityManagerFactoryBean with a DataSource");
+      }
+      watched.onExposure();
+    }
+  }
+
+  /** Makes the commit depend on the database's proof that the transaction is whole. */
+  public void requireProof() {
+    if (!hasMessages && isGlobal()) {
+      // A JTA transaction has released its connections when its manager announces the commit.
+      TransactionSynchronizationManager.registerSynchronization(new JtaCallback());
+    }
+    hasMessages = true;
+  }
+
+  /** Reserves the commit for the manager, because the transaction is a listener's or a step's. */
+  void reserveCommit() {
+    ownedByMethod = true;
+    requireProof();
+  }
+
+  boolean hasMessages() {
+    return hasMessages;
+  }
+
+  boolean refusesCommit() {
+    return ownedByMethod && stage == Stage.RUNNING;
+  }
+
+  /** Runs a step once, after JPA's flush and just before the commit. An exception rolls back. */
+  public void runBeforeCommit(Runnable step) {
+    requireProof();
+    if (stage == Stage.PAST_LAST_STEP) {
+      step.run();
+    } else {
+      lastSteps.add(step);
+    }
   }
 
   /** Lets a check fail the commit, even if the commit is in progress. */
-  static void veto(Runnable check) {
-    CurrentTransaction transaction = find().filter(it -> it.committing).orElse(null);
-    if (transaction == null) {
+  void veto(Runnable check) {
+    if (stage != Stage.PAST_LAST_STEP) {
       runBeforeCommit(check);
-    } else if (transaction.ownPhase() == Phase.OPEN && !transaction.runAfterFlush(check)) {
-      transaction.abort();
-    }
-  }
-
-  /** Fails a commit that no callback precedes. Only JTA still heeds a rollback-only mark. */
-  private void abort() {
-    if (jta != null) {
+    } else if (jta != null) {
       jta.rollback(jta.getTransaction(null));
-    }
-    for (Object resource : resources) {
-      if (resource instanceof ConnectionHolder holder && hasBound(holder)) {
-        try (Connection connection = holder.getConnection()) {
-          connection.rollback();
-        } catch (SQLException e) {
-          log.debug("The connection of a vetoed transaction is already broken", e);
-        }
+    } else if (connection != null && isOpen()) {
+      try (Connection failing = connection) {
+        failing.rollback();
+      } catch (SQLException e) {
+        log.debug("The connection of a vetoed transaction is already broken", e);
       }
     }
   }
 
-  /**
-   * Runs an action once, at the last moment at which a failure still causes a rollback of the
-   * current transaction, or immediately if the commit is in progress.
-   */
-  public static void runBeforeCommit(Runnable action) {
-    CurrentTransaction transaction = find().orElse(null);
-    if (transaction != null && transaction.committing && !transaction.completed) {
-      action.run();
-      return;
+  void runLastSteps() {
+    for (Runnable step = lastSteps.poll(); step != null; step = lastSteps.poll()) {
+      step.run();
     }
-    FinalCallback callback = new FinalCallback(action);
-    if (transaction != null) {
-      transaction.finalCallbacks.add(callback);
-    }
-    // A JTA transaction has released its connections when its manager announces the commit.
-    if (transaction == null || transaction.isGlobal()) {
-      TransactionSynchronizationManager.registerSynchronization(callback);
+    if (resources.stream()
+        .anyMatch(it -> it instanceof ConnectionHolder holder && holder.isRollbackOnly())) {
+      throw new IllegalStateException(
+          "the transaction was marked as rollback-only during its commit, and is rolled back");
     }
   }
 
-  private static final class FinalCallback implements TransactionSynchronization {
-    private final Runnable action;
-    private boolean done;
-
-    private FinalCallback(Runnable action) {
-      this.action = action;
+  /** Called just before the manager commits or rolls back. An exception causes a rollback. */
+  void onEnding(boolean commits) {
+    stage = Stage.ENDING;
+    if (commits && proxy == null && (unwatchedJpa == null || !unwatchedJpa.runAfterFlush(this::endWithoutProxy))) {
+      endWithoutProxy();
     }
+  }
 
-    @Override
-    public void beforeCommit(boolean readOnly) {
-      if (!done) {
-        done = true;
-        action.run();
+  private void endWithoutProxy() {
+    try {
+      if (hasMessages && watched != null) {
+        watched.proof().requireNoEnd();
+        runLastSteps();
+        watched.proof().verify();
+      } else if (hasMessages) {
+        runLastSteps();
       }
+    } catch (SQLException e) {
+      throw TransactionProof.broken(e);
+    }
+    stage = Stage.PAST_LAST_STEP;
+  }
+
+  /** Called by the proxy. A JPA provider runs its post-commit listeners before Spring's callbacks. */
+  void onConnectionEnd(boolean committed) {
+    if (stage == Stage.ENDING) {
+      end(committed);
     }
   }
 
-  /** Called just before the manager commits. An exception thrown here causes a rollback. */
-  public void committing() {
-    committing = true;
-    jpa.ifPresent(JpaTransaction::watchFlush);
-    finalCallbacks.forEach(callback -> callback.beforeCommit(false));
+  private void end(boolean committed) {
+    stage = committed ? Stage.COMMITTED : Stage.NOT_COMMITTED;
+    if (proxy != null) {
+      proxy.attach(null);
+    }
+    outer = completing(_ -> true).orElse(null);
+    COMPLETING.set(this);
   }
 
-  /**
-   * Orders this callback first, so that the transaction is marked as completed before another
-   * after-commit callback can send a message.
-   */
+  /** Orders this callback first, so that no other one finds the transaction open. */
   @Override
   public int getOrder() {
     return Ordered.HIGHEST_PRECEDENCE;
   }
 
   @Override
-  public void suspend() {
-    try {
-      if (watched != null) {
-        watched.beforeSuspend();
-      }
-    } catch (SQLException e) {
-      throw new IllegalStateException(e.getMessage(), e);
-    }
-  }
-
-  @Override
-  public void beforeCommit(boolean readOnly) {
-    inDoubt = true;
-  }
-
-  @Override
   public void afterCommit() {
-    inDoubt = false;
     afterCompletion(STATUS_COMMITTED);
   }
 
   @Override
   public void afterCompletion(int status) {
-    if (!completed) {
-      completed = true;
-      inDoubt = (inDoubt || status == STATUS_UNKNOWN) && !discardWrites();
-      if (watched != null) {
-        watched.afterCompletion();
+    if (stage.compareTo(Stage.COMMITTED) < 0) {
+      end(status == STATUS_COMMITTED);
+      if (status != STATUS_COMMITTED && connection != null) {
+        discardWrites(connection);
       }
-      outer = completing(any -> true).orElse(null);
-      COMPLETING.set(this);
     }
   }
 
-  /** Rolls back before the application's callbacks write, and returns false if that fails. */
-  private boolean discardWrites() {
+  /** After some failed commits, Spring makes no rollback, and commits by restoring auto-commit. */
+  private static void discardWrites(Connection connection) {
     try {
-      for (Object resource : boundByKey.values()) {
-        if (resource instanceof ConnectionHolder holder
-            && !holder.getConnection().getAutoCommit()) {
-          holder.getConnection().rollback();
-        }
+      if (!connection.getAutoCommit()) {
+        connection.rollback();
       }
-      return true;
-    } catch (SQLException | RuntimeException e) { // includes any exception of a JPA provider
+    } catch (SQLException e) {
       log.debug("The connection of a failed transaction is broken", e);
-      return false;
     }
   }
 
   /** Releases a transaction after its last callback. Spring omits this call after some failures. */
-  public static void release(TransactionExecution execution) {
+  static void release(TransactionExecution execution) {
     completing(it -> it.execution.equals(execution)).ifPresent(it -> COMPLETING.set(it.outer));
+  }
+
+  private final class JtaCallback implements TransactionSynchronization {
+    @Override
+    public void beforeCommit(boolean readOnly) {
+      runLastSteps();
+      try {
+        for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
+          if (resource instanceof ConnectionHolder holder
+              && holder.getConnectionHandle() != null
+              && Dialect.of(holder.getConnection()) == Dialect.POSTGRESQL) {
+            TransactionProof.abortionOf(holder.getConnection())
+                .ifPresent(e -> {
+                  throw TransactionProof.broken(e);
+                });
+          }
+        }
+      } catch (SQLException e) {
+        throw TransactionProof.broken(e);
+      }
+    }
   }
 }

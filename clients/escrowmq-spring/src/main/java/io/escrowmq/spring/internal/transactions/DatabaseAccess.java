@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.transactions;
 
+
 import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Action;
@@ -103,15 +104,10 @@ public final class DatabaseAccess {
     return CurrentTransaction.phase(TransactionSynchronizationManager.getResource(target(source)));
   }
 
-  /**
-   * Writes in the current transaction if it is open, and otherwise in an {@link OwnTransaction}.
-   */
-  public <T> T write(Action<T> action) throws SQLException {
-    if (phase() == Phase.OPEN) {
-      return inTransaction(action);
-    }
+  /** Commits a write in a transaction of its own, while the thread has no open one. */
+  public <T> T writeAlone(Action<T> action) throws SQLException {
     try {
-      return new OwnTransaction<>(action).run(target(source));
+      return OwnTransaction.run(target(source), action);
     } catch (SQLException | RuntimeException e) {
       recordIfReadOnly(e);
       throw e;
@@ -155,32 +151,50 @@ public final class DatabaseAccess {
   }
 
   /**
-   * Runs an action within the current transaction.
+   * Runs EscrowMQ's own statements within the current transaction.
    *
    * @throws IllegalStateException if the current transaction does not belong to this database
    */
   public <T> T inTransaction(Action<T> action) throws SQLException {
+    return withBoundConnection(connection -> {
+      CurrentTransaction.find()
+          .flatMap(CurrentTransaction::connection)
+          .ifPresent(it -> it.proof().onStatement(true));
+      return action.apply(WatchingProxy.targetOf(connection));
+    });
+  }
+
+  /** Like {@link #inTransaction}, with the connection that the application has too. */
+  public <T> T withBoundConnection(Action<T> action) throws SQLException {
     // Read the thread-bound resource before calling getConnection, which may itself bind one.
     @Nullable Object bound = TransactionSynchronizationManager.getResource(target(source));
-    boolean own =
-        CurrentTransaction.find().map(it -> it.commits(bound)).orElseGet(() -> bound != null);
-    if (!own) {
+    CurrentTransaction transaction = CurrentTransaction.find().orElse(null);
+    if (transaction == null ? bound == null : !transaction.commits(bound)) {
       throw wrongDatabase();
     }
     Connection connection = DataSourceUtils.getConnection(target(source));
     try {
+      if (transaction != null) {
+        transaction.beforeUse();
+      }
       if (connection.getAutoCommit()) {
         throw wrongDatabase();
       }
       return action.apply(connection);
     } catch (SQLException | RuntimeException e) {
-      recordIfReadOnly(e);
-      if (SqlErrors.isReadOnly(e) && TransactionSynchronizationManager.isSynchronizationActive()) {
-        TransactionSynchronizationManager.registerSynchronization(new Eviction(connection, e));
-      }
+      onFailedWrite(connection, e);
       throw e;
     } finally {
       DataSourceUtils.releaseConnection(connection, target(source));
+    }
+  }
+
+  /** Evicts a transaction's connection after its end, if it leads to a former primary. */
+  public void onFailedWrite(Connection connection, Exception failure) {
+    recordIfReadOnly(failure);
+    if (SqlErrors.isReadOnly(failure)
+        && TransactionSynchronizationManager.isSynchronizationActive()) {
+      TransactionSynchronizationManager.registerSynchronization(new Eviction(connection, failure));
     }
   }
 
@@ -200,17 +214,12 @@ public final class DatabaseAccess {
             + " DataSource as @Primary, or send outside the transaction");
   }
 
-  /**
-   * Returns the data source that transaction managers bind, which is the target behind any
-   * transaction-aware proxy.
-   */
+  /** Returns the data source under which transaction managers bind their connections. */
   public static DataSource target(DataSource source) {
-    DataSource target = source;
-    while (target instanceof TransactionAwareDataSourceProxy proxy
-        && proxy.getTargetDataSource() != null) {
-      target = proxy.getTargetDataSource();
-    }
-    return target;
+    return (source instanceof TransactionAwareDataSourceProxy || source instanceof WatchedDataSource)
+            && ((DelegatingDataSource) source).getTargetDataSource() instanceof DataSource inner
+        ? target(inner)
+        : source;
   }
 
   /** Runs a repeatable action on a connection of its own, in auto-commit mode. */
@@ -223,22 +232,7 @@ public final class DatabaseAccess {
     return withAutoCommit(connection -> action.apply(new JournalTable(schema, connection)));
   }
 
-  private <T> T read(Action<T> query) throws SQLException {
-    try (Connection connection = target(source).getConnection()) {
-      PooledConnections.correctAutoCommit(connection);
-      return query.apply(connection);
-    }
-  }
 
-  /** Commits the writes that were made on the transaction's connection after Spring's commit. */
-  public void commitBoundConnection() throws SQLException {
-    if (TransactionSynchronizationManager.getResource(target(source))
-            instanceof ConnectionHolder holder
-        && holder.getConnectionHandle() != null
-        && !holder.getConnection().getAutoCommit()) {
-      holder.getConnection().commit();
-    }
-  }
 
   /**
    * Runs a query of the catalog. Uses the current transaction if there is one, because senders may
@@ -251,13 +245,13 @@ public final class DatabaseAccess {
     return tenants().values().stream()
         .findFirst()
         .orElseThrow(() -> new SQLException("the application has no tenant"))
-        .read(query);
+        .withAutoCommit(query);
   }
 
   /** Returns whether the table exists for each of the {@link #tenants}, and can be read. */
   public boolean hasTable(String name) throws SQLException {
     for (DatabaseAccess tenant : tenants().values()) {
-      if (!tenant.read(connection -> exists(connection, name))) {
+      if (!tenant.withAutoCommit(connection -> exists(connection, name))) {
         return false;
       }
     }
@@ -271,7 +265,7 @@ public final class DatabaseAccess {
 
   /** Returns whether the table exists, and has a row that meets an SQL condition. */
   public boolean hasRow(String table, String condition) throws SQLException {
-    return read(connection ->
+    return withAutoCommit(connection ->
         exists(connection, table) && new TableLocator(schema, table).hasRow(connection, condition));
   }
 

@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.transactions;
 
+
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -12,7 +13,6 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class FailedSendVeto extends SavepointAwareCallback {
 
   private final RuntimeException failure;
-  private boolean withdrawn;
 
   private FailedSendVeto(RuntimeException failure) {
     this.failure = failure;
@@ -28,13 +28,13 @@ public final class FailedSendVeto extends SavepointAwareCallback {
     try {
       return call.get();
     } catch (Exception | Error e) { // any exception of a converter or an interceptor
-      if (TransactionSynchronizationManager.isActualTransactionActive()
-          && TransactionSynchronizationManager.isSynchronizationActive()
-          && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+      CurrentTransaction transaction =
+          CurrentTransaction.find().filter(CurrentTransaction::isOpen).orElse(null);
+      if (transaction != null && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
         String text = "the transaction must not commit, because one of its sends has failed: ";
         FailedSendVeto veto = new FailedSendVeto(refusal.apply(text + e.getMessage(), e));
         TransactionSynchronizationManager.registerSynchronization(veto);
-        CurrentTransaction.veto(veto::enforce);
+        transaction.veto(veto::enforce);
       }
       throw e;
     }
@@ -50,13 +50,9 @@ public final class FailedSendVeto extends SavepointAwareCallback {
         refusal);
   }
 
-  @Override
-  protected void onUndone() {
-    withdrawn = true;
-  }
 
   private void enforce() {
-    if (!withdrawn) {
+    if (!isUndone()) {
       throw failure;
     }
   }

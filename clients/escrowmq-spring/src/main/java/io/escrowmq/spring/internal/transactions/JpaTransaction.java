@@ -12,7 +12,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The resource-local transaction of a JPA provider. Within one step of Spring's commit, a provider
+ * The transaction of a JPA provider whose connections have no proxy. Within one step of Spring's commit, a provider
  * flushes, commits and calls its post-commit listeners, so only the provider knows whether the
  * transaction is still open. Uses reflection, because most applications lack the JPA API.
  */
@@ -28,8 +28,6 @@ final class JpaTransaction {
       method("org.hibernate.Transaction", "registerSynchronization");
 
   private final @Nullable Object transaction;
-  private final List<Runnable> checks = new ArrayList<>();
-  private boolean flushing;
 
   private JpaTransaction(@Nullable Object transaction) {
     this.transaction = transaction;
@@ -53,31 +51,28 @@ final class JpaTransaction {
     return Boolean.TRUE.equals(call(IS_ACTIVE, transaction));
   }
 
-  /** Registers a callback between Hibernate's final flush and its commit. JPA itself has none. */
-  void watchFlush() {
-    if (REGISTER != null && REGISTER.getDeclaringClass().isInstance(transaction)) {
-      Class<?>[] types = REGISTER.getParameterTypes();
-      InvocationHandler callback =
-          (proxy, method, arguments) -> {
-            if (method.getName().equals("beforeCompletion")) {
-              flushing = false;
-              checks.forEach(Runnable::run);
-            }
-            return method.getDeclaringClass() == Object.class
-                ? method.invoke(this, arguments)
-                : null;
-          };
-      ReflectionUtils.invokeMethod(
-          REGISTER,
-          transaction,
-          Proxy.newProxyInstance(types[0].getClassLoader(), types, callback));
-      flushing = true;
+  /**
+   * Runs an action between Hibernate's final flush and its commit.
+   *
+   * @return false for another provider, because JPA itself has no such callback
+   */
+  boolean runAfterFlush(Runnable action) {
+    if (REGISTER == null || !REGISTER.getDeclaringClass().isInstance(transaction)) {
+      return false;
     }
+    Class<?>[] types = REGISTER.getParameterTypes();
+    InvocationHandler callback =
+        (_, method, arguments) -> {
+          if (method.getName().equals("beforeCompletion")) {
+            action.run();
+          }
+          return method.getDeclaringClass() == Object.class ? method.invoke(this, arguments) : null;
+        };
+    ReflectionUtils.invokeMethod(
+        REGISTER, transaction, Proxy.newProxyInstance(types[0].getClassLoader(), types, callback));
+    return true;
   }
 
-  boolean runAfterFlush(Runnable check) {
-    return flushing && checks.add(check);
-  }
 
   private static @Nullable Object call(@Nullable Method method, @Nullable Object target) {
     try {

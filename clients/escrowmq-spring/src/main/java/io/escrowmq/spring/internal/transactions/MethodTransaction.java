@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.transactions;
 
+
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -26,15 +27,12 @@ public record MethodTransaction(
     TransactionDefinition definition,
     boolean nested) {
 
-  private static final ThreadLocal<Boolean> BEGINNING = ThreadLocal.withInitial(() -> false);
 
   /** The work of one transaction, which may throw any exception. */
   @FunctionalInterface
   public interface Work<T> {
     T on(Connection connection) throws Exception;
 
-    /** Called after the work if {@link #verify} follows the application's callbacks. */
-    default void prepareVerify(Connection connection) throws SQLException {}
 
     /** Throws if the transaction has lost the row of the finished work. */
     default void verify(Connection connection) throws SQLException {}
@@ -47,25 +45,48 @@ public record MethodTransaction(
    *     transaction back, because the commit would succeed silently
    */
   public <T> T run(Work<T> work) throws Exception {
+    return run(work, true);
+  }
+
+  /** Like {@link #run}, within a transaction of the application, which may still commit early. */
+  public <T> T join(Work<T> work) throws Exception {
+    return run(work, false);
+  }
+
+  private <T> T run(Work<T> work, boolean reservesCommit) throws Exception {
     // A manager does not report its transactions if it is no bean, nor its data source under JTA.
     Object transaction = new Object();
     PoolConsumer.beforeBegin(transaction, () -> Optional.of(database.source()));
     try {
-      return runAdmitted(work);
+      return runAdmitted(work, reservesCommit);
     } finally {
       PoolConsumer.afterCompletion(transaction);
     }
   }
 
-  private <T> T runAdmitted(Work<T> work) throws Exception {
-    TransactionStatus status = begin();
+  private <T> T runAdmitted(Work<T> work, boolean reservesCommit) throws Exception {
+    TransactionStatus status = manager.getTransaction(definition);
     T result;
     try {
       requireIsolation(status);
-      result = database.inTransaction(connection -> runWatched(work, connection));
-      if (!SilentRollbackDetector.verifiedSoFar(status.isNewTransaction())) {
-        RowRecheck.schedule(database, work, !status.isNewTransaction());
-      }
+      Optional<CurrentTransaction> transaction = CurrentTransaction.find();
+      transaction.ifPresent(
+          reservesCommit || status.isNewTransaction()
+              ? CurrentTransaction::reserveCommit
+              : CurrentTransaction::requireProof);
+      // The row of a joined transaction says nothing about its earlier statements.
+      Optional<TransactionProof> proof =
+          transaction
+              .filter(_ -> status.isNewTransaction())
+              .flatMap(CurrentTransaction::connection)
+              .map(WatchedConnection::proof);
+      proof.ifPresent(TransactionProof::expectRow);
+      result = database.withBoundConnection(connection -> runWatched(work, connection));
+      proof.ifPresent(it ->
+          it.onRowVerified(connection -> {
+            work.verify(connection);
+            return true;
+          }));
     } catch (Failure e) {
       rollBack(status, e.cause);
       throw e.cause;
@@ -77,22 +98,7 @@ public record MethodTransaction(
     return result;
   }
 
-  private TransactionStatus begin() {
-    BEGINNING.set(true);
-    try {
-      return manager.getTransaction(definition);
-    } finally {
-      BEGINNING.set(false);
-    }
-  }
 
-  /**
-   * Returns whether {@link #run} is beginning a transaction on this thread. The work itself detects
-   * a rollback of that transaction, so no savepoint is needed.
-   */
-  static boolean isBeginning() {
-    return BEGINNING.get();
-  }
 
   /**
    * Like {@link #run}, but suspends a transaction that an interceptor has begun. A step's reply is
@@ -173,7 +179,7 @@ public record MethodTransaction(
   }
 
   /**
-   * Carries an exception of the application through {@code DatabaseAccess.inTransaction}, whose
+   * Carries an exception of the application through {@code DatabaseAccess.withBoundConnection}, whose
    * only checked exception is {@code SQLException}.
    */
   private static final class Failure extends RuntimeException {

@@ -6,11 +6,15 @@ import java.util.Set;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /** A callback that detects a rollback to a savepoint from before its registration. */
-public abstract class SavepointAwareCallback implements TransactionSynchronization {
+public class SavepointAwareCallback implements TransactionSynchronization {
   private final Set<Object> laterSavepoints = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
-  /** Called when a rollback to a savepoint undoes the work that registered this callback. */
-  protected abstract void onUndone();
+  private boolean undone;
+
+  /** Returns whether a rollback to a savepoint has undone the work that registered this callback. */
+  public final boolean isUndone() {
+    return undone;
+  }
 
   @Override
   public final void savepoint(Object savepoint) {
@@ -19,8 +23,6 @@ public abstract class SavepointAwareCallback implements TransactionSynchronizati
 
   @Override
   public final void savepointRollback(Object savepoint) {
-    if (!laterSavepoints.contains(savepoint)) {
-      onUndone();
-    }
+    undone |= !laterSavepoints.contains(savepoint);
   }
 }

@@ -1,313 +1,287 @@
 package io.escrowmq.spring.internal.transactions;
 
-import io.escrowmq.tables.PooledConnections.Action;
-import io.escrowmq.tables.internal.GuardedInsert;
-import io.escrowmq.tables.internal.Sql;
-import java.sql.Connection;
+import java.sql.Savepoint;
+import io.escrowmq.tables.internal.WorkTransaction;
+import java.util.Iterator;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.tables.internal.Dialect;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Predicate;
+import io.escrowmq.tables.internal.GuardedInsert;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
-import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.support.DefaultTransactionStatus;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.Map;
+import java.sql.Connection;
+import java.util.LinkedHashMap;
+import java.util.IdentityHashMap;
+import io.escrowmq.tables.internal.ConfirmedCommit;
+import io.escrowmq.tables.internal.Sql;
 
 /**
- * The connection of one transaction, with the {@link DeferredStatement}s that wait for its commit
- * (docs/internals/adr/0042-inserts-travel-with-the-commit.md). {@link WatchingProxy} reports the
- * calls of the application and of the transaction manager. Confined to the transaction's thread.
+ * The connection of one read-write transaction, with the messages that wait for its commit. {@link
+ * #commit} is the one place where a transaction ends (ADR 42). Confined to the transaction's thread.
  */
 public final class WatchedConnection {
 
-  private static final Logger log = LoggerFactory.getLogger(WatchedConnection.class);
+  /** Beyond this size, waiting messages are written at once. */
+  private static final long MAX_WAITING_BYTES = 64 << 20;
 
-  /** Each number of inserts is another entry in the driver's cache of statements. */
-  private static final int MAX_PENDING = 8;
+  private static final int MESSAGE_OVERHEAD_BYTES = 512;
 
-  /** The SQLSTATE class "transaction rollback". */
-  private static final String ROLLED_BACK = "40000";
+  /** Each number of statements in a request is another entry in the driver's cache. */
+  private static final int MAX_PIPELINED = 8;
+
+  /** The SQLSTATE "invalid transaction termination". */
+  private static final String NOT_OWNER = "2D000";
 
   private final Connection target;
-  private final DriverConnection driver;
-  private final List<DeferredStatement> pending = new ArrayList<>(2);
-  private boolean watching = true;
+  private final CurrentTransaction transaction;
+  private final IdentityHashMap<Savepoint, Snapshot> savepoints = new IdentityHashMap<>(0);
+  private TransactionProof proof;
+  private @Nullable Waiting waiting;
+  private boolean exposed;
 
-  /**
-   * The failure of a deferred statement, or the loss of an inbox row. It prevents further
-   * statements and commits until the manager has ended the transaction, because an application that
-   * calls {@code rollback()} itself could otherwise commit the work of a duplicate.
-   */
-  private @Nullable SQLException failure;
+  /** The last waiting message. The list is immutable, so that a savepoint can share it. */
+  private record Waiting(
+      OutboxWriter writer, MessageDraft message, @Nullable Waiting earlier, long totalBytes) {}
 
-  private WatchedConnection(Connection target, DriverConnection driver) {
+  private record Snapshot(@Nullable String name, @Nullable Waiting waiting) {}
+
+  WatchedConnection(Connection target, CurrentTransaction transaction) {
     this.target = target;
-    this.driver = driver;
+    this.transaction = transaction;
+    this.proof = new TransactionProof(target);
   }
 
-  /**
-   * Replaces the connection of a transaction that a {@code DataSourceTransactionManager} has just
-   * begun.
-   *
-   * @param key the manager's data source
-   * @param isNew tests whether the transaction itself has bound a resource
-   * @return empty if the pool or the driver is not known
-   */
-  public static Optional<WatchedConnection> install(
-      TransactionExecution execution, Object key, Predicate<Object> isNew) {
-    if (!(execution instanceof DefaultTransactionStatus status
-        && status.getTransaction() instanceof JdbcTransactionObjectSupport transaction
-        && isNew.test(transaction.getConnectionHolder()))) {
-      return Optional.empty();
+  TransactionProof proof() {
+    return proof;
+  }
+
+  /** Returns whether the transaction may have been committed without the proxy's knowledge. */
+  public boolean isOpaque() {
+    return proof.isOpaque();
+  }
+
+  Dialect begin() throws SQLException {
+    return proof.begin();
+  }
+
+  /** Lets a message wait for the commit, unless a rollback to a savepoint could go unseen. */
+  public void add(OutboxWriter writer, MessageDraft message) throws SQLException {
+    begin();
+    long totalBytes =
+        (waiting == null ? 0 : waiting.totalBytes())
+            + message.body().remaining()
+            + MESSAGE_OVERHEAD_BYTES;
+    if (exposed || totalBytes > MAX_WAITING_BYTES) {
+      writeEarly();
+      proof.onStatement(true);
+      writer.writeEarly(target, message);
+    } else {
+      waiting = new Waiting(writer, message, waiting, totalBytes);
     }
-    ConnectionHolder original = transaction.getConnectionHolder();
-    Connection target = original.getConnection();
-    Optional<WatchedConnection> watched;
+  }
+
+  private List<Waiting> takeWaiting() {
+    List<Waiting> all = new ArrayList<>();
+    for (; waiting != null; waiting = waiting.earlier()) {
+      all.add(waiting);
+    }
+    return all.reversed();
+  }
+
+  private void writeEarly() throws SQLException {
+    List<Waiting> all = takeWaiting();
+    // An aborted transaction can only return to a savepoint, which restores or undoes the messages.
+    if (all.isEmpty() || proof.abortion().isPresent()) {
+      return;
+    }
     try {
-      watched = DriverConnection.behind(target).map(it -> new WatchedConnection(target, it));
-    } catch (SQLException e) {
-      log.debug("The connection is broken; its first statement reports the failure", e);
-      return Optional.empty();
-    }
-    watched.ifPresent(it -> {
-      ConnectionHolder holder = new ConnectionHolder(WatchingProxy.create(it), true);
-      holder.setSynchronizedWithTransaction(true);
-      if (original.getDeadline() != null) {
-        holder.setTimeoutInMillis(
-            original.getDeadline().toInstant().toEpochMilli() - System.currentTimeMillis());
-      }
-      transaction.setConnectionHolder(holder);
-      TransactionSynchronizationManager.unbindResource(key);
-      TransactionSynchronizationManager.bindResource(key, holder);
-    });
-    return watched;
-  }
-
-  /** Returns the instance behind a transaction's connection; empty if there is none. */
-  public static Optional<WatchedConnection> of(Connection connection) {
-    return Optional.ofNullable(WatchingProxy.watchedBehind(connection));
-  }
-
-  /** Returns a connection for queries that may overtake deferred statements. */
-  public static Connection forQueries(Connection connection) {
-    return of(connection).map(WatchedConnection::target).orElse(connection);
-  }
-
-  /** Runs EscrowMQ's own plain statements, whose use of the driver would end the watch. */
-  public static <T> T runPlain(Connection connection, Action<T> statements) throws SQLException {
-    WatchedConnection watched = WatchingProxy.watchedBehind(connection);
-    if (watched == null) {
-      return statements.apply(connection);
-    }
-    watched.beforeStatement(true);
-    try {
-      return statements.apply(watched.target);
-    } catch (SQLException e) {
-      watched.onError(e);
+      proof.onStatement(true);
+      all.forEach(it -> it.writer().writeEarly(target, it.message()));
+    } catch (RuntimeException e) {
+      proof.onEnd(new SQLException(e.getMessage(), e));
       throw e;
     }
   }
 
-  /** Returns the pool's connection, whose calls are not watched. */
-  public Connection target() {
-    return target;
+  /** Called before the application gets a connection or statement without the proxy. */
+  void onExposure() throws SQLException {
+    begin();
+    exposed = true;
+    writeEarly();
+    proof.onExposure();
   }
 
-  /** Returns whether PostgreSQL has aborted the transaction after an error. */
-  public boolean isAborted() {
-    return driver.isAborted();
-  }
-
-  /** Returns whether an insert can be deferred. MySQL's drivers send each statement alone. */
-  public boolean canDeferInsert() {
-    return driver.isPostgres() && canDefer() && !isAborted();
-  }
-
-  /** Returns whether a {@linkplain DeferredStatement#precaution precaution} can be deferred. */
-  public boolean canDeferPrecaution() {
-    return !driver.isPostgres() && canDefer();
-  }
-
-  private boolean canDefer() {
-    return watching && failure == null && pending.size() < MAX_PENDING;
-  }
-
-  /** Adds a statement, after {@link #canDeferInsert} or {@link #canDeferPrecaution}. */
-  public DeferredStatement defer(DeferredStatement statement) {
-    pending.add(statement);
-    return statement;
-  }
-
-  /** Withdraws a statement, and returns false if the statement is not pending any more. */
-  public boolean cancel(DeferredStatement statement) {
-    return pending.remove(statement);
-  }
-
-  /**
-   * Called before the application executes a statement.
-   *
-   * @param plain whether the statement can end or undo the transaction only by throwing
-   */
-  void beforeStatement(boolean plain) throws SQLException {
-    requireNoFailure();
-    runPending(it -> !plain || it.keepsOrder());
-  }
-
-  /** Called before a call that sets or returns to a savepoint, or changes the session. */
-  void beforeChange() throws SQLException {
-    runPending(any -> true);
-  }
-
-  /** Called before another transaction begins, which must follow this transaction's inserts. */
-  void beforeSuspend() throws SQLException {
-    requireNoFailure();
-    runPending(it -> it.insert() != null);
-  }
-
-  /** Called before the application receives an object of the driver, whose calls nobody sees. */
-  void stopWatching() throws SQLException {
-    watching = false;
-    beforeChange();
-  }
-
-  /** Called after a statement has thrown. */
-  void onError(SQLException error) {
-    if (!pending.isEmpty() && driver.mayHaveRolledBack(error)) {
-      dropPending();
+  void beforeStatement(String sql) throws SQLException {
+    Dialect dialect = begin();
+    boolean plain = SqlText.isPlain(sql);
+    if (!plain) {
+      if (WorkTransaction.commits(dialect, sql)) {
+        requireOwner();
+      }
+      writeEarly();
     }
+    proof.onStatement(plain);
   }
 
-  private void runPending(Predicate<DeferredStatement> filter) throws SQLException {
-    if (pending.isEmpty()) {
+  void afterStatement(String sql) throws SQLException {
+    String name = SqlText.rollbackTarget(sql).orElse(null);
+    if (name == null) {
       return;
     }
-    if (isAborted()) {
-      // Every savepoint is older than the pending outbox rows, so a rollback would undo them. An
-      // inbox row stays and fails below, because a duplicate may have caused the error.
-      pending.stream().filter(DeferredStatement::keepsOrder).forEach(DeferredStatement::drop);
-      pending.removeIf(DeferredStatement::keepsOrder);
+    if (name.isEmpty()) {
+      onRollback();
     }
-    for (DeferredStatement statement : List.copyOf(pending)) {
-      if (filter.test(statement)) {
-        pending.remove(statement);
-        runAlone(statement);
+    for (Snapshot snapshot : savepoints.values()) {
+      if (name.equalsIgnoreCase(snapshot.name())) {
+        restore(snapshot);
       }
     }
   }
 
-  private void runAlone(DeferredStatement statement) throws SQLException {
-    try {
-      statement.runAlone(target);
-    } catch (SQLException e) {
-      dropPending();
-      failure = e;
-      throw refusal(e);
+  void onError(SQLException error) {
+    proof.onError(error);
+  }
+
+  /** Called before each call of the connection that has no method of its own here. */
+  void beforeCall(String method, @Nullable Object argument) throws SQLException {
+    switch (method) {
+      case "unwrap" -> onExposure();
+      case "setSchema", "setCatalog" -> writeEarly();
+      case "releaseSavepoint" -> savepoints.remove(argument);
+      case "setAutoCommit" -> {
+        if (Boolean.TRUE.equals(argument) && !target.getAutoCommit()) {
+          commit();
+        }
+      }
+      default -> {}
     }
   }
 
-  private void requireNoFailure() throws SQLException {
-    if (failure != null) {
-      throw refusal(failure);
+  Savepoint setSavepoint(@Nullable String name) throws SQLException {
+    begin();
+    Savepoint savepoint = name == null ? target.setSavepoint() : target.setSavepoint(name);
+    savepoints.put(savepoint, new Snapshot(name, waiting));
+    return savepoint;
+  }
+
+  private void restore(Snapshot snapshot) throws SQLException {
+    waiting = snapshot.waiting();
+    if (exposed) {
+      writeEarly();
     }
   }
 
-  private static SQLException refusal(SQLException cause) {
-    return new SQLException(
-        "the transaction cannot commit, because the deferred row of a message could not be written"
-            + " (docs/reference/spring.md, Round trips): "
-            + cause.getMessage(),
-        cause.getSQLState(),
-        cause.getErrorCode(),
-        cause);
+  /** Rolls back to a savepoint, or the whole transaction if it is null. */
+  void rollback(@Nullable Savepoint savepoint) throws SQLException {
+    if (savepoint != null) {
+      target.rollback(savepoint);
+      // A savepoint that the proxy has not seen is older than all waiting messages.
+      restore(savepoints.getOrDefault(savepoint, new Snapshot(null, null)));
+      return;
+    }
+    onRollback();
+    target.rollback();
+    transaction.onConnectionEnd(false);
   }
 
-  /**
-   * Sends the pending inserts and the commit in one round trip. Any failure ends the transaction.
-   */
+  private void onRollback() {
+    waiting = null;
+    proof.onEnd(new SQLException("the transaction was rolled back"));
+  }
+
+  private void requireOwner() throws SQLException {
+    if (transaction.refusesCommit()) {
+      throw new SQLException(
+          "a listener or step must not commit or turn on auto-commit, because a later failure would"
+              + " leave its work half done. Remove the commit or the DDL, or run it in a"
+              + " REQUIRES_NEW transaction",
+          NOT_OWNER);
+    }
+  }
+
+  /** Commits, after the last steps and the proof if the transaction has a message. */
   void commit() throws SQLException {
-    List<DeferredStatement> inserts = new ArrayList<>(pending);
-    inserts.removeIf(it -> it.insert() == null);
-    pending.removeAll(inserts);
+    requireOwner();
+    if (transaction.hasMessages()) {
+      commitVerified();
+    } else {
+      target.commit();
+    }
+    // The application itself may commit, and continue.
+    proof = new TransactionProof(target);
+    savepoints.clear();
+    if (exposed) {
+      proof.onExposure();
+    }
+    transaction.onConnectionEnd(true);
+    if (exposed && transaction.isOpen()) {
+      begin();
+    }
+  }
+
+  private void commitVerified() throws SQLException {
     try {
-      requireNoFailure();
-      if (!inserts.isEmpty()) {
-        insertAndCommit(inserts);
-      }
-    } catch (SQLException e) {
-      if (failure == null && inserts.stream().anyMatch(DeferredStatement::isInboxRow)) {
-        failure = e;
-      }
+      proof.requireNoEnd();
+      transaction.runLastSteps();
+      proof.requireNoEnd();
+      writeAndCommit(takeWaiting());
+    } catch (SQLException | RuntimeException | Error e) {
+      // Spring would otherwise commit the rest when it restores auto-commit.
+      proof.onEnd(new SQLException("an earlier commit has failed: " + e.getMessage(), e));
       try {
-        rollback();
+        rollback(null);
       } catch (SQLException broken) {
         e.addSuppressed(broken);
       }
       throw e;
     }
-    onEnd();
-    // After insertAndCommit, the driver knows that no transaction is open, and sends nothing.
-    target.commit();
   }
 
-  private void insertAndCommit(List<DeferredStatement> statements) throws SQLException {
-    StringBuilder sql = new StringBuilder();
-    List<Object> values = new ArrayList<>();
-    for (DeferredStatement statement : statements) {
-      GuardedInsert insert = Objects.requireNonNull(statement.insert());
-      sql.append(insert.sql()).append("; ");
-      values.addAll(insert.values());
-      statement.markInDoubt();
-    }
-    try {
-      Sql.on(target).run(sql + "commit", PreparedStatement::execute, values.toArray());
-      statements.forEach(DeferredStatement::markSent);
-    } catch (SQLException e) {
-      // After a failed insert, PostgreSQL skips the commit, and reports an aborted transaction. Any
-      // other failure belongs to the commit, and may leave its outcome unknown.
-      if (!isAborted()) {
-        throw e;
+  private void writeAndCommit(List<Waiting> all) throws SQLException {
+    Map<OutboxWriter, List<MessageDraft>> byWriter = new LinkedHashMap<>();
+    all.forEach(it -> byWriter.computeIfAbsent(it.writer(), _ -> new ArrayList<>()).add(it.message()));
+    boolean pipelined = byWriter.size() == 1 && DriverConnection.canPipeline(target);
+    for (Map.Entry<OutboxWriter, List<MessageDraft>> rows : byWriter.entrySet()) {
+      proof.onStatement(true);
+      List<GuardedInsert> inserts = rows.getKey().writeLast(target, rows.getValue(), pipelined);
+      if (!inserts.isEmpty()) {
+        proof.verify();
+        commitWith(inserts, rows.getKey(), rows.getValue());
+        // The driver sends nothing, but the pool learns that the transaction has ended.
+        target.commit();
+        return;
       }
-      statements.forEach(it -> it.fail(e));
-      throw refusal(e);
     }
+    // The proof comes last, because a driver can also hide a rollback in the inserts.
+    proof.verify();
+    ConfirmedCommit.commit(target);
   }
 
-  void rollback() throws SQLException {
-    if (failure == null && pending.stream().anyMatch(DeferredStatement::isInboxRow)) {
-      failure = new SQLException("the transaction was rolled back", ROLLED_BACK);
+  private void commitWith(
+      List<GuardedInsert> statements, OutboxWriter writer, List<MessageDraft> messages)
+      throws SQLException {
+    try {
+      for (Iterator<List<GuardedInsert>> parts = Sql.parts(statements, MAX_PIPELINED).iterator();
+          parts.hasNext(); ) {
+        List<GuardedInsert> part = parts.next();
+        String sql = part.stream().map(GuardedInsert::sql).collect(Collectors.joining("; "));
+        Object[] values = part.stream().flatMap(it -> it.values().stream()).toArray();
+        if (parts.hasNext()) {
+          Sql.on(target).run(sql, PreparedStatement::execute, values);
+        } else {
+          ConfirmedCommit.withStatements(target, sql, _ -> true, values);
+        }
+      }
+    } catch (SQLException e) {
+      // After a failed insert, PostgreSQL skips the commit. Any other failure is the commit's.
+      if (DriverConnection.isAborted(target)) {
+        throw writer.onRefusal(messages, e);
+      }
+      throw e;
     }
-    onEnd();
-    target.rollback();
-  }
-
-  /** Called when the manager has ended the transaction, before the application's callbacks. */
-  void afterCompletion() {
-    failure = null;
-  }
-
-  /** Called before {@code setAutoCommit}, which commits if it turns auto-commit on. */
-  void beforeAutoCommit(boolean on) throws SQLException {
-    if (on && (failure != null || !pending.isEmpty())) {
-      commit();
-    }
-    stopWatching();
-  }
-
-  /** Called when the transaction ends. Callbacks may use the connection afterwards. */
-  void onEnd() {
-    watching = false;
-    dropPending();
-  }
-
-  private void dropPending() {
-    pending.forEach(DeferredStatement::drop);
-    pending.clear();
   }
 }

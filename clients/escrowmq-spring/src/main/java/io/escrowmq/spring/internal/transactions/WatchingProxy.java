@@ -1,203 +1,158 @@
 package io.escrowmq.spring.internal.transactions;
 
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import java.sql.Savepoint;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.sql.Array;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
+import java.lang.reflect.InvocationTargetException;
 import java.sql.Statement;
-import java.util.List;
+import java.sql.ResultSet;
 import java.util.Objects;
+import java.lang.reflect.Method;
+import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.sql.Connection;
 
 /**
- * Reports the calls of a connection, or of its statements, results or metadata, to a {@link
- * WatchedConnection}.
+ * The proxy of a borrowed connection. While a read-write transaction is attached, the proxy reports
+ * the calls that can end, undo or change that transaction. Otherwise it passes everything on.
  */
-final class WatchingProxy implements InvocationHandler {
+public final class WatchingProxy implements InvocationHandler {
+  private final Connection target;
+  private @Nullable WatchedConnection watched;
 
-  private static final List<String> PLAIN_VERBS =
-      List.of("select", "insert", "update", "delete", "with", "merge");
-
-  /** The prefixes of a connection's methods that change neither transaction nor session. */
-  private static final List<String> PASSIVE_PREFIXES = List.of("get", "is", "clear", "create");
-
-  private final WatchedConnection watched;
-  private final Object target;
-
-  /** The proxy of the connection; null if the target is the connection. */
-  private final @Nullable Object connection;
-
-  /** The SQL of a prepared statement. */
-  private final @Nullable Object sql;
-
-  /** The proxy of the statement that has produced a result set. */
-  private final @Nullable Object producer;
-
-  private WatchingProxy(
-      WatchedConnection watched,
-      Object target,
-      @Nullable Object connection,
-      @Nullable Object sql,
-      @Nullable Object producer) {
-    this.watched = watched;
+  private WatchingProxy(Connection target) {
     this.target = target;
-    this.connection = connection;
-    this.sql = sql;
-    this.producer = producer;
   }
 
-  static Connection create(WatchedConnection watched) {
-    return (Connection)
-        new WatchingProxy(watched, watched.target(), null, null, null).as(Connection.class);
+  static Connection around(Connection target) {
+    return (Connection) proxy(ConnectionProxy.class, new WatchingProxy(target));
   }
 
-  static @Nullable WatchedConnection watchedBehind(Connection connection) {
+  private static Object proxy(Class<?> type, InvocationHandler handler) {
+    return Proxy.newProxyInstance(
+        WatchingProxy.class.getClassLoader(), new Class<?>[] {type}, handler);
+  }
+
+  static Optional<WatchingProxy> behind(Connection connection) {
     return connection instanceof Proxy
             && Proxy.getInvocationHandler(connection) instanceof WatchingProxy handler
-        ? handler.watched
-        : null;
+        ? Optional.of(handler)
+        : Optional.empty();
   }
 
-  /**
-   * Returns whether SQL is one query or change of rows, which can end or undo a transaction only by
-   * failing, and does not depend on a deferred inbox row. False is always safe.
-   */
-  static boolean isPlain(String sql) {
-    String text = sql.stripLeading();
-    for (String verb : PLAIN_VERBS) {
-      if (text.regionMatches(true, 0, verb, 0, verb.length())) {
-        return text.indexOf(';') < 0
-            && !text.contains("escrow_inbox")
-            && !text.contains("set_config");
-      }
-    }
-    return false;
+  /** Returns the connection for EscrowMQ's own statements, which need no watching. */
+  public static Connection targetOf(Connection connection) {
+    return behind(connection).map(it -> it.target).orElse(connection);
   }
 
-  private Object as(Class<?> type) {
-    return Proxy.newProxyInstance(
-        WatchingProxy.class.getClassLoader(), new Class<?>[] {type}, this);
+  boolean isAttached() {
+    return watched != null;
+  }
+
+  void attach(@Nullable WatchedConnection transaction) {
+    watched = transaction;
   }
 
   @Override
   @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
-  public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments)
+  public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+    String name = method.getName();
+    WatchedConnection current = watched;
+    if (name.equals("equals")) {
+      return proxy == arguments[0];
+    }
+    if (current != null) {
+      return watch(current, (Connection) proxy, method, arguments);
+    }
+    return name.equals("getTargetConnection") ? target : call(target, method, arguments);
+  }
+
+  private @Nullable Object watch(
+      WatchedConnection current, Connection proxy, Method method, Object[] arguments)
       throws Throwable {
     Object first = arguments == null ? null : arguments[0];
     switch (method.getName()) {
-      case "equals" -> {
-        return proxy == first;
-      }
-      case "getConnection" -> {
-        return connection;
-      }
-      case "hashCode", "toString" -> {}
-      case "unwrap" -> watched.stopWatching();
-      default -> {
-        if (connection == null) {
-          return onConnection(proxy, method, arguments);
-        }
-        return watch(
-            proxy,
-            method,
-            method.getName().startsWith("execute")
-                ? execute(method, arguments, first == null ? sql : first)
-                : call(method, arguments));
-      }
-    }
-    return call(method, arguments);
-  }
-
-  /** Wraps a returned object that leads to the connection, or else ends the watch. */
-  private @Nullable Object watch(Object proxy, Method method, @Nullable Object result)
-      throws SQLException {
-    Class<?> type = method.getReturnType();
-    if (result == null || type.isPrimitive()) {
-      return result;
-    }
-    if (type == Statement.class && producer != null) {
-      return producer;
-    }
-    if (type == ResultSet.class || type == Statement.class) {
-      Object source = target instanceof Statement ? proxy : null;
-      return new WatchingProxy(watched, result, connection, null, source).as(type);
-    }
-    // Applications cast cursors and arrays to the driver's classes.
-    if (result instanceof ResultSet || result instanceof Array) {
-      watched.stopWatching();
-    }
-    return result;
-  }
-
-  private @Nullable Object onConnection(Object proxy, Method method, Object @Nullable [] arguments)
-      throws Throwable {
-    String name = method.getName();
-    switch (name) {
       case "prepareStatement", "prepareCall", "createStatement", "getMetaData" -> {
-        Object created = Objects.requireNonNull(call(method, arguments));
-        Object text = arguments == null ? null : arguments[0];
-        return new WatchingProxy(watched, created, proxy, text, null).as(method.getReturnType());
+        current.begin();
+        Object created = Objects.requireNonNull(call(target, method, arguments));
+        return proxy(method.getReturnType(), new Child(created, proxy, first));
       }
-      case "commit" -> {
-        watched.commit();
-        return null;
+      case "commit" -> current.commit();
+      case "rollback" -> current.rollback((Savepoint) first);
+      case "setSavepoint" -> {
+        return current.setSavepoint((String) first);
       }
-      case "rollback" -> {
-        if (arguments == null) {
-          watched.rollback();
-          return null;
-        }
-        watched.beforeChange();
+      case "getTargetConnection" -> {
+        current.onExposure();
+        return target;
       }
-      case "setAutoCommit" ->
-          watched.beforeAutoCommit(arguments != null && Boolean.TRUE.equals(arguments[0]));
-      case "close", "abort" -> watched.onEnd();
       default -> {
-        if (!isPassive(name)) {
-          watched.beforeChange();
-        }
+        current.beforeCall(method.getName(), first);
+        return call(target, method, arguments);
       }
     }
-    return watch(proxy, method, call(method, arguments));
+    return null;
   }
 
-  private static boolean isPassive(String name) {
-    for (String prefix : PASSIVE_PREFIXES) {
-      if (name.startsWith(prefix)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private @Nullable Object execute(
-      Method method, Object @Nullable [] arguments, @Nullable Object executed) throws Throwable {
-    Statement statement = (Statement) target;
-    // A batch can continue after an error. A result set that fetches or updates rows can fail
-    // later.
-    watched.beforeStatement(
-        executed instanceof String text
-            && isPlain(text)
-            && !method.getName().endsWith("Batch")
-            && statement.getFetchSize() == 0
-            && statement.getResultSetConcurrency() == ResultSet.CONCUR_READ_ONLY);
-    try {
-      return call(method, arguments);
-    } catch (SQLException e) {
-      watched.onError(e);
-      throw e;
-    }
-  }
-
-  private @Nullable Object call(Method method, Object @Nullable [] arguments) throws Throwable {
+  private static @Nullable Object call(Object target, Method method, Object[] arguments)
+      throws Throwable {
     try {
       return method.invoke(target, arguments);
     } catch (InvocationTargetException e) {
       throw e.getTargetException();
+    }
+  }
+
+  /** Handles a statement or the metadata. Both lead back to the proxy of the connection. */
+  private final class Child implements InvocationHandler {
+    private final Object child;
+    private final Connection connection;
+    private final @Nullable Object preparedSql;
+
+    Child(Object child, Connection connection, @Nullable Object preparedSql) {
+      this.child = child;
+      this.connection = connection;
+      this.preparedSql = preparedSql;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
+    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments)
+        throws Throwable {
+      return switch (method.getName()) {
+        case "equals" -> proxy == arguments[0];
+        case "getConnection" -> connection;
+        default -> {
+          Object result = report(method, arguments);
+          yield method.getReturnType() == ResultSet.class && result instanceof ResultSet rows
+              ? WatchedResultSet.of(rows, proxy instanceof Statement it ? it : null)
+              : result;
+        }
+      };
+    }
+
+    private @Nullable Object report(Method method, Object[] arguments) throws Throwable {
+      WatchedConnection current = watched;
+      String name = method.getName();
+      if (current != null && name.equals("unwrap")) {
+        current.onExposure();
+      }
+      if (current == null || !(name.startsWith("execute") || name.equals("addBatch"))) {
+        return call(child, method, arguments);
+      }
+      // The batch of a plain statement has no text, and was reported by addBatch.
+      String sql = (arguments == null ? preparedSql : arguments[0]) instanceof String it ? it : "";
+      current.beforeStatement(sql);
+      try {
+        Object result = call(child, method, arguments);
+        current.afterStatement(sql);
+        return result;
+      } catch (SQLException e) {
+        current.onError(e);
+        throw e;
+      }
     }
   }
 }

@@ -1,4 +1,6 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.spring.internal.half;
+
+import io.escrowmq.spring.internal.outbox.OutboxPath;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

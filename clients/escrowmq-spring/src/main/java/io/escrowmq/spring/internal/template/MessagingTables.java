@@ -1,4 +1,14 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.spring.internal.template;
+
+import io.escrowmq.spring.internal.sending.CommitPath;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
+import io.escrowmq.spring.internal.sending.PlainSender;
+import io.escrowmq.spring.internal.sending.AfterCommitPath;
+import io.escrowmq.spring.internal.half.JournalDirectory;
+import io.escrowmq.spring.internal.outbox.OutboxRelays;
+import io.escrowmq.spring.internal.half.HalfMessagePath;
+import io.escrowmq.spring.internal.outbox.OutboxPath;
 
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.outbox.OutboxRelay;
@@ -28,52 +38,53 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Selects the commit path of an application with a database, and runs the background work of all
- * paths. That work does not depend on the mode, because other instances may use or have used
- * another mode. Thread-safe.
+ * Creates the commit path of an application with a database, checks its tables, and runs its
+ * background work. That includes the work that instances in another mode have left in their table.
+ * Thread-safe.
  */
-public final class DatabasePaths implements CommitPath {
+final class MessagingTables implements CommitPath {
 
-  private static final Logger log = LoggerFactory.getLogger(DatabasePaths.class);
+  private static final Logger log = LoggerFactory.getLogger(MessagingTables.class);
 
-  static final String NO_JOURNAL =
-      "messages cannot join transactions: the table escrow_tx is missing. Create it"
-          + " (docs/reference/spring-tables.md), or set escrowmq.client.create-tables=always";
 
   /** Limits what one stray write costs an application that is meant to run on a replica. */
   private static final Duration REFUSED_WRITE_MEMORY = Duration.ofSeconds(30);
 
   private static final Duration DISCOVERY_INTERVAL = Duration.ofSeconds(10);
   private static final long CHECK_WAIT_MS = 1_000;
-  private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(1);
 
   private final TransactionMode mode;
   private final ApplicationDatabase database;
   private final boolean keepsSent;
   private final boolean sendsDirectly;
-  private final HalfMessagePath half;
-  private final OutboxPath outbox;
+  private final Supplier<HalfMessagePath> halfFactory;
+  private final OutboxRelays outbox;
   private final CommitPath selected;
   private final ScheduledExecutorService background =
       new ScheduledThreadPoolExecutor(
           2, DaemonThreads.factory("tables"), new ThreadPoolExecutor.DiscardPolicy());
   private final AtomicBoolean started = new AtomicBoolean();
+
+  /** Null unless the mode is or has been {@code half}. */
+  private volatile @Nullable HalfMessagePath half;
+
+  private volatile boolean journalChecked;
   private volatile boolean joined;
   private volatile boolean wasWritable;
   private volatile Optional<String> missingTable = Optional.empty();
   private volatile Optional<String> databaseFailure = Optional.empty();
 
-  public DatabasePaths(PlainSender plain, OutboxSettings settings, ApplicationDatabase database) {
+  MessagingTables(PlainSender plain, OutboxSettings settings, ApplicationDatabase database) {
     this.mode = settings.transactions();
     this.database = database;
     this.keepsSent = mode == TransactionMode.OUTBOX && settings.relay();
     this.sendsDirectly = settings.withoutTransaction() == WithoutTransaction.DIRECT;
-    this.half = new HalfMessagePath(plain.client(), settings, database);
-    this.outbox = new OutboxPath(plain.client(), settings, database);
+    this.halfFactory = () -> new HalfMessagePath(plain.client(), settings, database);
+    this.outbox = new OutboxRelays(plain.client(), settings, database);
     this.selected =
         switch (mode) {
-          case OUTBOX -> outbox;
-          case HALF -> half;
+          case OUTBOX -> new OutboxPath(database.access(), outbox);
+          case HALF -> half = halfFactory.get();
           case AFTER_COMMIT -> new AfterCommitPath(plain);
         };
     if (mode == TransactionMode.OUTBOX) {
@@ -89,31 +100,21 @@ public final class DatabasePaths implements CommitPath {
     return selected.join();
   }
 
-  @Override
-  public CurrentTransaction.Phase phase() {
-    return database.access().phase();
-  }
 
-  @Override
-  public void commitLateRows() throws SQLException {
-    if (mode != TransactionMode.AFTER_COMMIT) {
-      database.access().commitBoundConnection();
-    }
-  }
 
   /**
    * Starts the background work. Logs a failure instead of throwing, so that the application starts
    * even if its database is unavailable or lacks tables that only some features need. Only a relay
    * without the table of sent messages is refused.
    */
-  public void resume() {
+  void resume() {
     requireSentTable();
     startBackgroundWork();
     checkTables();
     missingTable.ifPresent(it -> log.warn("Transactional messages cannot be sent yet: {}", it));
   }
 
-  public void deferRelays() {
+  void deferRelays() {
     outbox.deferRelays();
   }
 
@@ -129,22 +130,22 @@ public final class DatabasePaths implements CommitPath {
     }
   }
 
-  public Optional<String> missingTable() {
+  Optional<String> missingTable() {
 
     BoundedWait.onNewThread("tables", this::checkTables, CHECK_WAIT_MS);
     return missingTable;
   }
 
-  public boolean failsAllSends() {
+  boolean failsAllSends() {
     return refusal(false).isPresent();
   }
 
-  public boolean hasSent() {
+  boolean hasSent() {
     return joined;
   }
 
   /** A missing table proves nothing while all sends may go directly to a broker. */
-  public Optional<String> refusal(boolean hasSenders) {
+  Optional<String> refusal(boolean hasSenders) {
     if (!joined && !hasSenders) {
       return Optional.empty();
     }
@@ -162,8 +163,8 @@ public final class DatabasePaths implements CommitPath {
           database.tenants().isEmpty()
               ? Optional.empty()
               : switch (mode) {
-                case OUTBOX -> unlessFound(OutboxPath.TABLE, OutboxPath.NO_TABLE);
-                case HALF -> unlessFound(JournalTable.NAME, NO_JOURNAL);
+                case OUTBOX -> unlessFound(OutboxRelays.TABLE, OutboxRelays.NO_TABLE);
+                case HALF -> unlessFound(JournalTable.NAME, HalfMessagePath.NO_JOURNAL);
                 case AFTER_COMMIT -> Optional.empty();
               };
       checkWritable();
@@ -198,7 +199,7 @@ public final class DatabasePaths implements CommitPath {
     return database.access().hasTable(table) ? Optional.empty() : Optional.of(problem);
   }
 
-  public long flush(Duration timeout) {
+  long flush(Duration timeout) {
     try {
       return outbox.flush(timeout);
     } catch (SQLException e) {
@@ -207,10 +208,10 @@ public final class DatabasePaths implements CommitPath {
   }
 
   /** Connects ahead of the first message. If that fails, the first message connects. */
-  public void connect() {
+  void connect() {
     try {
-      if (mode == TransactionMode.HALF) {
-        half.connect();
+      if (selected instanceof HalfMessagePath path) {
+        path.connect();
       }
       startBackgroundWork();
     } catch (SQLException | IllegalStateException | SendFailedException e) {
@@ -218,24 +219,39 @@ public final class DatabasePaths implements CommitPath {
     }
   }
 
-  public List<OutboxRelay> relays() {
+  List<OutboxRelay> relays() {
     return outbox.relays();
   }
 
   private void startBackgroundWork() {
     if (!started.get() && started.compareAndSet(false, true)) {
-      repeat(Duration.ZERO, DISCOVERY_INTERVAL, outbox::refresh);
-      repeat(Duration.ZERO, DISCOVERY_INTERVAL, half::resume);
-      repeat(DISCOVERY_INTERVAL, DISCOVERY_INTERVAL, half::register);
-      repeat(
-          CLEANUP_INTERVAL, CLEANUP_INTERVAL, () -> half.cleanJournals(System.currentTimeMillis()));
+      if (half != null) {
+        repeat(half::maintain);
+      }
+      repeat(() -> {
+        outbox.refresh();
+        checkJournal();
+      });
     }
   }
 
-  private void repeat(Duration delay, Duration interval, Runnable task) {
-    Future<?> unused =
+  /** Answers the check-backs of a journal that an earlier version of the application has used. */
+  private void checkJournal() {
+    try {
+      if (half == null && !journalChecked && JournalDirectory.wasUsed(database.access())) {
+        half = halfFactory.get();
+        repeat(half::maintain);
+      }
+      journalChecked = true;
+    } catch (SQLException e) {
+      log.debug("The journal cannot be read; the next check follows shortly", e);
+    }
+  }
+
+  private void repeat(Runnable task) {
+    Future<?> _ =
         background.scheduleWithFixedDelay(
-            () -> logFailure(task), delay.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+            () -> logFailure(task), 0, DISCOVERY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private void logFailure(Runnable task) {
@@ -249,13 +265,15 @@ public final class DatabasePaths implements CommitPath {
   }
 
   /** Stops the background work without an interrupt, which would close an embedded database. */
-  public void close() {
+  void close() {
     background.shutdown();
     if (started.get()) {
       // A short job may end before the background work has started the relays.
       logFailure(outbox::startRelays);
     }
     outbox.close();
-    half.unregister();
+    if (half != null) {
+      half.unregister();
+    }
   }
 }

@@ -1,7 +1,7 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.spring.internal.half;
 
 import io.escrowmq.spring.internal.client.BoundedWait;
-import io.escrowmq.spring.internal.sending.JournalDirectory.Identity;
+import io.escrowmq.spring.internal.half.JournalDirectory.Identity;
 import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.JournalTable;

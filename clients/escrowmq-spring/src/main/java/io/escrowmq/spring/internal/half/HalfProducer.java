@@ -1,4 +1,6 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.spring.internal.half;
+
+import io.escrowmq.spring.internal.sending.LastDecision;
 
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.ClientLogin;

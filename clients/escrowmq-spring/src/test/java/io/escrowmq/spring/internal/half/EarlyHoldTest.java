@@ -1,4 +1,4 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.spring.internal.half;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,7 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.spring.internal.half;
+
+import io.escrowmq.spring.internal.sending.CommitPath;
+import io.escrowmq.light.internal.ClientClock;
 
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.spring.OutboxSettings;
@@ -20,12 +23,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mode {@code TransactionMode.HALF}; {@link HalfTransaction} has the protocol. In every mode,
- * this class answers check-backs and cleans the journal once the journal has rows. Thread-safe.
+ * The mode {@code TransactionMode.HALF}; {@link HalfTransaction} has the protocol. This class also answers check-backs and cleans the journal. Thread-safe.
  */
 public final class HalfMessagePath implements CommitPath {
 
   private static final Logger log = LoggerFactory.getLogger(HalfMessagePath.class);
+
+  public static final String NO_JOURNAL =
+      "messages cannot join transactions: the table escrow_tx is missing. Create it"
+          + " (docs/reference/spring-tables.md), or set escrowmq.client.create-tables=always";
+
+  private static final long CLEANUP_INTERVAL_MS = 60_000;
 
   private final SharedClient client;
   private final OutboxSettings settings;
@@ -33,6 +41,7 @@ public final class HalfMessagePath implements CommitPath {
   private final JournalDirectory journals;
   private final Lock connecting = new ReentrantLock();
   private volatile @Nullable HalfProducer producer;
+  private volatile long cleanedMs = ClientClock.SYSTEM.nowMs();
 
   /** Creates the path, which connects at the first transactional message. */
   public HalfMessagePath(
@@ -68,22 +77,29 @@ public final class HalfMessagePath implements CommitPath {
   }
 
   /** Connects and names the journals, so that the first message need not wait. */
-  void connect() throws SQLException {
+  public void connect() throws SQLException {
     for (DatabaseAccess tenant : database.tenants().values()) {
       tenant.withJournal(journals::name);
     }
     connected().register();
   }
 
-  /** Renews this process's rows in the journals; see {@link JournalRegistrar}. */
-  void register() {
+  /** Renews this process's rows in the journals, and cleans them. Call it every ten seconds. */
+  public void maintain() {
     HalfProducer running = producer;
-    if (running != null) {
-      running.register();
+    if (running == null) {
+      resume();
+      return;
+    }
+    running.register();
+    long nowMs = ClientClock.SYSTEM.nowMs();
+    if (Math.abs(nowMs - cleanedMs) >= CLEANUP_INTERVAL_MS) {
+      cleanedMs = nowMs;
+      running.cleanJournals(nowMs);
     }
   }
 
-  void unregister() {
+  public void unregister() {
     HalfProducer running = producer;
     if (running != null) {
       running.unregister();

@@ -1,4 +1,7 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.spring.internal.half;
+
+import io.escrowmq.spring.internal.sending.CommitPath;
+import io.escrowmq.spring.internal.sending.LastDecision;
 
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Outcome;
@@ -6,7 +9,7 @@ import io.escrowmq.light.Transaction;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.internal.messages.MessageDraft;
-import io.escrowmq.spring.internal.sending.JournalDirectory.Identity;
+import io.escrowmq.spring.internal.half.JournalDirectory.Identity;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.PostgresTransactionMark;
@@ -27,8 +30,7 @@ import org.slf4j.LoggerFactory;
  * The half messages of one database transaction. Confined to the transaction's thread.
  *
  * <ol>
- *   <li>Each send writes a journal row with a new key. The first send also starts an {@link
- *       EarlyHold} under its key.
+ *   <li>Each send writes a journal row with a new key. The first send also starts an {@link EarlyHold} under its key, unless the message has an ordering key.
  *   <li>Before the commit, one query finds the rows that have survived savepoints. Their messages
  *       are held under the key of the first surviving row. So a key is committed only together with
  *       the rows of all its messages, and a check-back needs no more than that key's row. For a
@@ -83,8 +85,8 @@ final class HalfTransaction implements CommitPath.Participant {
 
   @Override
   public void add(MessageDraft message) {
-    // An early hold needs a manager that announces the commit, where an expired hold is replaced.
-    boolean holdEarly = last == null && transaction.isPresent();
+    // A hold takes the message's place in the order of its key, which is that of the commit.
+    boolean holdEarly = last == null && transaction.isPresent() && message.orderingKey() == null;
     try {
       unheld.add(database.inTransaction(connection -> write(connection, message, holdEarly)));
       ordered |= message.orderingKey() != null;
@@ -108,7 +110,7 @@ final class HalfTransaction implements CommitPath.Participant {
       }
       // A mark belongs to a physical connection, which JTA may release before the commit.
       PostgresTransactionMark mark =
-          holdEarly && !isGlobal() ? PostgresTransactionMark.create(connection).orElse(null) : null;
+          last == null && !isGlobal() ? PostgresTransactionMark.create(connection).orElse(null) : null;
       Insertion insertion = table.insert(key, journal.location(), mark);
       if (insertion != Insertion.OTHER_LOCATION) {
         last = new Row(key, message, journal, connection, insertion, mark);
@@ -147,9 +149,8 @@ final class HalfTransaction implements CommitPath.Participant {
 
   /** Returns the number of messages that are held. */
   private int holdSurvivors(Connection connection, List<Row> rows) throws SQLException {
-    // During the commit, each row is held right after it is written.
     List<Row> survivors =
-        prepared || isMarkedIntact(rows)
+        isMarkedIntact(rows)
             ? rows
             : survivors(new JournalTable(database.schema(), connection), rows);
     for (int from = 0; from < survivors.size(); from += MAX_MESSAGES) {
@@ -210,18 +211,11 @@ final class HalfTransaction implements CommitPath.Participant {
               .toList());
     } catch (ClientException | IllegalArgumentException e) {
       producer.decide(holding, Outcome.ROLLBACK);
-      if (prepared) {
-        // The caller of send may catch the exception, and let the commit continue.
-        new JournalTable(database.schema(), connection).delete(List.of(first.key()));
-      }
       throw e;
     }
-    held.add(new Held(holding, first, isLastStatement()));
+    held.add(new Held(holding, first, transaction.filter(CurrentTransaction::endsAfterLastSteps).isPresent()));
   }
 
-  private boolean isLastStatement() {
-    return !prepared && transaction.filter(it -> !it.isJpa()).isPresent();
-  }
 
   @Override
   public void complete(boolean commitReturned) {
@@ -293,7 +287,7 @@ final class HalfTransaction implements CommitPath.Participant {
 
   static RuntimeException journalFailure(SQLException cause) {
     return SqlErrors.isMissingTable(cause)
-        ? new IllegalStateException(DatabasePaths.NO_JOURNAL, cause)
+        ? new IllegalStateException(HalfMessagePath.NO_JOURNAL, cause)
         : new SendFailedException(
             "the transaction could not be recorded in the journal escrow_tx: " + cause.getMessage(),
             cause);

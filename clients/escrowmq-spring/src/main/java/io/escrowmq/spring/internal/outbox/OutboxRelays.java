@@ -1,4 +1,5 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.spring.internal.outbox;
+
 
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.DaemonThreads;
@@ -39,16 +40,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mode {@link TransactionMode#OUTBOX}: inserts messages into {@code escrow_outbox}, and runs
- * one relay for each tenant's table. In other modes, a relay runs only while its table has rows.
- * Thread-safe.
+ * Finds the table {@code escrow_outbox} of each tenant, and runs one relay for each. In modes other
+ * than {@link TransactionMode#OUTBOX}, a relay runs only while its table has rows. Thread-safe.
  */
-final class OutboxPath implements CommitPath, AutoCloseable {
+public final class OutboxRelays implements AutoCloseable {
 
-  private static final Logger log = LoggerFactory.getLogger(OutboxPath.class);
+  private static final Logger log = LoggerFactory.getLogger(OutboxRelays.class);
 
-  static final String TABLE = "escrow_outbox";
-  static final String NO_TABLE =
+  public static final String TABLE = "escrow_outbox";
+  public static final String NO_TABLE =
       "messages cannot join transactions: the table escrow_outbox is missing. Create it"
           + " (docs/reference/spring-tables.md), or set escrowmq.client.create-tables=always";
 
@@ -60,7 +60,6 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private final SharedClient client;
   private final ApplicationDatabase database;
   private final OutboxTable table;
-  private final DeferrableTable deferrable;
   private final boolean selected;
   private final boolean active;
   private final Lock locating = new ReentrantLock();
@@ -73,9 +72,9 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   private volatile boolean closed;
 
   /** Tenants with equal places share a table, and therefore a relay. */
-  private record Place(String location, DatabaseLogin login) {}
+  record Place(String location, DatabaseLogin login) {}
 
-  OutboxPath(SharedClient client, OutboxSettings settings, ApplicationDatabase database) {
+  public OutboxRelays(SharedClient client, OutboxSettings settings, ApplicationDatabase database) {
     OutboxTable located = OutboxTable.create().inSchema(database.schema().orElse(null));
     this.client = client;
     this.database = database;
@@ -85,89 +84,30 @@ final class OutboxPath implements CommitPath, AutoCloseable {
         selected
             ? limited.keepingSent(settings.keepSent().orElse(OutboxSettings.DEFAULT_KEEP_SENT))
             : limited;
-    this.deferrable = new DeferrableTable(database.access(), TABLE);
     this.active = settings.relay();
   }
 
-  @Override
-  public Participant join() {
+  OutboxTable table() {
+    return table;
+  }
+
+  /** Starts the relays, because only a running relay refuses sends into another cluster's table. */
+  void beforeSend() {
     if (!joined) {
-      // Only a running relay refuses sends into the table of another cluster.
       tables.values().forEach(ServedTable::start);
       joined = true;
     }
-    Set<OutboxRelay> relays = new HashSet<>();
-    return new Participant() {
-      @Override
-      public void add(MessageDraft message) {
-        for (ServedTable served : byLocation.getOrDefault(insert(message), List.of())) {
-          served.start().ifPresent(relays::add);
-        }
-      }
-
-      // A commit that has thrown may have succeeded; the relay's polling finds those rows.
-      @Override
-      public void complete(boolean commitReturned) {
-        if (commitReturned) {
-          relays.forEach(OutboxRelay::wake);
-        }
-      }
-    };
   }
 
-  /** Writes or defers the message's row, and returns the location of its table. */
-  private String insert(MessageDraft message) {
-    try {
-      return database
-          .access()
-          .write(connection -> {
-            Optional<String> location = defer(connection, message);
-            return location.isPresent()
-                ? location.get()
-                : WatchedConnection.runPlain(connection, it -> insertNow(it, message));
-          });
-    } catch (SQLException | IllegalArgumentException e) {
-      if (e instanceof SQLException cause && SqlErrors.isMissingTable(cause)) {
-        throw new IllegalStateException(NO_TABLE, e);
-      }
-      throw new SendFailedException(
-          message + " could not be written to escrow_outbox: " + e.getMessage(), e);
-    }
-  }
-
-  private Optional<String> defer(Connection connection, MessageDraft message) throws SQLException {
-    WatchedConnection watched = WatchedConnection.of(connection).orElse(null);
-    if (watched == null) {
-      return Optional.empty();
-    }
-    DeferrableTable.Target target = deferrable.targetOn(watched).orElse(null);
-    if (target == null) {
-      return Optional.empty();
-    }
-    String location = target.login().server() + " " + target.container();
-    if (!isKnown(new Place(location, target.login()))) {
-      deferrable.pause();
-      return Optional.empty();
-    }
-    GuardedInsert row = table.guardedInsert(watched.target(), message.outgoing(), target.name());
-    watched.defer(DeferredStatement.inOrder(row, deferrable::onFailure));
-    return Optional.of(location);
-  }
-
-  private String insertNow(Connection connection, MessageDraft message) throws SQLException {
-    DatabaseLogin login = DatabaseLogin.of(connection);
-    return table
-        .sendIfServed(connection, message.outgoing(), it -> isServed(new Place(it, login)))
-        .orElseThrow(() ->
-            new IllegalStateException(
-                message
-                    + " was sent into a table escrow_outbox that no relay serves: list the"
-                    + " transaction's tenant in an EscrowTenants bean (docs/reference/spring.md, Tenants)"))
-        .location();
+  /** Returns the running relays of the table at a location. */
+  List<OutboxRelay> relaysAt(String location) {
+    return byLocation.getOrDefault(location, List.of()).stream()
+        .flatMap(served -> served.start().stream())
+        .toList();
   }
 
   /** Looks for a new tenant on another thread, which, like a relay, has no current tenant. */
-  private boolean isServed(Place place) {
+  boolean isServed(Place place) {
     if (isKnown(place)) {
       return true;
     }
@@ -175,7 +115,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     return isKnown(place);
   }
 
-  private boolean isKnown(Place place) {
+  boolean isKnown(Place place) {
     for (ServedTable served : byLocation.getOrDefault(place.location(), List.of())) {
       if (served.isReachedBy(place.login())) {
         return true;
@@ -207,7 +147,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   }
 
   /** Returns the reason why sends are refused, if that applies to the tables of all tenants. */
-  Optional<String> refusal() {
+  public Optional<String> refusal() {
     startRelays();
     Optional<String> refusal = Optional.empty();
     for (String location : byLocation.keySet()) {
@@ -220,7 +160,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   }
 
   /** Follows the list of tenants, and starts the relays that are missing. */
-  void refresh() {
+  public void refresh() {
     locateTables();
     if (deferred && !joined && wasUsed()) {
       deferred = false;
@@ -229,7 +169,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
   }
 
   /** Starts no relay until the application sends, or a table shows that it has sent before. */
-  void deferRelays() {
+  public void deferRelays() {
     deferred = true;
   }
 
@@ -247,13 +187,13 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     return false;
   }
 
-  void startRelays() {
+  public void startRelays() {
     if (joined || !deferred) {
       tables.values().forEach(ServedTable::start);
     }
   }
 
-  long flush(Duration timeout) throws SQLException {
+  public long flush(Duration timeout) throws SQLException {
     long startNanos = ClientClock.SYSTEM.nanos();
     if (!BoundedWait.onNewThread("tenants", this::refresh, LOCATE_WAIT_MS)
         || !failingTenants.isEmpty()
@@ -267,7 +207,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     return unsent;
   }
 
-  void locateTables() {
+  public void locateTables() {
     locating.lock();
     try {
       locate(!selected);
@@ -335,7 +275,7 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     return tenant.isEmpty() ? client.group() : client.group() + "/" + tenant;
   }
 
-  List<OutboxRelay> relays() {
+  public List<OutboxRelay> relays() {
     return tables.values().stream().flatMap(served -> Stream.ofNullable(served.relay)).toList();
   }
 

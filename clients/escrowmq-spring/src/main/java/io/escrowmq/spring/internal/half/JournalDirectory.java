@@ -1,4 +1,4 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.spring.internal.half;
 
 import io.escrowmq.light.Outcome;
 import io.escrowmq.spring.internal.client.BoundedWait;
@@ -74,6 +74,10 @@ public final class JournalDirectory {
    * only for keys that have one of its {@link #ids}.
    */
   Map<String, DatabaseAccess> candidates() {
+    return candidates(database);
+  }
+
+  private static Map<String, DatabaseAccess> candidates(DatabaseAccess database) {
     Map<String, DatabaseAccess> all = new LinkedHashMap<>(database.tenants());
     if (!database.listsTenants()) {
       database
@@ -84,6 +88,24 @@ public final class JournalDirectory {
                   .forEach((key, target) -> all.put("target " + key, database.on(target))));
     }
     return all;
+  }
+
+  /** Returns whether a sender in the mode {@code half} has ever used one of the journals. */
+  public static boolean wasUsed(DatabaseAccess database) throws SQLException {
+    SQLException failure = null;
+    for (DatabaseAccess candidate : candidates(database).values()) {
+      try {
+        if (candidate.hasRow(JournalTable.NAME, "1 = 1")) {
+          return true;
+        }
+      } catch (SQLException e) {
+        failure = e;
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    return false;
   }
 
   /** Returns whether the data source is known not to route. Any other wrapper might. */

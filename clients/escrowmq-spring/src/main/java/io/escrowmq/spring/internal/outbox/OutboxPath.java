@@ -1,0 +1,199 @@
+package io.escrowmq.spring.internal.outbox;
+
+import io.escrowmq.spring.internal.outbox.OutboxRelays.Place;
+import io.escrowmq.spring.internal.outbox.PipelinedTable.Target;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.spring.internal.sending.CommitPath;
+import java.util.Set;
+import io.escrowmq.spring.internal.transactions.WatchedConnection;
+import io.escrowmq.tables.internal.GuardedInsert;
+import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
+import io.escrowmq.spring.SendFailedException;
+import java.util.HashSet;
+import io.escrowmq.tables.internal.DatabaseLogin;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import org.jspecify.annotations.Nullable;
+import io.escrowmq.tables.SqlErrors;
+import java.sql.Connection;
+import io.escrowmq.outbox.OutboxRelay;
+import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.spring.internal.transactions.OutboxWriter;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import io.escrowmq.outbox.OutboxTable;
+
+/** The mode {@code outbox}: writes a transaction's messages into {@code escrow_outbox}. Thread-safe. */
+public final class OutboxPath implements CommitPath {
+
+  /** The transaction of this thread that has locked ordering keys before its commit. */
+  private static final ThreadLocal<@Nullable Rows> LOCKING = new ThreadLocal<>();
+
+  private final DatabaseAccess database;
+  private final OutboxRelays relays;
+  private final OutboxTable table;
+  private final PipelinedTable pipelinedTable;
+
+  public OutboxPath(DatabaseAccess database, OutboxRelays relays) {
+    this.database = database;
+    this.relays = relays;
+    this.table = relays.table();
+    this.pipelinedTable = new PipelinedTable(database);
+  }
+
+  @Override
+  public Participant join() {
+    relays.beforeSend();
+    return new Rows();
+  }
+
+  /** The rows of one transaction. */
+  private final class Rows implements Participant, OutboxWriter {
+    private final Set<String> locations = new HashSet<>(2);
+    private @Nullable Connection connection;
+    private volatile boolean completed;
+
+    @Override
+    public void add(MessageDraft message) {
+      try {
+        if (database.phase() != Phase.OPEN) {
+          database.writeAlone(own -> writeLast(own, List.of(message), false));
+          return;
+        }
+        database.withBoundConnection(bound -> {
+          Optional<WatchedConnection> watched =
+              CurrentTransaction.find().flatMap(CurrentTransaction::connection);
+          if (watched.isPresent()) {
+            watched.get().add(this, message);
+          } else {
+            writeEarly(bound, message);
+          }
+          return true;
+        });
+      } catch (SQLException e) {
+        throw failure(List.of(message), e);
+      }
+    }
+
+    @Override
+    public void writeEarly(Connection target, MessageDraft message) {
+      connection = target;
+      try {
+        if (isWithinLockingTransaction()) {
+          insert(target, message);
+          return;
+        }
+        String location = table.location(target);
+        if (!relays.isServed(new Place(location, DatabaseLogin.of(target)))) {
+          throw unserved(message);
+        }
+        if (message.orderingKey() != null) {
+          LOCKING.set(this);
+        }
+        table.send(target, message.outgoing());
+        locations.add(location);
+      } catch (SQLException e) {
+        throw failure(List.of(message), e);
+      }
+    }
+
+    /** A transaction would wait for ever for a key of the transaction that it has suspended. */
+    private boolean isWithinLockingTransaction() {
+      Rows locking = LOCKING.get();
+      return locking != null && !locking.completed && !locking.equals(this);
+    }
+
+    @Override
+    public List<GuardedInsert> writeLast(
+        Connection target, List<MessageDraft> messages, boolean pipelined) {
+      connection = target;
+      try {
+        List<Outgoing> rows = messages.stream().map(MessageDraft::outgoing).toList();
+        List<GuardedInsert> statements =
+            new ArrayList<>(
+                isWithinLockingTransaction() ? List.of() : table.keyLocks(target, rows));
+        Optional<Target> known = pipelined ? knownTable(target) : Optional.empty();
+        if (known.isPresent()) {
+          for (Outgoing row : rows) {
+            statements.add(table.guardedInsert(target, row, known.get().name()));
+          }
+          locations.add(known.get().place().location());
+          return statements;
+        }
+        for (GuardedInsert lock : statements) {
+          Sql.on(target).run(lock.sql(), PreparedStatement::execute, lock.values().toArray());
+        }
+        for (MessageDraft message : messages) {
+          insert(target, message);
+        }
+        return List.of();
+      } catch (SQLException e) {
+        throw failure(messages, e);
+      }
+    }
+
+    private Optional<Target> knownTable(Connection target) throws SQLException {
+      Optional<Target> found = pipelinedTable.reachedBy(target);
+      if (found.isPresent() && !relays.isKnown(found.get().place())) {
+        pipelinedTable.forget();
+        return Optional.empty();
+      }
+      return found;
+    }
+
+    private void insert(Connection target, MessageDraft message) throws SQLException {
+      DatabaseLogin login = DatabaseLogin.of(target);
+      locations.add(
+          table
+              .sendIfServed(target, message.outgoing(), it -> relays.isServed(new Place(it, login)))
+              .orElseThrow(() -> unserved(message))
+              .location());
+    }
+
+    @Override
+    public RuntimeException onRefusal(List<MessageDraft> messages, SQLException refusal) {
+      pipelinedTable.onFailure(refusal);
+      return failure(messages, refusal);
+    }
+
+    private RuntimeException failure(List<MessageDraft> messages, SQLException cause) {
+      if (connection != null && database.phase() == Phase.OPEN) {
+        database.onFailedWrite(connection, cause);
+      }
+      if (SqlErrors.isMissingTable(cause)) {
+        return new IllegalStateException(OutboxRelays.NO_TABLE, cause);
+      }
+      return new SendFailedException(
+          MessageDraft.describeAll(messages)
+              + " not written to escrow_outbox: "
+              + cause.getMessage(),
+          cause);
+    }
+
+    // A commit that has thrown may have succeeded; the relay's polling finds those rows.
+    @Override
+    public void complete(boolean commitReturned) {
+      completed = true;
+      if (equals(LOCKING.get())) {
+        LOCKING.remove();
+      }
+      for (String location : locations) {
+        List<OutboxRelay> serving = relays.relaysAt(location);
+        if (commitReturned) {
+          serving.forEach(OutboxRelay::wake);
+        }
+      }
+    }
+  }
+
+  private static IllegalStateException unserved(MessageDraft message) {
+    return new IllegalStateException(
+        message
+            + " was sent into a table escrow_outbox that no relay serves: list the"
+            + " transaction's tenant in an EscrowTenants bean (docs/reference/spring.md, Tenants)");
+  }
+}

@@ -1,0 +1,52 @@
+package io.escrowmq.spring.internal.transactions;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.Objects;
+import java.util.Locale;
+
+/** Tells from the text of a statement what the statement can do to its transaction. */
+final class SqlText {
+  private static final String COMMENTS = "(?:\\s++|/\\*(?!M?!).*?\\*/|--[^\\n]*+)*+";
+
+  private static final Pattern ROWS =
+      pattern(COMMENTS + "(?:select|insert|update|delete|with|merge|replace|values|\\(|$)");
+
+  private static final Pattern ROLLBACK =
+      pattern(
+          COMMENTS
+              + "(?:rollback|abort)(?:\\s+work|\\s+transaction)?"
+              + "(?:\\s+to\\s+(?:savepoint\\s+)?[\"`]?([^\"`;\\s]+)|\\s*+(?:and\\b|;|$))");
+
+  private SqlText() {}
+
+  private static Pattern pattern(String regex) {
+    return Pattern.compile(regex, Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+  }
+
+  /**
+   * Returns whether a statement may overtake waiting messages: it is one query or change of rows,
+   * and neither uses the outbox nor changes the session. False is always safe.
+   */
+  static boolean isPlain(String sql) {
+    int end = sql.indexOf(';');
+    return ROWS.matcher(sql).lookingAt()
+        && (end < 0 || sql.substring(end + 1).isBlank())
+        && !contains(sql, "escrow_outbox")
+        && !contains(sql, "escrowmq_send")
+        && !contains(sql, "set_config");
+  }
+
+  private static boolean contains(String sql, String name) {
+    return sql.contains(name) || sql.contains(name.toUpperCase(Locale.ROOT));
+  }
+
+  /** Returns the savepoint to which a statement rolls back; "" for the whole transaction. */
+  static Optional<String> rollbackTarget(String sql) {
+    Matcher rollback = ROLLBACK.matcher(sql);
+    return rollback.lookingAt()
+        ? Optional.of(Objects.requireNonNullElse(rollback.group(1), ""))
+        : Optional.empty();
+  }
+}
