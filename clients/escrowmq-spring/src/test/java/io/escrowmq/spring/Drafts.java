@@ -52,7 +52,7 @@ public final class Drafts {
   }
 
   static DefaultOutbox outbox(PlainSender plain, CommitPath path, OutboxSettings settings) {
-    return new DefaultOutbox(plain.client(), new MessageSender(plain, path, settings), settings);
+    return new DefaultOutbox(plain.client(), path, Optional.empty(), settings);
   }
 
   /** Returns an outbox whose sends without a transaction go directly to a broker. */

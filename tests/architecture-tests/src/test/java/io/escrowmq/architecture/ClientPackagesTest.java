@@ -47,7 +47,6 @@ final class ClientPackagesTest {
   void theSpringApiDependsOnNoMachinery() throws IOException {
     Map<Path, String> api = sources();
     api.keySet().removeIf(file -> !file.getParent().endsWith("io/escrowmq/spring"));
-    api.keySet().removeIf(file -> file.endsWith("WatchedTransactions.java"));
 
     assertThat(api).hasSizeGreaterThan(20);
     api.forEach((file, source) ->

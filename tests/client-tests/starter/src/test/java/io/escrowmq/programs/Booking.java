@@ -20,14 +20,14 @@ class Booking {
   /** The version of the locked ledger, which increases in commit order. */
   int version;
 
+  @Transient int ledger;
   @Transient Runnable onFlush = () -> {};
 
   protected Booking() {}
 
-  Booking(String id, String account, int version) {
+  Booking(String id, String account) {
     this.id = id;
     this.account = account;
-    this.version = version;
   }
 
   @PostPersist

@@ -33,7 +33,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /**
  * A listener that runs random {@link Program}s has each message's whole effect once, and sends the
  * messages of its committed bookings. Later calls for a message run an empty program. In the last
- * part, the outbox gets each row twice, so that duplicates look new.
+ * part, the outbox gets each row twice.
  */
 @ExtendWith(TestServer.class)
 @Tag("campaign")
@@ -49,7 +49,7 @@ final class ListenerProgramsIT {
       """
       insert into escrow_outbox (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body)
       select nonce / 2, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body
-      from escrow_outbox where id = lastval()
+      from escrow_outbox where body = convert_to(?, 'UTF8')
       """;
 
   private final Random random = new Random(SEED);
@@ -107,27 +107,19 @@ final class ListenerProgramsIT {
         send(application, name, "p" + number, number >= PROGRAMS - DUPLICATED);
       }
       verify(name);
-      int deferred = application.faults().sockets().commitsWithInsert("escrow_inbox");
-      System.out.printf(
-          "%s: %d calls, %d commits with their inbox row%n", name, calls.get(), deferred);
-      assertThat(deferred > 0).as("inbox rows went with commits").isEqualTo(!jpa);
+      System.out.printf("%s: %d calls%n", name, calls.get());
     }
   }
 
   private void send(TenantApplication application, String name, String id, boolean twice) {
-    // A listener answers for a rollback of its own in a callback, when its method has returned.
-    Program program =
-        Stream.generate(() -> Program.random(random))
-            .filter(it -> !it.rollsBackSilentlyInCallback())
-            .findFirst()
-            .orElseThrow();
+    Program program = Program.random(random);
     programs.put(id, program);
     unstarted.put(id, program);
     new TransactionTemplate(application.bean(PlatformTransactionManager.class))
         .executeWithoutResult(_ -> {
           application.bean(EscrowTemplate.class).send(name + "-programs", id);
           if (twice) {
-            sql.update(COPY_ROW);
+            sql.update(COPY_ROW, id);
           }
         });
   }

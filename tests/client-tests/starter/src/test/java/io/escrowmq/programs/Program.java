@@ -23,7 +23,7 @@ record Program(Kind kind, int choice, List<Program> body) {
     BOOK_WITH_FAILED_SEND(3, false),
     /** Catches an error that ends the transaction between a message and its business row. */
     BOOK_AROUND_DEADLOCK(2, false),
-    /** Books, and sends a notice with the same ordering key when the transaction has ended. */
+    /** Books, and lets a transactional event listener send a notice with the same ordering key. */
     BOOK_WITH_NOTICE(12, false),
     THROW(3, false),
     SET_ROLLBACK_ONLY(1, false),
@@ -80,16 +80,7 @@ record Program(Kind kind, int choice, List<Program> body) {
     return new Program(kind, random.nextInt(1_000), body);
   }
 
-  /** Whether a before-commit callback can roll the connection back without Spring's knowledge. */
-  boolean rollsBackSilentlyInCallback() {
-    return kind == Kind.BEFORE_COMMIT
-        ? contains(Kind.SILENT_ROLLBACK)
-        : body.stream().anyMatch(Program::rollsBackSilentlyInCallback);
-  }
 
-  private boolean contains(Kind wanted) {
-    return kind == wanted || body.stream().anyMatch(it -> it.contains(wanted));
-  }
 
   @Override
   public String toString() {

@@ -1,5 +1,18 @@
 package io.escrowmq.programs;
 
+import org.apache.ibatis.annotations.Update;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
+import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
+import java.util.HashMap;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.jooq.DSLContext;
+import org.jooq.SQLDialect;
+import java.util.Map;
+
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.EscrowTemplate;
@@ -32,7 +45,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * the enclosing code continues.
  *
  * <p>A transaction locks one shared and one private ledger of its own nesting depth, so programs
- * contend for locks but never deadlock.
+ * contend for locks. Only a send before its lock can deadlock, if it cannot wait for the commit.
  */
 final class ProgramInterpreter {
 
@@ -54,20 +67,26 @@ final class ProgramInterpreter {
   private final DatabaseFaults faults;
   private final EscrowTemplate messages;
   private final JdbcTemplate sql;
+  private final DSLContext jooq;
+  private final AnyStatement myBatis;
   private final PlatformTransactionManager manager;
   private final Optional<EntityManager> entities;
   private final List<String> sent = new ArrayList<>();
 
-  /** Without an outbox, a send in {@code afterCommit} stays in memory until the last callback. */
-  private final List<String> bufferedNotices = new ArrayList<>();
 
   private String name = "";
   private int savepoints;
+  private int updates;
+
+  interface AnyStatement {
+    @Update("${statement}")
+    void update(Map<String, Object> parameters);
+  }
 
   /** The transaction in which a statement runs. */
   private record Scope(int depth, TransactionStatus status) {}
 
-  /** Creates an interpreter that adds a booking's id to the set when its notice's send returns. */
+  /** Creates an interpreter that adds a booking's id to the set when it publishes a notice. */
   ProgramInterpreter(TenantApplication application, String topic, int worker, Set<String> notices) {
     this.application = application;
     this.notices = notices;
@@ -76,6 +95,14 @@ final class ProgramInterpreter {
     this.faults = application.faults();
     this.messages = application.bean(EscrowTemplate.class);
     this.sql = new JdbcTemplate(application.bean(DataSource.class));
+    DataSource source = application.bean(DataSource.class);
+    this.jooq = DSL.using(new TransactionAwareDataSourceProxy(source), SQLDialect.DEFAULT);
+    Configuration mappers =
+        new Configuration(new Environment("programs", new SpringManagedTransactionFactory(), source));
+    mappers.addMapper(AnyStatement.class);
+    this.myBatis =
+        new SqlSessionTemplate(new DefaultSqlSessionFactory(mappers), ExecutorType.SIMPLE, null)
+            .getMapper(AnyStatement.class);
     this.manager = application.bean(PlatformTransactionManager.class);
     this.entities =
         manager instanceof JpaTransactionManager jpa
@@ -89,12 +116,8 @@ final class ProgramInterpreter {
     faults.registerProgramThread();
     name = programName;
     sent.clear();
-    bufferedNotices.clear();
     faults.sockets().cancelBreaks();
     newTransaction(program, 0);
-    if (!faults.crashed().isDone()) {
-      notices.addAll(bufferedNotices);
-    }
     return List.copyOf(sent);
   }
 
@@ -134,16 +157,11 @@ final class ProgramInterpreter {
     statement.body().forEach(it -> execute(it, scope));
   }
 
-  /** Only the row of a send that comes last can wait for the commit. */
   private Booking book(int choice, Scope scope) {
-    Booking booking = lock(choice, scope);
-    if (application.settings().savesRoundTrips() && choice % 4 != 0) {
-      write(booking);
-      send(booking, "");
-    } else {
-      send(booking, "");
-      write(booking);
-    }
+    Booking booking = newBooking(choice, scope);
+    List<Runnable> steps = new ArrayList<>(List.of(() -> lock(booking), () -> write(booking)));
+    steps.add(choice % 7 == 0 ? 0 : 1 + choice % 2, () -> send(booking));
+    steps.forEach(Runnable::run);
     return booking;
   }
 
@@ -151,7 +169,7 @@ final class ProgramInterpreter {
     FailingSend stage = List.of(FailingSend.values()).get(choice % FailingSend.values().length);
     Runnable send =
         () -> assertThatThrownBy(() -> stage.call(application.bean(Outbox.class), topic));
-    Booking booking = lock(choice, scope);
+    Booking booking = lock(newBooking(choice, scope));
     if (entities.isPresent() && choice % 2 == 0) {
       booking.onFlush = send;
     } else {
@@ -161,8 +179,8 @@ final class ProgramInterpreter {
   }
 
   private void bookAroundDeadlock(int choice, Scope scope) {
-    Booking booking = lock(choice, scope);
-    List<Runnable> halves = List.of(() -> send(booking, ""), () -> write(booking));
+    Booking booking = lock(newBooking(choice, scope));
+    List<Runnable> halves = List.of(() -> send(booking), () -> write(booking));
     halves.get(choice % 2).run();
     if (onConnection(it -> it.getMetaData().getURL()).contains("postgresql")) {
       catchSqlError();
@@ -178,53 +196,52 @@ final class ProgramInterpreter {
 
   private void bookWithNotice(int choice, Scope scope) {
     Booking booking = book(choice, scope);
-    Runnable action =
-        () -> {
-          if (choice % 5 < 2) {
-            send(booking, NOTICE);
-          } else {
-            // Like a @Transactional method, the template joins the transaction that has ended.
-            new TransactionTemplate(manager).executeWithoutResult(status -> send(booking, NOTICE));
-          }
-          if (choice % 3 == 2 && application.bean(Outbox.class).mode() != TransactionMode.OUTBOX) {
-            bufferedNotices.add(booking.id);
-          } else if (!faults.crashed().isDone()) {
-            notices.add(booking.id);
-          }
-        };
-    switch (choice % 3) {
-      case 0 -> application.publish(new TenantApplication.Committed(action));
-      case 1 -> application.publish(new TenantApplication.Completed(action));
-      default ->
-          TransactionSynchronizationManager.registerSynchronization(
-              new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                  action.run();
-                }
-              });
-    }
+    application.publish(new TenantApplication.Notice(topic, booking.account, NOTICE + booking.id));
+    notices.add(booking.id);
   }
 
-  private Booking lock(int choice, Scope scope) {
+  private Booking newBooking(int choice, Scope scope) {
     String id = name + "/" + sent.size();
     sent.add(id);
     int ledger = scope.depth() * (WORKERS + 1) + (choice % 8 < 6 ? WORKERS : worker);
-    sql.update("update ledger set version = version + 1 where id = ?", ledger);
-    int version =
-        sql.queryForObject("select version from ledger where id = ?", Integer.class, ledger);
-    String account = TenantApplication.TENANT.get() + "-" + ledger + "-" + choice % 2;
-    return new Booking(id, account, version);
+    Booking booking = new Booking(id, TenantApplication.TENANT.get() + "-" + ledger + "-" + choice % 2);
+    booking.ledger = ledger;
+    return booking;
   }
 
-  private void send(Booking booking, String prefix) {
-    messages.to(topic).orderingKey(booking.account).send(prefix + booking.id);
+  private Booking lock(Booking booking) {
+    update("update ledger set version = version + 1 where id = ?", booking.ledger);
+    booking.version =
+        sql.queryForObject("select version from ledger where id = ?", Integer.class, booking.ledger);
+    return booking;
+  }
+
+  /** Takes turns among JDBC, jOOQ and MyBatis. */
+  private void update(String statement, Object... values) {
+    switch (updates++ % 3) {
+      case 0 -> sql.update(statement, values);
+      case 1 -> jooq.execute(statement, values);
+      default -> {
+        Map<String, Object> parameters = new HashMap<>();
+        String text = statement;
+        for (int i = 0; i < values.length; i++) {
+          text = text.replaceFirst("\\?", "#{p" + i + "}");
+          parameters.put("p" + i, values[i]);
+        }
+        parameters.put("statement", text);
+        myBatis.update(parameters);
+      }
+    }
+  }
+
+  private void send(Booking booking) {
+    messages.to(topic).orderingKey(booking.account).send(booking.id);
   }
 
   private void write(Booking row) {
     entities.ifPresentOrElse(
         it -> it.persist(row),
-        () -> sql.update("insert into booking values (?, ?, ?)", row.id, row.account, row.version));
+        () -> update("insert into booking values (?, ?, ?)", row.id, row.account, row.version));
   }
 
   private void newTransaction(Program statement, int depth) {
@@ -287,7 +304,7 @@ final class ProgramInterpreter {
   }
 
   private void breakAtCommit(boolean afterCommitting) {
-    if (application.settings().savesRoundTrips()) {
+    if (application.settings().direct()) {
       sql.execute("select 1");
       faults.sockets().breakAtCommit(afterCommitting);
     } else {

@@ -1,5 +1,8 @@
 package io.escrowmq.programs;
 
+import org.junit.jupiter.params.provider.MethodSource;
+import java.util.Locale;
+
 import static io.escrowmq.programs.ProgramInterpreter.NOTICE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -45,7 +48,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
  * In every mode, the delivered messages equal the committed business rows, in commit order for each
- * ordering key, and a send that returns in a callback is delivered. Successive instances vary
+ * ordering key, and an event listener's notice follows its booking. The programs write with JDBC, jOOQ and MyBatis. Successive instances vary
  * auto-commit and lazy connections. A JDBC and a JPA instance run random {@link Program}s
  * concurrently, and crash repeatedly. The seed determines the programs and the crash points, but
  * not the interleaving of the threads. {@code -Descrowmq.rounds} sets the number of crashes of each
@@ -66,7 +69,7 @@ final class RandomProgramsIT {
   /** The program of each attempted booking, by booking id. */
   private final Map<String, Program> attempts = new ConcurrentHashMap<>();
 
-  /** The bookings whose notice was sent without an exception. */
+  /** The bookings that have published a notice. */
   private final Set<String> notices = ConcurrentHashMap.newKeySet();
 
   private final Queue<String> delivered = new ConcurrentLinkedQueue<>();
@@ -105,17 +108,66 @@ final class RandomProgramsIT {
     run("postgres_" + mode, mode, shared.postgres()::url);
   }
 
+  /** The short round for CI. */
   @Test
+  void directlyOnPostgres(TestServer.Running shared) {
+    runDirectly("postgres_direct", shared.postgres().url("postgres_direct"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"prepareThreshold=0", "queryTimeout=60", "reWriteBatchedInserts=true"})
   @Tag("campaign")
-  void savingRoundTripsOnPostgres(TestServer.Running shared) {
-    runSaving("postgres_saving", shared.postgres().url("postgres_saving"));
+  void withAnOptionThatKeepsThePipeline(String option, TestServer.Running shared) {
+    runDirectly(nameOf(option), shared.postgres().url(nameOf(option)) + "&" + option);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"preferQueryMode=simple", "autosave=always", "autosave=conservative"})
+  @Tag("campaign")
+  void withAnOptionThatPreventsThePipeline(String option, TestServer.Running shared) {
+    run(nameOf(option), "outbox", schema -> shared.postgres().url(schema) + "&" + option);
+  }
+
+  private static String nameOf(String option) {
+    return option.toLowerCase(Locale.ROOT).replaceAll("\\W", "_").substring(0, Math.min(option.length(), 40));
+  }
+
+  /** The driver's scheme, and its options. */
+  static List<String> mySqlDrivers() {
+    return List.of(
+        "mariadb:useServerPrepStmts=true",
+        "mysql:useServerPrepStmts=false",
+        "mysql:useServerPrepStmts=true&cachePrepStmts=true",
+        "mysql:useLocalTransactionState=true&useLocalSessionState=true",
+        "mysql:rewriteBatchedStatements=true&allowMultiQueries=true");
+  }
+
+  private static String withDriver(String url, String driver) {
+    String[] parts = driver.split(":");
+    return url.replace("jdbc:mariadb:", "jdbc:" + parts[0] + ":") + "&" + parts[1];
+  }
+
+  @ParameterizedTest
+  @MethodSource("mySqlDrivers")
+  @Tag("mariadb")
+  void withADriverOnMariaDb(String driver) {
+    try (DevMariaDb database = DevMariaDb.start()) {
+      run("a_" + nameOf(driver), "outbox", schema -> withDriver(database.url(schema), driver));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("mySqlDrivers")
+  @Tag("mysql")
+  void withADriverOnMySql(String driver) {
+    onMySql("b_" + nameOf(driver), "outbox", url -> withDriver(url, driver));
   }
 
   @Test
   @Tag("campaign")
-  void savingRoundTripsBehindPgBouncer(TestServer.Running shared) throws IOException {
-    try (DevPgBouncer pooler = pooler(shared, "pooled_saving")) {
-      runSaving("pooled_saving", pooler.url());
+  void directlyBehindPgBouncer(TestServer.Running shared) throws IOException {
+    try (DevPgBouncer pooler = pooler(shared, "pooled_direct")) {
+      runDirectly("pooled_direct", pooler.url());
     }
   }
 
@@ -131,22 +183,22 @@ final class RandomProgramsIT {
 
   @Test
   @Tag("mariadb")
-  void savingRoundTripsOnMariaDb() {
+  void directlyOnMariaDb() {
     try (DevMariaDb database = DevMariaDb.start()) {
-      runSaving("mariadb_saving", database.url("mariadb_saving"));
+      runDirectly("mariadb_direct", database.url("mariadb_direct"));
     }
   }
 
   @Test
   @Tag("mysql")
-  void savingRoundTripsOnMySql() {
+  void directlyOnMySql() {
     try (DevMySql database = DevMySql.start("--transaction-isolation=READ-COMMITTED")) {
-      database.execute("create database mysql_saving");
-      runSaving("mysql_saving", database.adminUrl("mysql_saving"));
+      database.execute("create database mysql_direct");
+      runDirectly("mysql_direct", database.adminUrl("mysql_direct"));
     }
   }
 
-  private void runSaving(String name, String url) {
+  private void runDirectly(String name, String url) {
     run(new TenantApplication.Settings(name, server.nameServer(), "outbox", List.of(url), true));
     System.out.printf("%s: %d commits with their outbox rows%n", name, commitsWithRows.get());
     assertThat(commitsWithRows.get() > 0).isEqualTo(url.contains("postgresql"));
@@ -165,15 +217,19 @@ final class RandomProgramsIT {
   @Tag("mysql")
   @ValueSource(strings = {"outbox", "half"})
   void onMySql(String mode) {
+    onMySql("mysql_" + mode, mode, url -> url);
+  }
+
+  private void onMySql(String name, String mode, UnaryOperator<String> withDriver) {
     // At REPEATABLE READ, MySQL keeps a gap lock for an insert that a savepoint has undone. A
     // program's new transaction would wait for its own outer transaction, in any table.
     try (DevMySql database = DevMySql.start("--transaction-isolation=READ-COMMITTED")) {
       run(
-          "mysql_" + mode,
+          name,
           mode,
           schema -> {
             database.execute("create database " + schema);
-            return database.adminUrl(schema);
+            return withDriver.apply(database.adminUrl(schema));
           });
     }
   }
@@ -198,10 +254,8 @@ final class RandomProgramsIT {
       TenantApplication survivor = runInstances(settings, false);
       jpa.join();
       awaitDeliveries(name, survivor);
-      assertAll(
-          () -> verify(name, urls),
-          this::verifyNoticesArriveOnce,
-          () -> verifyNoticesFollowBookings(settings.mode()));
+      verify(name, urls);
+      verifyNotices();
     } finally {
       instances.forEach(TenantApplication::close);
     }
@@ -211,8 +265,7 @@ final class RandomProgramsIT {
   private TenantApplication runInstances(TenantApplication.Settings settings, boolean jpa) {
     Random random = new Random(2 * SEED + (jpa ? 1 : 0));
     for (int round = 0; ; round++) {
-      // A lazy connection saves no round trips.
-      boolean lazy = settings.savesRoundTrips() ? round % 8 == 1 : round % 4 >= 2;
+      boolean lazy = round % 4 >= 2;
       TenantApplication instance = new TenantApplication(settings, jpa, round % 2 == 0, lazy);
       instances.add(instance);
       List<ProgramInterpreter> interpreters =
@@ -311,25 +364,16 @@ final class RandomProgramsIT {
     }
   }
 
-  private void verifyNoticesArriveOnce() {
-    List<String> arrived =
-        delivered.stream()
-            .filter(it -> it.startsWith(NOTICE))
-            .map(it -> it.substring(NOTICE.length()))
-            .toList();
-    assertThat(missing(notices, Set.copyOf(arrived))).as("notices that vanished").isEmpty();
-    assertThat(arrived).isNotEmpty().doesNotHaveDuplicates();
+  /** Spring also delivers an event that a savepoint unknown to Spring has undone. */
+  private void verifyNotices() {
+    List<String> all = List.copyOf(delivered);
+    assertThat(all).filteredOn(it -> it.startsWith(NOTICE)).isNotEmpty().doesNotHaveDuplicates();
+    assertThat(notices)
+        .filteredOn(id -> all.contains(id) && all.indexOf(NOTICE + id) < all.indexOf(id))
+        .as("notices that vanished, or overtook their booking")
+        .isEmpty();
   }
 
-  private void verifyNoticesFollowBookings(String mode) {
-    if (mode.equals("outbox")) {
-      List<String> all = List.copyOf(delivered);
-      assertThat(notices)
-          .filteredOn(id -> all.contains(NOTICE + id) && all.indexOf(NOTICE + id) < all.indexOf(id))
-          .as("notices that overtook their booking")
-          .isEmpty();
-    }
-  }
 
   /** Describes the bookings that the second set lacks, those of the shortest programs first. */
   private List<String> missing(Set<String> expected, Set<String> actual) {

@@ -19,8 +19,7 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Injects the {@link DatabaseFaults} into the driver's sockets. The starter saves round trips only
- * if nothing lies between the pool and the driver. Thread-safe.
+ * Injects the {@link DatabaseFaults} into the driver's sockets. A row shares the round trip of its commit only if nothing lies between the pool and the driver. Thread-safe.
  */
 public final class SocketFaults {
 
@@ -33,7 +32,7 @@ public final class SocketFaults {
   private static final Pattern PARSE = Pattern.compile("(S_\\d+)\0( ?[a-zA-Z][^\0]+)\0");
 
   private static final Pattern BIND = Pattern.compile("\0(S_\\d+)\0");
-  private static final Pattern INSERT = Pattern.compile("insert into (escrow_(in|out)box) ");
+  private static final Pattern INSERT = Pattern.compile("insert into (escrow_outbox) ");
 
   private static final ThreadLocal<Socket> LAST_USED = new ThreadLocal<>();
 

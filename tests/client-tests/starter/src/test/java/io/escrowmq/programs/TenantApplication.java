@@ -1,5 +1,7 @@
 package io.escrowmq.programs;
 
+import io.escrowmq.spring.EscrowTemplate;
+
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.spring.EscrowTenants;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
@@ -40,25 +42,17 @@ final class TenantApplication implements AutoCloseable {
    * The settings that all instances share.
    *
    * @param name the name of the application and of its topic
-   * @param savesRoundTrips whether the application saves round trips, and has one unlisted tenant,
-   *     and its faults in the sockets
+   * @param direct whether only the pool lies above the driver. The application then has one unlisted tenant, and its faults in the sockets
    */
   record Settings(
-      String name, String server, String mode, List<String> tenantUrls, boolean savesRoundTrips) {}
+      String name, String server, String mode, List<String> tenantUrls, boolean direct) {}
 
-  record Committed(Runnable action) {}
+  record Notice(String topic, String key, String text) {}
 
-  record Completed(Runnable action) {}
-
-  static final class EventListeners {
+  record EventListeners(EscrowTemplate messages) {
     @TransactionalEventListener
-    void onCommit(Committed event) {
-      event.action().run();
-    }
-
-    @TransactionalEventListener(phase = TransactionPhase.AFTER_COMPLETION)
-    void onCompletion(Completed event) {
-      event.action().run();
+    void onCommit(Notice notice) {
+      messages.to(notice.topic()).orderingKey(notice.key()).send(notice.text());
     }
   }
 
@@ -72,7 +66,7 @@ final class TenantApplication implements AutoCloseable {
     Map<String, DataSource> tenants = new TreeMap<>();
     for (String url : settings.tenantUrls()) {
       HikariDataSource pool = new HikariDataSource();
-      if (settings.savesRoundTrips()) {
+      if (settings.direct()) {
         pool.setDataSource(faults.sockets().driver(url));
       } else {
         pool.setJdbcUrl(url);
@@ -82,7 +76,7 @@ final class TenantApplication implements AutoCloseable {
       pool.setMaximumPoolSize(20); // more than the programs and the starter's threads can hold
       tenants.put(
           "tenant" + pools.size(),
-          settings.savesRoundTrips() ? faults.wrapBorrowing(pool) : faults.wrap(pool));
+          settings.direct() ? faults.wrapBorrowing(pool) : faults.wrap(pool));
       pools.add(pool);
     }
     context.registerBean(
@@ -90,7 +84,7 @@ final class TenantApplication implements AutoCloseable {
         () -> lazy ? new LazyConnectionDataSourceProxy(routing(tenants)) : routing(tenants));
     context.registerBean(TransactionalEventListenerFactory.class);
     context.registerBean(EventListeners.class);
-    if (!settings.savesRoundTrips()) {
+    if (!settings.direct()) {
       context.registerBean(EscrowTenants.class, () -> EscrowTenants.of(tenants));
     }
     for (ProgramListener listener : listeners) {
@@ -109,7 +103,6 @@ final class TenantApplication implements AutoCloseable {
     TestPropertyValues.of(
             "spring.application.name=" + settings.name(),
             "escrowmq.client.servers=" + settings.server(),
-            "escrowmq.client.commit.save-round-trips=" + settings.savesRoundTrips(),
             "escrowmq.client.transactions=" + settings.mode(),
             "escrowmq.client.create-tables=always")
         .applyTo(context);

@@ -1,5 +1,8 @@
 package io.escrowmq.spring;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -43,7 +46,10 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** In the mode outbox, a send without an open transaction commits a row, even on a pool of one. */
+/**
+ * A send after a commit is refused. After a rollback or a read-only transaction, it commits a row,
+ * even on a pool of one.
+ */
 @ExtendWith(TestServer.class)
 class CallbackSendsIT {
 
@@ -105,10 +111,11 @@ class CallbackSendsIT {
             entities.getObject(),
             new EntityManagerHolder(entities.getObject().createEntityManager()));
       }
-      for (String end : List.of("commit", "rollback", "read-only")) {
+      for (String end : List.of("rollback", "read-only")) {
         TransactionTemplate outer =
             new TransactionTemplate(bank.transaction.getTransactionManager());
         outer.setReadOnly(end.equals("read-only"));
+        pool.setMaximumPoolSize(outer.isReadOnly() ? 2 : 1);
         outer.executeWithoutResult(status -> {
           bank.sql.execute("select 1");
           afterCommit(callback);
@@ -124,85 +131,71 @@ class CallbackSendsIT {
         ((EntityManagerHolder) view).getEntityManager().close();
       }
 
-      assertThat(written()).hasSize(25).isEqualTo(expected);
+      assertThat(written()).hasSize(15).isEqualTo(expected);
       assertThat(bank.delivered()).isEqualTo(expected);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"OUTBOX, true", "OUTBOX, false", "HALF, true", "AFTER_COMMIT, true"})
-  void aTransactionalMethodInACallbackSendsOnlyWithItsDebit(
-      TransactionMode mode, boolean autoCommit) {
-    pool.setAutoCommit(autoCommit);
+  @CsvSource({"OUTBOX, false", "OUTBOX, true", "HALF, false"})
+  void aSendAfterTheCommitIsRefused(TransactionMode mode, boolean jpa) {
     pool.setMaximumPoolSize(2);
     try (SendingApplication bank =
-        new SendingApplication(running, mode, new ApplicationDatabase(pool))) {
-      for (int cents : List.of(-1, 5)) {
-        Runnable payment =
-            () -> {
-              bank.send("pay " + cents);
-              bank.sql.update("insert into debit values (?)", cents);
-            };
-        bank.commit(() -> afterCompletion(() -> bank.commit(payment)));
-      }
-      // The failure of a joined method leaves a rollback-only mark on the connection.
-      bank.transaction.executeWithoutResult(status -> {
-        afterCompletion(() -> bank.commit(() -> bank.send("failed")));
-        bank.transaction.executeWithoutResult(TransactionStatus::setRollbackOnly);
-        status.setRollbackOnly();
+        new SendingApplication(
+            running,
+            mode,
+            new ApplicationDatabase(pool),
+            jpa ? jpa(pool) : new DataSourceTransactionManager(pool))) {
+      List<Throwable> refusals = new ArrayList<>();
+      Runnable callback =
+          () -> {
+            refusals.add(catchThrowable(() -> bank.send("late")));
+            refusals.add(catchThrowable(() -> bank.commit(() -> bank.send("rejoined"))));
+            refusals.add(catchThrowable(() -> bank.send("after a joined method")));
+          };
+      bank.commit(() -> {
+        bank.send("payment");
+        afterCommit(callback);
+        afterCompletion(callback);
       });
 
-      assertThat(debits()).containsExactly(5);
-      assertThat(bank.delivered()).containsExactly("pay 5", "failed");
+      assertThat(refusals).hasSize(6).allSatisfy(it -> assertThat(it).hasMessageContaining("after the commit"));
+      assertThat(bank.delivered()).containsExactly("payment");
     }
   }
 
-  /** Spring reports an unknown status to the callbacks of such a method, even after a success. */
-  @ParameterizedTest
-  @CsvSource({"OUTBOX", "HALF"})
-  void theAfterCommitCallbackOfSuchAMethodSends(TransactionMode mode) {
-    pool.setAutoCommit(false);
-    pool.setMaximumPoolSize(2);
-    try (SendingApplication bank =
-        new SendingApplication(running, mode, new ApplicationDatabase(pool))) {
-      bank.commit(
-          () -> afterCompletion(() -> bank.commit(() -> afterCommit(() -> bank.send("late")))));
-
-      assertThat(bank.delivered()).containsExactly("late");
-    }
-  }
-
-  /** The statement "rollback" has the effect of a deadlock that the method catches. */
   @Test
-  @Tag("mariadb")
-  void aCaughtDeadlockFailsATransactionalMethodInACallback() throws Exception {
-    try (DevMariaDb server = DevMariaDb.start()) {
-      DataSource source = new DriverManagerDataSource(server.url("callbacks"));
-      SendingApplication.withTables(new ApplicationDatabase(source));
-      try (SendingApplication bank =
-          application(source, new DataSourceTransactionManager(source))) {
-        List<String> returned = new ArrayList<>();
-        for (String statement : List.of("rollback", "select 1")) {
-          bank.commit(() ->
-              afterCompletion(() -> {
-                bank.commit(() -> {
-                  bank.send(statement);
-                  bank.sql.execute(statement);
-                });
-                returned.add(statement);
-              }));
-        }
+  void aManagerThatIsNoBeanIsRefused() {
+    try (SendingApplication bank = application(pool, new DataSourceTransactionManager(pool))) {
+      TransactionTemplate unwatched = new TransactionTemplate(new DataSourceTransactionManager(pool));
 
-        assertThat(returned).containsExactly("select 1");
-        assertThat(bank.delivered()).isEqualTo(returned);
-      }
+      assertThatThrownBy(() -> unwatched.executeWithoutResult(_ -> bank.send("payment")))
+          .hasMessageContaining("a transaction manager that is a bean");
     }
   }
+
+  /** The inner manager commits the connection of the outer transaction. */
+  @Test
+  void aJdbcTransactionWithinAJpaTransactionLosesNoMessage() {
+    PlatformTransactionManager jdbc = new DataSourceTransactionManager(pool);
+    new WatchedTransactions().postProcessBeforeInitialization(jdbc, "jdbc");
+    try (SendingApplication bank = application(pool, jpa(pool))) {
+      bank.commit(() -> {
+        bank.send("before");
+        new TransactionTemplate(jdbc).executeWithoutResult(_ -> bank.send("inner"));
+        bank.send("after");
+      });
+
+      assertThat(written()).containsExactly("before", "inner", "after");
+    }
+  }
+
+
 
   /** The statement {@code rollback} stands for a deadlock that the application catches. */
   @Test
   @Tag("mariadb")
-  void behindALazyProxyAnImplicitCommitPassesAndARollbackFails() throws Exception {
+  void behindALazyProxyAnImplicitCommitAndARollbackFail() throws Exception {
     try (DevMariaDb server = DevMariaDb.start()) {
       DataSource source =
           new LazyConnectionDataSourceProxy(new DriverManagerDataSource(server.url("implicit")));
@@ -211,18 +204,14 @@ class CallbackSendsIT {
           application(source, new DataSourceTransactionManager(source))) {
         bank.sql.execute("create table staging (id int)");
         bank.commit(() -> {
-          bank.sql.execute("truncate table staging");
-          bank.send("after");
-        });
-        bank.commit(() -> {
           bank.send("before");
-          bank.sql.update(connection -> connection.prepareStatement("TRUNCATE staging"));
-          assertThatThrownBy(() -> bank.sql.execute("drop table missing"))
-              .hasStackTraceContaining("Unknown table");
+          assertThatThrownBy(() -> bank.sql.execute("select * from missing"))
+              .hasStackTraceContaining("doesn't exist");
         });
         for (List<String> statements :
             List.of(
-                List.of("rollback", "truncate staging"),
+                List.of("truncate staging"),
+List.of("rollback", "truncate staging"),
                 List.of("truncate staging", "rollback"),
                 List.of("create temporary table scratch (id int)", "rollback"))) {
           assertThatThrownBy(() ->
@@ -233,7 +222,7 @@ class CallbackSendsIT {
               .hasMessageContaining("the database has already ended it");
         }
 
-        assertThat(bank.delivered()).containsExactly("after", "before");
+        assertThat(bank.delivered()).containsExactly("before");
       }
     }
   }
@@ -241,7 +230,8 @@ class CallbackSendsIT {
   @Test
   void aCallbackWritesItsRowAfterAnotherHasFailed() {
     try (SendingApplication bank = application(pool, new DataSourceTransactionManager(pool))) {
-      bank.commit(() -> {
+      bank.transaction.executeWithoutResult(status -> {
+        status.setRollbackOnly();
         afterCompletion(() -> bank.sql.update("insert into debit values (-1)"));
         afterCompletion(() -> bank.send("notice"));
       });
@@ -300,11 +290,10 @@ class CallbackSendsIT {
       bank.transaction.executeWithoutResult(status -> {
         bank.send("outer");
         new TransactionTemplate(other)
-            .executeWithoutResult(inner ->
-                afterCompletion(() -> {
-                  bank.send("own");
-                  bank.commit(() -> bank.send("joins the outer"));
-                }));
+            .executeWithoutResult(inner -> {
+              inner.setRollbackOnly();
+              afterCompletion(() -> bank.send("own"));
+            });
         status.setRollbackOnly();
       });
 
@@ -321,26 +310,23 @@ class CallbackSendsIT {
       flush.add(() -> assertThatThrownBy(() -> FailingSend.KEYS.call(bank.outbox, bank.name)));
 
       assertThatThrownBy(() -> bank.commit(() -> bank.send("payment")))
-          .hasStackTraceContaining("closed");
+          .hasMessageContaining("one of its sends has failed");
       assertThat(written()).isEmpty();
     }
   }
 
   @Test
-  void aReceiptWithAnOffsetAndAnUnwritableRowUseTheBroker() {
+  void aReceiptWithAnOffsetUsesTheBroker() {
     try (SendingApplication bank = application(pool, new DataSourceTransactionManager(pool))) {
       List<SendReceipt> receipts = new ArrayList<>();
-      bank.commit(() ->
-          afterCompletion(() -> {
-            bank.sql.update("insert into debit values (5)");
-            receipts.add(bank.to(bank.name).sendForReceipt("receipt"));
-            bank.to(bank.name).header("note", "\0").send("no row");
-          }));
+      bank.transaction.executeWithoutResult(status -> {
+        status.setRollbackOnly();
+        afterCompletion(() -> receipts.add(bank.to(bank.name).sendForReceipt("receipt")));
+      });
 
-      assertThat(debits()).containsExactly(5);
-      assertThat(receipts.get(0).place()).isPresent();
+      assertThat(receipts.getFirst().place()).isPresent();
       assertThat(written()).isEmpty();
-      assertThat(bank.delivered()).containsExactly("receipt", "no row");
+      assertThat(bank.delivered()).containsExactly("receipt");
     }
   }
 
@@ -358,7 +344,10 @@ class CallbackSendsIT {
             EscrowBeans.template(outbox, new ByteArrayMessageConverter()).to("unbound");
         if (setting == WithoutTransaction.REFUSE) {
           new TransactionTemplate(manager)
-              .executeWithoutResult(status -> afterCompletion(() -> message.send("callback")));
+              .executeWithoutResult(status -> {
+                status.setRollbackOnly();
+                afterCompletion(() -> message.send("callback"));
+              });
           assertThatThrownBy(() -> message.send("x")).hasMessageContaining("without a transaction");
           assertThatThrownBy(() -> message.sendAsync("x").join())
               .hasMessageContaining("without a transaction");
@@ -409,6 +398,7 @@ class CallbackSendsIT {
     entities.setDataSource(source);
     entities.setManagedTypes(PersistenceManagedTypes.of());
     entities.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+    new WatchedTransactions().postProcessBeforeInitialization(entities, "entities");
     entities.afterPropertiesSet();
     return new JpaTransactionManager(entities.getObject());
   }

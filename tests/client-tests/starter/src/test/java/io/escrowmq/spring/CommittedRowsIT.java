@@ -46,7 +46,10 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** In every mode, a message is visible if and only if its row has been committed. */
+/**
+ * In every mode, a message is visible if and only if its row has been committed. The JPA provider of
+ * these tests is no bean, so its connections have no proxy.
+ */
 @ExtendWith(TestServer.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CommittedRowsIT {
@@ -179,10 +182,12 @@ class CommittedRowsIT {
         bank.send("first of two");
         sendAndUndo(bank);
       });
-      bank.commit(() -> {
-        bank.send("rolled back by hand");
-        bank.sql.execute("rollback and chain");
-      });
+      assertThatThrownBy(() ->
+              bank.commit(() -> {
+                bank.send("rolled back by hand");
+                bank.sql.execute("rollback and chain");
+              }))
+          .hasMessageContaining("the database has already ended it");
 
       assertThat(bank.delivered()).containsExactly("kept", "first of two");
     }
@@ -215,7 +220,8 @@ class CommittedRowsIT {
   @EnumSource(names = {"OUTBOX", "HALF"})
   void rowsDecideDuringAndAfterAJpaCommit(TransactionMode mode) {
     try (SendingApplication bank = withJpa(mode)) {
-      bank.commit(() -> afterJpaCommit(() -> bank.send("after")));
+      assertThatThrownBy(() -> bank.commit(() -> afterJpaCommit(() -> bank.send("after"))))
+          .hasStackTraceContaining("after the commit of its transaction");
       bank.commit(() ->
           duringFlush(() -> {
             sendAndUndo(bank);
@@ -234,7 +240,7 @@ class CommittedRowsIT {
               }))
           .hasStackTraceContaining("one of its sends has failed");
 
-      assertThat(bank.delivered()).containsExactly("after", "flushed");
+      assertThat(bank.delivered()).containsExactly("flushed");
     }
   }
 
@@ -333,18 +339,6 @@ class CommittedRowsIT {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void aCallbackThatRejoinsItsCompletedTransactionSends(TransactionMode mode) {
-    try (SendingApplication bank = new SendingApplication(running, mode, database)) {
-      bank.commit(() -> {
-        bank.send("first");
-        CallbackSendsIT.afterCompletion(() -> bank.commit(() -> bank.send("second")));
-      });
-
-      assertThat(bank.delivered()).containsExactly("first", "second");
-    }
-  }
 
   @ParameterizedTest
   @EnumSource
@@ -381,10 +375,11 @@ class CommittedRowsIT {
     try (SendingApplication bank =
         new SendingApplication(running, TransactionMode.HALF, database)) {
       bank.commit(() -> {
-        bank.send("slow");
+        bank.to(bank.name).orderingKey("").send("slow");
         SendingApplication.until(() -> bank.hasTransaction("rolled-back"));
       });
 
+      SendingApplication.until(() -> bank.texts().contains("slow"));
       assertThat(bank.delivered()).containsExactly("slow");
     }
   }

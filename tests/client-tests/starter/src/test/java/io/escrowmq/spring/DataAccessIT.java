@@ -1,5 +1,7 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -102,6 +104,7 @@ final class DataAccessIT {
 
   private void assertTogether(PlatformTransactionManager manager, String name, Write write)
       throws Exception {
+    new WatchedTransactions().postProcessBeforeInitialization(manager, "manager");
     TransactionTemplate transaction = new TransactionTemplate(manager);
     transaction.executeWithoutResult(status -> {
       write.item(name);

@@ -1,5 +1,7 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 

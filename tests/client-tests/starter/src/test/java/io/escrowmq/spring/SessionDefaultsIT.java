@@ -1,5 +1,7 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.dev.mariadb.DevMySql;

@@ -1,5 +1,7 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -90,6 +92,7 @@ class TransactionsIT {
     source.setUrl("jdbc:h2:mem:" + System.identityHashCode(this) + ";DB_CLOSE_DELAY=-1");
     manager.setDataSource(source);
     manager.setNestedTransactionAllowed(true);
+    new WatchedTransactions().postProcessBeforeInitialization(manager, "manager");
     database = new ApplicationDatabase(source);
     database.createTables();
     database.createTables(); // the second time there is nothing to do

@@ -1,5 +1,9 @@
 package io.escrowmq.spring.boot;
 
+import static org.awaitility.Awaitility.await;
+import java.util.List;
+import java.util.ArrayList;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,16 +18,16 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DuplicateKeyException;
 
-/** Without savepoints, a caught error prevents the commit if and only if it has rolled back. */
+/** A caught error prevents the commit if and only if it has rolled back. */
 @ExtendWith(TestServer.class)
-final class MySqlRoundTripsIT {
+final class MySqlCommitIT {
 
   @Test
   @Tag("mariadb")
   void onMariaDb(TestServer.Running running) {
     try (DevMariaDb database = DevMariaDb.start();
-        RoundTripsApplication app =
-            new RoundTripsApplication(running, "trips_mariadb", database.url("trips"))) {
+        CommitApplication app =
+            new CommitApplication(running, "commit_mariadb", database.url("commit_point"))) {
       catchErrors(app);
     }
   }
@@ -32,15 +36,49 @@ final class MySqlRoundTripsIT {
   @Tag("mysql")
   void onMySql(TestServer.Running running) {
     try (DevMySql database = DevMySql.start()) {
-      database.execute("create database trips");
-      try (RoundTripsApplication app =
-          new RoundTripsApplication(running, "trips_mysql", database.adminUrl("trips"))) {
+      database.execute("create database commit_point");
+      try (CommitApplication app =
+          new CommitApplication(running, "commit_mysql", database.adminUrl("commit_point"))) {
         catchErrors(app);
       }
     }
   }
 
-  private static void catchErrors(RoundTripsApplication app) {
+  /** Connector/J catches the deadlock of a statement that the server prepares, and continues. */
+  @Test
+  @Tag("mariadb")
+  void aRollbackThatTheDriverHidesPreventsTheCommit(TestServer.Running running) {
+    try (DevMariaDb database = DevMariaDb.start();
+        CommitApplication app =
+            new CommitApplication(
+                running,
+                "commit_hidden",
+                database.url("hidden").replace("jdbc:mariadb:", "jdbc:mysql:") + "&useServerPrepStmts=true")) {
+      app.sql.batchUpdate("create table a (id int)", "create table a_new like a", "create table booking_new like booking");
+      List<CompletableFuture<?>> rotation = new ArrayList<>();
+
+      assertThatThrownBy(() ->
+              app.inTransaction(() -> {
+                app.book(1);
+                rotation.add(
+                    CompletableFuture.runAsync(() ->
+                        app.sql.execute(
+                            "rename table a to a_old, a_new to a, booking to booking_old, booking_new to booking")));
+                await().until(() ->
+                    !app.sql
+                        .queryForList("select id from information_schema.processlist where state like '%metadata lock'")
+                        .isEmpty());
+                app.sql.update("insert into a values (?)", 1);
+                app.send("without its booking");
+              }))
+          .hasMessageContaining("the database has already ended it");
+
+      rotation.getFirst().join();
+      assertThat(app.received()).isEmpty();
+    }
+  }
+
+  private static void catchErrors(CommitApplication app) {
     app.sql.execute("create table account (id int primary key, cents int)");
     IntStream.range(0, 50).forEach(id -> app.sql.update("insert into account values (?, 0)", id));
 
@@ -48,7 +86,9 @@ final class MySqlRoundTripsIT {
       app.book(1);
       assertThatThrownBy(() -> app.book(1)).isInstanceOf(DuplicateKeyException.class);
       catchLockTimeout(app);
+      app.sql.execute("do last_insert_id(5000)");
       app.send("survives");
+      assertThat(app.sql.queryForObject("select last_insert_id()", Long.class)).isEqualTo(5000);
     });
     assertThatThrownBy(() ->
             app.inTransaction(() -> {
@@ -61,6 +101,7 @@ final class MySqlRoundTripsIT {
 
     app.onMessage(_ -> {
       app.book(3);
+      assertThatThrownBy(() -> app.sql.execute("truncate account")).hasMessageContaining("must not commit");
       if (app.failures.isEmpty()) {
         catchDeadlock(app);
       }
@@ -71,7 +112,7 @@ final class MySqlRoundTripsIT {
     assertThat(app.bookings()).containsExactly(1, 3);
   }
 
-  private static void catchLockTimeout(RoundTripsApplication app) {
+  private static void catchLockTimeout(CommitApplication app) {
     CompletableFuture<Boolean> tried = new CompletableFuture<>();
     CompletableFuture<?> other = lockMany(app, tried::join);
     assertThatThrownBy(
@@ -82,7 +123,7 @@ final class MySqlRoundTripsIT {
   }
 
   /** InnoDB rolls back the transaction that has changed fewer rows. */
-  private static void catchDeadlock(RoundTripsApplication app) {
+  private static void catchDeadlock(CommitApplication app) {
     change(app, 0);
     CompletableFuture<?> other = lockMany(app, () -> change(app, 0));
     assertThatThrownBy(() -> change(app, 1)).hasMessageContaining("Deadlock");
@@ -90,7 +131,7 @@ final class MySqlRoundTripsIT {
   }
 
   /** Returns when another transaction has locked all accounts but the first. */
-  private static CompletableFuture<?> lockMany(RoundTripsApplication app, Runnable then) {
+  private static CompletableFuture<?> lockMany(CommitApplication app, Runnable then) {
     CompletableFuture<Boolean> locked = new CompletableFuture<>();
     CompletableFuture<?> other =
         CompletableFuture.runAsync(
@@ -105,7 +146,7 @@ final class MySqlRoundTripsIT {
     return other;
   }
 
-  private static void change(RoundTripsApplication app, int account) {
+  private static void change(CommitApplication app, int account) {
     app.sql.update("update account set cents = cents + 1 where id = ?", account);
   }
 }

@@ -1,5 +1,9 @@
 package io.escrowmq.spring.boot;
 
+import org.springframework.util.function.ThrowingConsumer;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import java.sql.Connection;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -23,11 +27,8 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/**
- * An application with {@code commit.save-round-trips} that receives its own messages, in their
- * order.
- */
-final class RoundTripsApplication implements AutoCloseable {
+/** An application that receives its own messages, in their order. */
+final class CommitApplication implements AutoCloseable {
   static final Duration AWAIT_TIMEOUT = Duration.ofMinutes(1);
 
   final JdbcTemplate sql;
@@ -53,7 +54,7 @@ final class RoundTripsApplication implements AutoCloseable {
     }
   }
 
-  RoundTripsApplication(TestServer.Running running, String name, String url, String... settings) {
+  CommitApplication(TestServer.Running running, String name, String url) {
     this.name = name;
     pool.setJdbcUrl(url);
     sql = new JdbcTemplate(pool);
@@ -75,9 +76,7 @@ final class RoundTripsApplication implements AutoCloseable {
             "name=" + name,
             "escrowmq.client.group=" + name,
             "escrowmq.client.servers=" + running.address(),
-            "escrowmq.client.commit.save-round-trips=true",
             "escrowmq.client.create-tables=always")
-        .and(settings)
         .applyTo(context);
     context.register(EscrowAutoConfiguration.class);
     context.refresh();
@@ -92,12 +91,10 @@ final class RoundTripsApplication implements AutoCloseable {
     context.getBean(EscrowTemplate.class).to(name).orderingKey("all").send(text);
   }
 
-  /** Stores the messages of an action in the queue while the listener does not own the queue. */
-  void whilePaused(Runnable action) {
-    context.getBean(EscrowListeners.class).pause(name);
-    action.run();
-    assertThat(context.getBean(Outbox.class).flush(AWAIT_TIMEOUT)).isZero();
-    context.getBean(EscrowListeners.class).resume(name);
+
+  /** Runs an action on the transaction's connection, as an older DAO does. */
+  void onConnection(ThrowingConsumer<Connection> action) {
+    action.accept(DataSourceUtils.getConnection(pool));
   }
 
   void book(int id) {

@@ -1,0 +1,141 @@
+package io.escrowmq.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.springframework.transaction.event.TransactionalEventListenerFactory;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.event.TransactionPhase;
+import io.escrowmq.spring.EscrowTemplate;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import java.util.Map;
+import java.util.HashMap;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import javax.sql.DataSource;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+import io.escrowmq.spring.SetupException;
+
+/** A transactional event listener that sends either joins the transaction, or stops the start. */
+final class EventListenersStartTest {
+
+  record Debited(long cents) {}
+
+  interface Notifier {
+    void notify(Debited event);
+  }
+
+  record SendingNotifier(EscrowTemplate messages) implements Notifier {
+    @Override
+    public void notify(Debited event) {
+      List.of(event).forEach(it -> messages.to("transfers").keys("k" + it.cents()).send(it));
+    }
+  }
+
+  record OnlySends(Notifier notifier) {
+    @TransactionalEventListener
+    void on(Debited event) {
+      LoggerFactory.getLogger(getClass()).debug("Debited {}", event);
+      notifier.notify(new Debited(Math.abs(event.cents())));
+    }
+  }
+
+  record AlsoWrites(Notifier notifier, DataSource source) {
+    @TransactionalEventListener
+    void on(Debited event) {
+      new JdbcTemplate(source).execute("select 1");
+      notifier.notify(event);
+    }
+  }
+
+  record AlsoCaches(Notifier notifier) {
+    private static final Map<Long, Debited> CACHE = new HashMap<>();
+
+    @TransactionalEventListener
+    void on(Debited event) {
+      CACHE.put(event.cents(), event);
+      notifier.notify(CACHE.get(event.cents()));
+    }
+  }
+
+  record InItsOwnTransaction(Notifier notifier) {
+    @TransactionalEventListener
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    void on(Debited event) {
+      notifier.notify(event);
+    }
+  }
+
+  record OnAnotherThread(Notifier notifier) {
+    @TransactionalEventListener
+    void on(Debited event) {
+      Thread.startVirtualThread(() -> notifier.notify(event));
+    }
+  }
+
+  record AfterAnyEnd(Notifier notifier) {
+    @TransactionalEventListener(phase = TransactionPhase.AFTER_COMPLETION)
+    void on(Debited event) {
+      notifier.notify(event);
+    }
+  }
+
+  /** Has a sender, but its listener does not use it. */
+  record OnlyWrites(Notifier notifier, DataSource source) {
+    @TransactionalEventListener
+    void on(Debited event) {
+      new JdbcTemplate(source).execute("select 1");
+    }
+  }
+
+  private static ApplicationContextRunner application(Class<?> listener) {
+    DataSource source =
+        new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    return new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
+        .withPropertyValues("escrowmq.client.servers=127.0.0.1:1")
+        .withBean(DataSource.class, () -> source)
+        .withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(source))
+        .withBean(TransactionalEventListenerFactory.class)
+        .withBean(SendingNotifier.class)
+        .withBean(listener);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {
+        AlsoWrites.class,
+        AlsoCaches.class,
+        InItsOwnTransaction.class,
+        OnAnotherThread.class,
+        AfterAnyEnd.class
+      })
+  void aListenerThatSendsAndHasOtherEffectsStopsTheStart(Class<?> listener) {
+    application(listener)
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .isInstanceOf(SetupException.class)
+                .hasMessageContaining("a crash would lose the message"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {OnlySends.class, OnlyWrites.class})
+  void theOtherListenersStart(Class<?> listener) {
+    application(listener).run(context -> assertThat(context).hasNotFailed());
+  }
+
+  @Test
+  void anApplicationThatAllowsSendsWithoutATransactionStarts() {
+    application(AlsoWrites.class)
+        .withPropertyValues("escrowmq.client.send.without-transaction=direct")
+        .run(context -> assertThat(context).hasNotFailed());
+  }
+}
