@@ -315,7 +315,7 @@ public final class Fence {
    * @return the number of deleted rows
    */
   public int clean(DataSource database, Duration olderThan) throws SQLException {
-    return new OldRowDeleter(table, clock).deleteAll(database, olderThan);
+    return new OldRowDeleter(table, clock).delete(database, null, olderThan, null);
   }
 
   /**

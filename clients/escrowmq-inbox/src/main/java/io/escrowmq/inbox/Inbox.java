@@ -1,20 +1,19 @@
 package io.escrowmq.inbox;
 
 import io.escrowmq.tables.ApplicationTable;
-import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.GuardedInsert;
 import io.escrowmq.tables.internal.Sql;
-import java.nio.charset.StandardCharsets;
+import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import javax.sql.DataSource;
 
 /**
@@ -33,7 +32,8 @@ import javax.sql.DataSource;
  * with the same key wait. If the first transaction rolls back, the second processes the message.
  *
  * <p>If the work catches an SQL error after which the database has rolled the transaction back,
- * {@code once} throws an {@link SQLException}; see {@link InboxRow#verify}.
+ * {@code once} throws an {@link SQLException}; see {@link InboxBatch#verify}. The connection that
+ * the work receives refuses to commit.
  *
  * <p>Immutable and thread-safe. Supports PostgreSQL, MariaDB, MySQL and H2, has statements for
  * Oracle and SQL Server that are not tested on the real database, and uses a savepoint on any other
@@ -98,26 +98,8 @@ public final class Inbox {
   public <X extends Exception> boolean once(
       DataSource database, String group, String messageKey, byte[] content, Work<X> work)
       throws X, SQLException {
-    return once(database, InboxEntry.of(group, messageKey, content), work);
-  }
-
-  private <X extends Exception> boolean once(DataSource database, InboxEntry entry, Work<X> work)
-      throws X, SQLException {
-    try (Connection connection = database.getConnection()) {
-      PooledConnections.correctAutoCommit(connection);
-      boolean before = connection.getAutoCommit();
-      connection.setAutoCommit(false);
-      boolean first;
-      try {
-        first = once(connection, entry, work);
-        connection.commit();
-      } catch (Exception | Error e) { // any exception of the application
-        PooledConnections.rollBack(connection, before, e);
-        throw e;
-      }
-      connection.setAutoCommit(before);
-      return first;
-    }
+    return WorkTransaction.<Boolean, X>run(
+        database, it -> once(it, group, messageKey, content, work), () -> {});
   }
 
   /**
@@ -140,25 +122,23 @@ public final class Inbox {
   public <X extends Exception> boolean once(
       Connection connection, String group, String messageKey, byte[] content, Work<X> work)
       throws X, SQLException {
-    return once(connection, InboxEntry.of(group, messageKey, content), work);
-  }
-
-  private <X extends Exception> boolean once(Connection connection, InboxEntry entry, Work<X> work)
-      throws X, SQLException {
-    Optional<InboxRow> row = insert(connection, entry);
-    if (row.isEmpty()) {
+    InboxBatch row = insertEach(connection, group, Map.of(messageKey, content));
+    if (row.newKeys().isEmpty()) {
       return false;
     }
-    boolean complete = false;
-    try {
-      work.on(connection);
-      complete = true;
-    } finally {
-      if (!complete) {
-        deleteRow(connection, entry);
-      }
+    try (Reset _ = WorkTransaction.suspendTimeout(connection)) {
+      work.on(WorkTransaction.guard(connection));
+    } catch (Exception | Error e) { // any exception of the application
+      deleteRow(connection, group, messageKey, e);
+      throw e;
     }
-    verify(connection, row.get());
+    try {
+      row.verify(connection);
+    } catch (SQLException e) {
+      // A caller that commits despite the exception must store no part of the work.
+      rollBack(connection, e);
+      throw e;
+    }
     return true;
   }
 
@@ -177,52 +157,18 @@ public final class Inbox {
       Connection connection, String group, Map<String, byte[]> contents, BatchWork<X> work)
       throws X, SQLException {
     List<InboxEntry> entries = checkedEntries(connection, group, contents);
-    boolean complete = false;
     try {
-      InboxBatch rows = write(connection, entries);
+      InboxBatch rows = new InboxWriter(connection, table, clock.millis()).write(entries);
       List<String> keys = contents.keySet().stream().filter(rows.newKeys()::contains).toList();
       if (!keys.isEmpty()) {
-        work.on(connection, keys);
+        work.on(WorkTransaction.guard(connection), keys);
         rows.verify(connection);
       }
-      complete = true;
       return keys;
-    } finally {
-      if (!complete) {
-        rollBack(connection);
-      }
-    }
-  }
-
-  /**
-   * Verifies that the transaction still contains the inbox row. Rolls back if not, so that a caller
-   * that commits despite the exception stores no part of the work.
-   */
-  private static void verify(Connection connection, InboxRow row) throws SQLException {
-    try {
-      row.verify(connection);
-    } catch (SQLException e) {
-      rollBack(connection);
+    } catch (Exception | Error e) { // any exception of the application
+      rollBack(connection, e);
       throw e;
     }
-  }
-
-  /**
-   * Inserts the row of a message in the connection's open transaction, for callers that process
-   * several messages together. After the work, call {@link InboxRow#verify} on one of the rows and
-   * commit; after any failure, roll back. The parameters and exceptions are those of {@link
-   * #once(Connection, String, String, byte[], Work)}.
-   *
-   * @return empty if the message is a duplicate
-   */
-  public Optional<InboxRow> insert(
-      Connection connection, String group, String messageKey, byte[] content) throws SQLException {
-    return insert(connection, InboxEntry.of(group, messageKey, content));
-  }
-
-  private Optional<InboxRow> insert(Connection connection, InboxEntry entry) throws SQLException {
-    checkInsert(connection, entry);
-    return write(connection, List.of(entry)).firstRow();
   }
 
   /**
@@ -232,7 +178,8 @@ public final class Inbox {
    */
   public InboxBatch insertEach(Connection connection, String group, Map<String, byte[]> contents)
       throws SQLException {
-    return write(connection, checkedEntries(connection, group, contents));
+    return new InboxWriter(connection, table, clock.millis())
+        .write(checkedEntries(connection, group, contents));
   }
 
   /**
@@ -243,15 +190,10 @@ public final class Inbox {
    */
   public GuardedInsert guardedInsert(
       String group, String messageKey, byte[] content, String expectedTable) {
-    check("group", group);
-    check("message key", messageKey);
-    String hash = InboxEntry.hashOf(content);
+    String hash = InboxEntry.of(group, messageKey, content).contentHash();
     return new GuardedInsert(
-        guardedSql, List.of(expectedTable, group, messageKey, clock.millis(), hash));
-  }
-
-  private InboxBatch write(Connection connection, List<InboxEntry> entries) throws SQLException {
-    return new InboxWriter(connection, table, clock.millis()).write(entries);
+        guardedSql,
+        List.of(expectedTable, group, messageKey, clock.millis(), Objects.requireNonNull(hash)));
   }
 
   private static List<InboxEntry> checkedEntries(
@@ -260,22 +202,14 @@ public final class Inbox {
       throw new IllegalArgumentException(
           "a batch may have " + MAX_BATCH_SIZE + " messages, not " + contents.size());
     }
-    List<InboxEntry> entries = new ArrayList<>();
-    contents.forEach((key, content) -> entries.add(InboxEntry.of(group, key, content)));
-    for (InboxEntry entry : entries) {
-      checkInsert(connection, entry);
-    }
-    return entries;
-  }
-
-  private static void checkInsert(Connection connection, InboxEntry entry) throws SQLException {
-    check("group", entry.group());
-    check("message key", entry.messageKey());
     if (connection.getAutoCommit()) {
       throw new IllegalStateException(
           "auto-commit is on, so changes could commit without the inbox record: switch"
               + " auto-commit off, or use once(DataSource, ...)");
     }
+    return contents.entrySet().stream()
+        .map(it -> InboxEntry.of(group, it.getKey(), it.getValue()))
+        .toList();
   }
 
   /**
@@ -286,7 +220,7 @@ public final class Inbox {
    * @return the number of deleted rows
    */
   public int clean(DataSource database, Duration olderThan) throws SQLException {
-    return new OldRowDeleter(table, clock).deleteAll(database, olderThan);
+    return new OldRowDeleter(table, clock).delete(database, null, olderThan, null);
   }
 
   /**
@@ -294,7 +228,7 @@ public final class Inbox {
    * is interrupted.
    */
   public int clean(DataSource database, String group, Duration olderThan) throws SQLException {
-    return new OldRowDeleter(table, clock).deleteOfGroup(database, group, olderThan, null);
+    return new OldRowDeleter(table, clock).delete(database, group, olderThan, null);
   }
 
   /**
@@ -306,7 +240,7 @@ public final class Inbox {
    */
   public int clean(DataSource database, String group, Duration olderThan, Duration youngerThan)
       throws SQLException {
-    return new OldRowDeleter(table, clock).deleteOfGroup(database, group, olderThan, youngerThan);
+    return new OldRowDeleter(table, clock).delete(database, group, olderThan, youngerThan);
   }
 
   /**
@@ -324,33 +258,21 @@ public final class Inbox {
    * Deletes a message's inbox row after its work has failed. Otherwise, if the caller committed
    * despite the failure, the redelivered message would be skipped as a duplicate.
    */
-  private void deleteRow(Connection connection, InboxEntry entry) {
+  private void deleteRow(Connection connection, String group, String key, Throwable failure) {
     try {
       String sql = "delete from " + table + " where consumer_group = ? and message_key = ?";
-      Sql.on(connection).update(sql, entry.group(), entry.messageKey());
+      Sql.on(connection).update(sql, group, key);
     } catch (SQLException e) {
       // The transaction is broken and can no longer be committed, so there is nothing to delete.
-      rollBack(connection);
+      rollBack(connection, failure);
     }
   }
 
-  /** Returns whether the rollback succeeded. Callers report the failure that required it. */
-  private static boolean rollBack(Connection connection) {
+  private static void rollBack(Connection connection, Throwable failure) {
     try {
       connection.rollback();
-      return true;
     } catch (SQLException e) {
-      return false;
-    }
-  }
-
-  private static void check(String what, String value) {
-    int length = value.length();
-    if (length == 0 || length > MAX_CHARACTERS) {
-      throw new IllegalArgumentException(
-          "the %s has %s characters (%s bytes), but must have 1 to %s"
-              .formatted(
-                  what, length, value.getBytes(StandardCharsets.UTF_8).length, MAX_CHARACTERS));
+      failure.addSuppressed(e);
     }
   }
 }

@@ -1,8 +1,6 @@
 package io.escrowmq.inbox;
 
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
+import io.escrowmq.tables.internal.JournalKeys;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +23,16 @@ record InboxEntry(String group, String messageKey, @Nullable String contentHash)
   }
 
   static InboxEntry of(String group, String messageKey, byte[] content) {
-    return new InboxEntry(group, messageKey, hashOf(content));
+    return new InboxEntry(
+        checked("group", group), checked("message key", messageKey), JournalKeys.sha256(content));
   }
 
-  static String hashOf(byte[] content) {
-    try {
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the Java platform lacks SHA-256", e);
+  private static String checked(String what, String value) {
+    if (value.isEmpty() || value.length() > Inbox.MAX_CHARACTERS) {
+      throw new IllegalArgumentException(
+          "the %s has %s characters, but must have 1 to %s"
+              .formatted(what, value.length(), Inbox.MAX_CHARACTERS));
     }
+    return value;
   }
 }

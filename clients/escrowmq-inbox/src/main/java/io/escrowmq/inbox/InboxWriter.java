@@ -1,6 +1,7 @@
 package io.escrowmq.inbox;
 
 import io.escrowmq.tables.PostgresTransactionMark;
+import io.escrowmq.tables.internal.ConfirmedCommit;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.StoredKeys;
@@ -44,7 +45,7 @@ final class InboxWriter {
    * Inserts the rows that do not exist, and waits for any open transaction that has written one of
    * them. Inserts in key order, so that batches with some of the same messages do not deadlock.
    *
-   * @param entries of one group, with distinct keys; only a single entry may lack the content hash
+   * @param entries of one group, with distinct keys
    * @throws ReusedKeyException if a row belongs to a message with different content
    */
   InboxBatch write(List<InboxEntry> entries) throws SQLException {
@@ -72,15 +73,16 @@ final class InboxWriter {
       }
       throw e;
     }
-    InboxRow firstRow = null;
     for (InboxEntry entry : sorted) {
       if (!newKeys.contains(entry.messageKey())) {
         compare(entry);
-      } else if (firstRow == null) {
-        firstRow = new InboxRow(table, entry, nowMs, mark);
       }
     }
-    return new InboxBatch(newKeys, firstRow);
+    if (newKeys.isEmpty()) {
+      ConfirmedCommit.coverReads(connection);
+    }
+    sorted.removeIf(entry -> !newKeys.contains(entry.messageKey()));
+    return new InboxBatch(table, sorted, nowMs, mark);
   }
 
   private void insert(List<InboxEntry> entries) throws SQLException {

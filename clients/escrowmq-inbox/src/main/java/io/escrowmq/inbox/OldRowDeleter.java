@@ -38,22 +38,6 @@ final class OldRowDeleter {
     this.clock = clock;
   }
 
-  /** Deletes all old rows, and returns their number. Ends early on an interrupt. */
-  int deleteAll(DataSource database, Duration olderThan) throws SQLException {
-    return run(database, null, olderThan, null);
-  }
-
-  /**
-   * Like {@link #deleteAll}, for the inbox rows of one group.
-   *
-   * @param youngerThan null for no limit
-   */
-  int deleteOfGroup(
-      DataSource database, String group, Duration olderThan, @Nullable Duration youngerThan)
-      throws SQLException {
-    return run(database, group, olderThan, youngerThan);
-  }
-
   /**
    * Reads keys without locks and deletes by primary key, because a delete on MySQL locks every row
    * that it scans.
@@ -95,7 +79,13 @@ final class OldRowDeleter {
         .update("delete from " + table + IN_RANGE + limit, afterMs, batch.untilMs());
   }
 
-  private int run(
+  /**
+   * Returns the number of deleted rows. Ends early on an interrupt.
+   *
+   * @param group null for the rows of all groups or steps
+   * @param youngerThan null for no limit
+   */
+  int delete(
       DataSource database,
       @Nullable String group,
       Duration olderThan,

@@ -1,11 +1,12 @@
 package io.escrowmq.inbox;
 
 import io.escrowmq.tables.DatabaseVendor;
+import io.escrowmq.tables.internal.ConfirmedCommit;
 import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,23 +46,23 @@ public final class PostgresFence {
           + " and not exists (select from %s where step_id = ?) then txid_current() end";
 
   /**
-   * Inserts the row and commits. If the transaction that claimed the step was rolled back, the
-   * statement inserts a null state, which the table rejects.
+   * If the transaction that claimed the step was rolled back, the statement inserts a null state,
+   * which the table rejects.
    */
-  private static final String INSERT_AND_COMMIT =
+  private static final String INSERT =
       "insert into %s (step_id, state, answer, processed_at_ms)"
-          + " values (?, case when txid_status(?) <> 'aborted' then ? end, ?, ?); commit";
+          + " values (?, case when txid_status(?) <> 'aborted' then ? end, ?, ?)";
 
   private static final String NOT_NULL_VIOLATION = "23502";
   private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
 
   private final String claimSql;
-  private final String insertAndCommitSql;
+  private final String insertSql;
   private final Clock clock;
 
   private PostgresFence(String table, Clock clock) {
     this.claimSql = CLAIM.replace("%s", table);
-    this.insertAndCommitSql = INSERT_AND_COMMIT.replace("%s", table);
+    this.insertSql = INSERT.replace("%s", table);
     this.clock = clock;
   }
 
@@ -123,7 +124,7 @@ public final class PostgresFence {
       stepId, transactionId, row.state().name(), Fence.storedAnswer(row), clock.millis()
     };
     try {
-      Sql.on(connection).run(insertAndCommitSql, PreparedStatement::execute, values);
+      ConfirmedCommit.withStatements(connection, insertSql, Statement::getUpdateCount, values);
     } catch (SQLException e) {
       if (NOT_NULL_VIOLATION.equals(e.getSQLState())) {
         throw new SQLException(

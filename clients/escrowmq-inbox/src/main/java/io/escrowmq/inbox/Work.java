@@ -11,7 +11,7 @@ import java.sql.Connection;
 public interface Work<X extends Exception> {
 
   /**
-   * Does all of the work on the given connection. It must neither commit nor roll back.
+   * Does all of the work on the given connection, which refuses to commit. Must not roll back.
    *
    * @throws X if the message must be redelivered
    */

@@ -1,13 +1,13 @@
 package io.escrowmq.journal;
 
 import static io.escrowmq.tables.PooledConnections.withAutoCommit;
-import static io.escrowmq.tables.PooledConnections.withReadCommitted;
 
 import io.escrowmq.inbox.Work;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.JournalTable;
+import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -98,12 +98,12 @@ public final class Journal {
     if (Dialect.of(connection) == Dialect.POSTGRESQL) {
       // On PostgreSQL, writing the row after the work detects a caught error, because every
       // statement fails in an aborted transaction.
-      work.on(connection);
+      work.on(WorkTransaction.guard(connection));
       committing(connection, key);
       return;
     }
     committing(connection, key);
-    work.on(connection);
+    work.on(WorkTransaction.guard(connection));
     if (!tableOf(connection).hasOwnRow(key)) {
       throw new SQLException(
           "the transaction "
@@ -123,45 +123,6 @@ public final class Journal {
           "auto-commit is on, so the journal row would not be part of the transaction:"
               + " switch auto-commit off");
     }
-  }
-
-  /**
-   * Returns the name that distinguishes this journal from those of other databases. An application
-   * can prefix its transaction keys with the name, to recognize check-backs for transactions of
-   * another database, which this journal cannot answer. The name is a row of the table, created on
-   * first use.
-   *
-   * @return 12 letters and digits
-   * @throws SQLException if the database fails
-   */
-  public String name(DataSource database) throws SQLException {
-    return withAutoCommit(database, connection -> tableOf(connection).name());
-  }
-
-  /**
-   * Whether the given name is one of this journal's. A journal has several names if more than one
-   * process created one concurrently at first use.
-   */
-  public boolean hasName(DataSource database, String name) throws SQLException {
-    return withAutoCommit(database, connection -> tableOf(connection).names().contains(name));
-  }
-
-  /** Whether the journal has no row of a transaction, committed or rolled back. */
-  public boolean isEmpty(DataSource database) throws SQLException {
-    return withAutoCommit(database, connection -> tableOf(connection).isEmpty());
-  }
-
-  /**
-   * Returns the recorded outcome of a transaction. Unlike {@link #hasCommitted}, this method writes
-   * nothing, so a transaction without a recorded outcome may still commit.
-   */
-  public Optional<Boolean> written(DataSource database, String key) throws SQLException {
-    return withAutoCommit(database, connection -> written(connection, key));
-  }
-
-  /** Like {@link #written(DataSource, String)}, on a connection without an open transaction. */
-  public Optional<Boolean> written(Connection connection, String key) throws SQLException {
-    return withReadCommitted(connection, same -> tableOf(same).read(key));
   }
 
   /**

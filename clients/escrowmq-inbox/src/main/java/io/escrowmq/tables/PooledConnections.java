@@ -2,10 +2,12 @@ package io.escrowmq.tables;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.IntPredicate;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,8 @@ public final class PooledConnections {
   /** The most evictions for one operation. HikariCP's default pool has 10 connections. */
   public static final int MAX_EVICTIONS = 16;
 
+  private static final int NETWORK_TIMEOUT_MS = 15_000;
+
   /** The physical connections that {@link #correctAutoCommit} has corrected. */
   private static final Set<Connection> CORRECTED =
       Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
@@ -32,12 +36,36 @@ public final class PooledConnections {
   }
 
   /** Restores a setting of a session, without hiding an earlier failure. */
-  private interface Reset extends AutoCloseable {
+  public interface Reset extends AutoCloseable {
     @Override
     void close() throws SQLException;
   }
 
   private PooledConnections() {}
+
+  /** Makes a statement fail that gets no answer within 15 seconds, until the result is closed. */
+  public static Reset limitWaits(Connection connection) throws SQLException {
+    return replaceTimeout(connection, _ -> true, NETWORK_TIMEOUT_MS);
+  }
+
+  /** Replaces a network timeout that meets a condition, if the driver has such timeouts. */
+  public static Reset replaceTimeout(Connection connection, IntPredicate replaced, int timeoutMs)
+      throws SQLException {
+    try {
+      int beforeMs = connection.getNetworkTimeout();
+      if (!replaced.test(beforeMs)) {
+        return () -> {};
+      }
+      connection.setNetworkTimeout(Runnable::run, timeoutMs);
+      return () -> {
+        if (!connection.isClosed()) {
+          connection.setNetworkTimeout(Runnable::run, beforeMs);
+        }
+      };
+    } catch (SQLFeatureNotSupportedException _) {
+      return () -> {};
+    }
+  }
 
   /**
    * Removes the connection from its pool if the failure {@linkplain SqlErrors#isReadOnly shows a
@@ -95,14 +123,14 @@ public final class PooledConnections {
   }
 
   /**
-   * Runs an action on a borrowed connection, in auto-commit mode. After an eviction, the action
-   * runs again on another connection, so the action must be repeatable.
+   * Runs an action on a borrowed connection, with auto-commit and {@link #limitWaits}. After an
+   * eviction, the action runs again on another connection, so the action must be repeatable.
    */
   public static <T extends @Nullable Object> T withAutoCommit(DataSource pool, Action<T> action)
       throws SQLException {
     for (int attempt = 1; ; attempt++) {
       try (Connection connection = pool.getConnection()) {
-        try {
+        try (Reset _ = limitWaits(connection)) {
           return withAutoCommit(connection, action);
         } catch (SQLException e) {
           if (!evictIfReadOnly(connection, e) || attempt == MAX_EVICTIONS) {
@@ -120,8 +148,7 @@ public final class PooledConnections {
       return action.apply(connection);
     }
     connection.setAutoCommit(true);
-    Reset reset = () -> connection.setAutoCommit(false);
-    try (reset) {
+    try (Reset _ = () -> connection.setAutoCommit(false)) {
       return action.apply(connection);
     }
   }
@@ -143,8 +170,7 @@ public final class PooledConnections {
           }
           int isolation = same.getTransactionIsolation();
           same.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-          Reset reset = () -> same.setTransactionIsolation(isolation);
-          try (reset) {
+          try (Reset _ = () -> same.setTransactionIsolation(isolation)) {
             return action.apply(same);
           }
         });

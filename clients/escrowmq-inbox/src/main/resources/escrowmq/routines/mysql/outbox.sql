@@ -213,6 +213,25 @@ begin
   end if;
 end$$
 
+-- Locks an ordering key until the commit, as OutboxTable.send does (docs/internals/formats/outbox-tables.md).
+-- The procedure has its definer's privileges, because senders may only insert. A negative id belongs to no message.
+-- Without a transaction (error 1305), the row would become visible, so the deletion only waits for the key's holder.
+create procedure ${schema}escrow_internal_lock_key(lock_id bigint)
+sql security definer
+begin
+  declare in_transaction boolean default true;
+  declare continue handler for 1305 set in_transaction = false;
+  if lock_id < 0 then
+    savepoint escrow_probe;
+    release savepoint escrow_probe;
+    if in_transaction then
+      insert into escrow_outbox (id, state, nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body)
+        values (lock_id, 'lock', 0, '-', '-', 0, 0, 0, '-', '-') on duplicate key update nonce = 0;
+    end if;
+    delete from escrow_outbox where id = lock_id;
+  end if;
+end$$
+
 -- Inserts a valid message. The key hash is the low half of a version 3 UUID, as in Java.
 create procedure ${schema}escrow_internal_insert(topic ${text}, body longblob, properties ${text}, ordering_key ${text}, out message_id ${text})
 sql security invoker
@@ -232,6 +251,9 @@ begin
   end if;
   set key_hash = conv(right(key_digest, 16), 16, -10);
   set key_hash = cast(key_hash & 4611686018427387903 as signed) - 9223372036854775807 - 1;
+  if key_hash is not null then
+    call escrow_internal_lock_key(key_hash);
+  end if;
   call escrow_internal_now_ms(now_ms);
   call escrow_internal_append(properties, 'UNIQ_KEY', message_id);
   insert into escrow_outbox (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body)

@@ -58,6 +58,8 @@ begin
       raise using errcode = '23Q01',
         message = 'the group has processed other content with the key ' || inbox_key || '; give each message its own key';
     end if;
+    -- The standby may lack the row. Only a commit that has written waits for the standby.
+    perform lo_unlink(lo_create(0)) where current_setting('synchronous_standby_names') <> '';
   end if;
   perform ${schema}escrow_internal_begin('escrow_inbox', ''), set_config('escrowmq.is_new', is_new::text, true);
   perform ${schema}escrow_internal_set_cause(group_name, case when is_new then inbox_key end);

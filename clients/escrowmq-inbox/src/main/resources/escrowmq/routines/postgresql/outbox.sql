@@ -147,6 +147,25 @@ $$;
 create sequence if not exists ${schema}escrow_internal_lastval minvalue -9223372036854775808 cycle;
 grant usage, update on sequence ${schema}escrow_internal_lastval to public;
 
+-- Locks an ordering key until the commit, as OutboxTable.send does (docs/internals/formats/outbox-tables.md).
+create or replace function ${schema}escrow_internal_lock_key(key_hash bigint) returns void
+language plpgsql as $$
+declare
+  outbox regclass := '${schema}escrow_outbox'::regclass;
+  locked bigint := key_hash # outbox::bigint;
+  held   text := concat(current_setting('escrowmq.locked_keys', true));
+begin
+  if strpos(held, to_hex(locked)) > 0 then
+    return;
+  elsif octet_length(held) >= 2000 * 17 then
+    perform pg_advisory_xact_lock(1163087185, outbox::int);
+  else
+    perform pg_advisory_xact_lock(locked), pg_advisory_xact_lock_shared(1163087185, outbox::int),
+      set_config('escrowmq.locked_keys', held || to_hex(locked) || ' ', true);
+  end if;
+end
+$$;
+
 -- Inserts a message with valid properties, and returns its id. The key hash is the low half of a version 3 UUID, as in Java.
 create or replace function ${schema}escrow_internal_insert(topic text, body bytea, properties text, ordering_key text) returns text
 language plpgsql as $$
@@ -155,22 +174,29 @@ declare
   message_id text := coalesce(${schema}escrow_internal_derived_id(topic), upper(left(digits, 32)));
   nonce      bigint := ('x' || right(digits, 16))::bit(64)::bigint;
   key_bits   bit(64) := ('x' || right(md5(convert_to(topic || ' ' || ordering_key, 'UTF8')), 16))::bit(64);
+  key_hash   bigint := overlay(key_bits placing b'10' from 1)::bigint;
   callers_id bigint;
+  had_no_id  boolean := false;
 begin
   perform ${schema}escrow_internal_require(topic !~ '[^A-Za-z0-9_|%-]|^%' and length(topic) between 1 and 127,
     'the name of a topic has 1 to 127 letters, digits, - and _, and no dots');
   perform ${schema}escrow_internal_require(octet_length(body) <= 4194304,
     'the body is null or exceeds 4194304 bytes; store large data elsewhere and send a reference');
+  if key_hash is not null then
+    perform ${schema}escrow_internal_lock_key(key_hash);
+  end if;
   begin
     callers_id := lastval();
   exception when object_not_in_prerequisite_state or insufficient_privilege then
-    null;  -- the caller has no value that it could read
+    had_no_id := sqlstate = '55000';
   end;
   insert into ${schema}escrow_outbox (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body)
-    values (nonce, message_id, topic, coalesce(overlay(key_bits placing b'10' from 1)::bigint, nonce),
+    values (nonce, message_id, topic, coalesce(key_hash, nonce),
       ${schema}escrow_internal_now_ms(), octet_length(body),
       convert_to(properties || 'UNIQ_KEY' || chr(1) || message_id || chr(2), 'UTF8'), body);
-  if callers_id is not null and has_sequence_privilege('${schema}escrow_internal_lastval'::regclass, 'update') then
+  if had_no_id then
+    discard sequences;
+  elsif callers_id is not null and has_sequence_privilege('${schema}escrow_internal_lastval'::regclass, 'update') then
     perform nextval('${schema}escrow_internal_lastval'), setval('${schema}escrow_internal_lastval', callers_id);
   end if;
   return message_id;

@@ -111,7 +111,8 @@ abstract class InboxContract {
       open.setAutoCommit(false);
       assertThat(inbox.insertEach(open, GROUP, contents).newKeys()).isEqualTo(contents.keySet());
       for (Map.Entry<String, byte[]> message : contents.entrySet()) {
-        assertThat(inbox.insert(open, GROUP, message.getKey(), message.getValue())).isEmpty();
+        assertThat(inbox.once(open, GROUP, message.getKey(), message.getValue(), c -> {}))
+            .isFalse();
       }
     }
   }
@@ -127,7 +128,7 @@ abstract class InboxContract {
       assertThat(rows.newKeys()).hasSize(Inbox.MAX_BATCH_SIZE - 1).doesNotContain("m700");
       rows.verify(open);
       open.rollback();
-      inbox.insert(open, GROUP, "in the next transaction", new byte[1]);
+      inbox.insertEach(open, GROUP, Map.of("in the next transaction", new byte[1]));
       assertThatThrownBy(() -> rows.verify(open)).hasMessageContaining("was rolled back");
     }
   }
@@ -147,9 +148,9 @@ abstract class InboxContract {
     try (Connection open = source.getConnection()) {
       open.setAutoCommit(false);
       earlier.insertEach(open, GROUP, messages(1010));
-      earlier.insert(open, GROUP, "\u4ed8", new byte[1]);
+      earlier.insertEach(open, GROUP, Map.of("\u4ed8", new byte[1]));
       earlier.insertEach(open, "other", messages(3));
-      inbox.insert(open, GROUP, "young", new byte[1]);
+      inbox.insertEach(open, GROUP, Map.of("young", new byte[1]));
       open.commit();
     }
 
@@ -379,6 +380,35 @@ abstract class InboxContract {
       connection.commit();
     }
     assertThat(effects(source)).containsExactly("m1/again");
+  }
+
+  @Test
+  void workCannotCommitItsFirstHalf() throws Exception {
+    DataSource source = fresh();
+    List<Work<SQLException>> commits =
+        new ArrayList<>(
+            List.of(
+                Connection::commit,
+                c -> c.setAutoCommit(true),
+                c -> run(c, " COMMIT"),
+                c -> c.prepareStatement("select 1").getConnection().commit()));
+    if (vendor() != DatabaseVendor.POSTGRESQL && vendor() != DatabaseVendor.SQL_SERVER) {
+      commits.add(c -> run(c, "create table scratch (id int)"));
+    }
+    for (Work<SQLException> commit : commits) {
+      Work<SQLException> work =
+          c -> {
+            effect(c, "m1", "half");
+            commit.on(c);
+            throw new IllegalStateException("before the second half");
+          };
+      assertThatThrownBy(() -> inbox.once(source, GROUP, "m1", new byte[1], work))
+          .hasMessageContaining("must not commit");
+    }
+
+    assertThat(inbox.once(source, GROUP, "m1", new byte[1], c -> effect(c, "m1", "whole")))
+        .isTrue();
+    assertThat(effects(source)).containsExactly("m1/whole");
   }
 
   @Test

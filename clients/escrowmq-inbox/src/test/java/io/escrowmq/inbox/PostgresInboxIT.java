@@ -186,11 +186,11 @@ class PostgresInboxIT extends InboxContract {
       sql(open, Inbox.ddl(product()));
       open.setAutoCommit(false);
       for (int i = 0; i < 20; i += 2) {
-        assertThat(inbox.insert(open, "g", "m" + i, new byte[1])).isPresent();
+        assertThat(inbox.once(open, "g", "m" + i, new byte[1], c -> {})).isTrue();
         open.commit();
         assertThat(inbox.onceEach(open, "g", messages(i + 2), (c, keys) -> {}))
             .containsExactly("m" + (i + 1));
-        assertThat(inbox.insert(open, "g", "m" + (i + 1), new byte[1])).isEmpty();
+        assertThat(inbox.once(open, "g", "m" + (i + 1), new byte[1], c -> {})).isFalse();
         open.commit();
       }
     }
@@ -201,7 +201,7 @@ class PostgresInboxIT extends InboxContract {
     try (Connection open = fresh().getConnection()) {
       open.setAutoCommit(false);
       Savepoint beforeRow = open.setSavepoint();
-      InboxRow row = Inbox.create().insert(open, "g", "k", new byte[1]).orElseThrow();
+      InboxBatch row = Inbox.create().insertEach(open, "g", messages(1));
       Savepoint afterRow = open.setSavepoint();
 
       CaughtErrors.endTransaction(open);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.inbox.CaughtErrors;
+import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.JournalTable;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -78,8 +80,8 @@ abstract class JournalContract {
       assertThat(journal.hasCommitted(source, key)).as(key).contains(false);
     }
     journal.forget(source, others);
-    assertThat(journal.written(source, "pay")).contains(true);
-    assertThat(journal.written(source, "Pay")).contains(true);
+    assertThat(journal.hasCommitted(source, "pay")).contains(true);
+    assertThat(journal.hasCommitted(source, "Pay")).contains(true);
   }
 
   @Test
@@ -99,7 +101,6 @@ abstract class JournalContract {
       connection.rollback();
     }
 
-    assertThat(journal.written(source, "xK7Q")).isEmpty();
     assertThat(journal.hasCommitted(source, "xK7Q")).isEmpty();
     journal.forget(source, List.of("xK7Q"));
     assertThat(journal.hasCommitted(source, "Xk7q")).contains(true);
@@ -160,18 +161,14 @@ abstract class JournalContract {
   }
 
   @Test
-  void itsNameStaysAndIsNoTransaction() throws Exception {
-    assertThat(journal.isEmpty(source)).isTrue();
-    String name = journal.name(source);
+  void itsNameStays() throws Exception {
+    try (Connection connection = source.getConnection()) {
+      JournalTable table = new JournalTable(TableSchema.DEFAULT, connection);
+      String name = table.name();
 
-    assertThat(journal.name(source)).isEqualTo(name).hasSize(12);
-    assertThat(journal.hasName(source, name)).isTrue();
-    assertThat(journal.hasName(source, "another")).isFalse();
-    assertThat(journal.isEmpty(source)).isTrue();
-    assertThat(journal.written(source, "t")).isEmpty();
-    assertThat(journal.hasCommitted(source, "t")).contains(false);
-    assertThat(journal.written(source, "t")).contains(false);
-    assertThat(journal.isEmpty(source)).isFalse();
+      assertThat(table.name()).isEqualTo(name).hasSize(12);
+      assertThat(table.names()).containsExactly(name);
+    }
   }
 
   @Test
@@ -196,7 +193,7 @@ abstract class JournalContract {
         Connection reader = source.getConnection()) {
       journal.committing(open, "open");
       reader.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
-      assertThat(journal.written(reader, "open")).isEmpty();
+      assertThat(new JournalTable(TableSchema.DEFAULT, reader).readCommitted("open")).isEmpty();
       assertThat(reader.getTransactionIsolation())
           .isEqualTo(Connection.TRANSACTION_READ_UNCOMMITTED);
     }

@@ -4,16 +4,23 @@ import io.escrowmq.light.internal.outbox.OutboxBrokers;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Lease;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.RejectedRow;
 import io.escrowmq.light.internal.outbox.OutboxBrokers.Report;
+import io.escrowmq.light.internal.outbox.OutboxBrokers.Resend;
+import io.escrowmq.outbox.RowStore.Filter;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports the waiting and the rejected rows to the brokers, on another thread. */
+/**
+ * Reports the waiting and the rejected rows to the brokers on another thread, and executes the
+ * resends with which the brokers answer.
+ */
 final class BacklogReporter {
   private static final Logger log = LoggerFactory.getLogger(BacklogReporter.class);
   private static final long INTERVAL_MS = 5_000;
@@ -23,7 +30,8 @@ final class BacklogReporter {
   private final OutboxAdmin admin;
   private final KeepSentPolicy keepSent;
   private final RelayContext context;
-  private final ResendRequestExecutor resends;
+  private final Map<String, Long> executedResends = new ConcurrentHashMap<>();
+  private Future<?> resending = CompletableFuture.completedFuture(true);
   private Future<?> running = CompletableFuture.completedFuture(true);
   private long nextReportMs;
   private volatile Listing lastListing = new Listing(List.of(), 0);
@@ -40,7 +48,6 @@ final class BacklogReporter {
     this.admin = admin;
     this.keepSent = keepSent;
     this.context = context;
-    this.resends = new ResendRequestExecutor(admin, context);
   }
 
   void reportIfDue(RowDispatcher dispatcher, String problem, boolean failed) {
@@ -101,10 +108,41 @@ final class BacklogReporter {
             counts.rejectedRows(),
             problem,
             backlog.rejected(),
-            resends.executedId(broker),
+            executedResends.getOrDefault(broker, 0L),
             keepSentOff);
     return brokers
         .report(broker, lease, report)
-        .thenAccept(request -> request.ifPresent(it -> resends.execute(broker, it)));
+        .thenAccept(request -> request.ifPresent(it -> startResend(broker, it)));
+  }
+
+  /**
+   * Runs one resend at a time, without delaying the reports. A broker repeats any other request.
+   */
+  private synchronized void startResend(String broker, Resend request) {
+    if (resending.isDone() && request.id() != executedResends.getOrDefault(broker, 0L)) {
+      resending =
+          context
+              .call(() -> resend(request.messageIds()))
+              .whenComplete((rows, failure) -> {
+                if (failure == null) {
+                  executedResends.put(broker, request.id());
+                  log.info(
+                      "outbox {}: an operator resends {} rejected messages", context.name(), rows);
+                } else {
+                  log.warn(
+                      "outbox {}: an operator's resend has failed, and is repeated: {}",
+                      context.name(),
+                      RelayContext.describe(failure));
+                }
+              });
+    }
+  }
+
+  private int resend(List<String> ids) throws SQLException {
+    int rows = ids.isEmpty() ? admin.resolveAll(Filter.ALL, RowStates.RESEND) : 0;
+    for (List<String> page : Sql.parts(ids, RowStore.MAX_PAGE_ROWS)) {
+      rows += admin.resolveAll(Filter.messages(page), RowStates.RESEND);
+    }
+    return rows;
   }
 }

@@ -280,6 +280,9 @@ final class BrokerSession {
     if (candidates.isEmpty()) {
       return;
     }
+    if (rowState.equals(RowStates.NEW)) { // an assignment has already waited
+      lease.awaitStandby();
+    }
     long sequence = ((Ready) state).sequence();
     List<RoutedRow> batch = firstBatch(candidates);
     if (batch.size() < candidates.size()) {

@@ -22,6 +22,8 @@ final class KeepSentPolicy {
   /** The pause after an attempt that may keep failing, and that other relays do not depend on. */
   private static final long RETRY_INTERVAL_MS = 60_000;
 
+  private static final long DEFAULT_KEEP_MS = Duration.ofHours(24).toMillis();
+
   private final RelayConnection connection;
   private final OutboxTable table;
   private final RelayLease lease;
@@ -33,6 +35,7 @@ final class KeepSentPolicy {
   private boolean tableMissing;
 
   private long nextRaiseMs;
+  private boolean warned;
 
   KeepSentPolicy(
       RelayConnection connection, OutboxTable table, RelayLease lease, RelayContext context) {
@@ -91,17 +94,38 @@ final class KeepSentPolicy {
     if (missing.isPresent()) {
       throw missing.get();
     }
-    if (lease.trySetAttribute(KeepSentRow.NAME, Long.toString(table.keepSentMs()))) {
+    record(table.keepSentMs());
+  }
+
+  private void record(long timeMs) throws SQLException {
+    if (lease.trySetAttribute(KeepSentRow.NAME, Long.toString(timeMs))) {
       log.info(
           "outbox {}: the table keeps sent batches for {}",
           context.name(),
-          Duration.ofMillis(table.keepSentMs()));
+          Duration.ofMillis(timeMs));
+    }
+  }
+
+  /** Gives a table that has never had a time the default one, if it can keep batches. */
+  private void applyDefault() throws SQLException {
+    Optional<SQLException> failure = probe();
+    if (failure.isEmpty()) {
+      record(DEFAULT_KEEP_MS);
+    } else if (!warned) {
+      warned = true;
+      log.warn(
+          "outbox {}: sent batches are not kept, so a restore of the broker would lose them: {}",
+          context.name(),
+          RelayContext.describe(failure.get()));
     }
   }
 
   /** Fails, and leaves the lease to other instances, if this relay cannot keep the batches. */
   void requireAccess() throws SQLException {
     tableMissing = false;
+    if (nextKeepMs() == 0 && !isTurnedOff()) {
+      applyDefault();
+    }
     Optional<SQLException> failure = nextKeepMs() == 0 ? Optional.empty() : probe();
     if (failure.isEmpty()) {
       raise();

@@ -167,10 +167,9 @@ final class OutboxAdmin {
       List<RowId> rows;
       do {
         rows = store.ids(RowStates.REJECTED, afterId, filter);
-        for (int from = 0; from < rows.size(); from += RowStore.MAX_PAGE_ROWS) {
-          int to = Math.min(rows.size(), from + RowStore.MAX_PAGE_ROWS);
-          resolved += store.resolve(rows.subList(from, to), decision);
-          afterId = rows.get(to - 1).id();
+        for (List<RowId> page : Sql.parts(rows, RowStore.MAX_PAGE_ROWS)) {
+          resolved += store.resolve(page, decision);
+          afterId = page.getLast().id();
         }
       } while (rows.size() == RowStore.MAX_LISTED_IDS);
       lastLargeCount = null;

@@ -41,17 +41,16 @@ public final class OutboxTable {
   private static final int DEFAULT_MAX_BODY_BYTES = 4 << 20;
   private static final MessageIdGenerator IDS = new MessageIdGenerator();
   private static final String PARAMETERS = "?, ?, ?, ?, ?, ?, ?, ?";
-  private static final String VALUES = "values (" + PARAMETERS + ")";
 
   private final TableSchema schema;
   private final int maxBodyBytes;
   private final long keepSentMs;
   private final String insertInto;
-  private final String insertReturning;
+
   private final String guardedSql;
   private final SendGuard guard = new SendGuard();
 
-  private record NewRow(String messageId, List<Object> values) {}
+  private record NewRow(String messageId, List<Object> values, @Nullable Long keyHash) {}
 
   private OutboxTable(TableSchema schema, int maxBodyBytes, long keepSentMs) {
     this.schema = schema;
@@ -59,8 +58,6 @@ public final class OutboxTable {
     this.keepSentMs = keepSentMs;
     this.insertInto =
         "insert into " + schema.qualify(ApplicationTable.OUTBOX) + " (" + COLUMNS + ") ";
-    this.insertReturning =
-        insertInto + VALUES + " returning id, " + TableLocator.locationByOid("tableoid");
     String guarded = GuardedInsert.guardedValue(schema.qualify(ApplicationTable.OUTBOX));
     this.guardedSql = insertInto + "values (" + guarded + PARAMETERS.substring(1) + ")";
   }
@@ -88,10 +85,10 @@ public final class OutboxTable {
   }
 
   /**
-   * Returns a copy whose relay makes the table keep sent batches in {@code escrow_outbox_sent}.
-   * They are sent again if a broker's store goes back in time. The relay records the time in the
-   * table, unless the table has a longer one, and the relays of all instances obey the table. Only
-   * {@code mq table keep-sent} lowers the time.
+   * Returns a copy with another time than 24 hours for which {@code escrow_outbox_sent} keeps sent
+   * batches. They are sent again if a broker's store goes back in time. The relay records the time
+   * in the table, unless the table has a longer one, and the relays of all instances obey the
+   * table. Only {@code mq table keep-sent} lowers the time.
    *
    * @param time from 1 second to 30 days; longer than the age of any backup that may be restored
    */
@@ -100,12 +97,12 @@ public final class OutboxTable {
   }
 
   /**
-   * Inserts a message with one statement, in the connection's transaction. Call {@link
-   * OutboxRelay#wake} after the commit. The body array may be reused after this call.
+   * Inserts a message in the connection's transaction. Call {@link OutboxRelay#wake} after the
+   * commit. The body array may be reused after this call.
    *
-   * <p>The row's id replaces PostgreSQL's {@code lastval()} and SQL Server's {@code @@IDENTITY}. It
-   * also replaces {@code LAST_INSERT_ID()} of MySQL and MariaDB, unless the URL has {@code
-   * escrowmqKeepLastInsertId=true}, and on MySQL also {@code allowMultiQueries=true}.
+   * <p>A message with an ordering key locks that key until the transaction ends, so the messages of
+   * a key leave in the order of their commits. {@code lastval()} and {@code LAST_INSERT_ID()} stay
+   * as they were.
    *
    * @return the id under which consumers receive the message
    * @throws IllegalArgumentException if a name, a size or the delivery time is invalid
@@ -113,12 +110,14 @@ public final class OutboxTable {
   public String send(Connection connection, Outgoing message) throws SQLException {
     guard.check(this, connection);
     NewRow row = rowOf(message);
-    SenderInsert.run(connection, insertInto + VALUES, row.values());
+    SenderInsert.run(connection, this, row.values(), row.keyHash());
     return row.messageId();
   }
 
   /**
-   * Like {@link #send}, for connections that may lead to the tables of several tenants.
+   * Like {@link #send}, as the last statement before the commit, for connections that may lead to
+   * the tables of several tenants. Neither locks the ordering key nor restores the last generated
+   * id.
    *
    * @param served tests whether a relay serves the table at a {@link #location}
    * @return empty if the table is not served; the transaction then has no row for the message
@@ -137,8 +136,8 @@ public final class OutboxTable {
       String expected = locationOf(connection, catalog);
       List<@Nullable Object> values = new ArrayList<>(row.values());
       values.add(catalog);
-      String sql = insertInto + "select " + PARAMETERS + " from dual where database() = ?";
-      if (served.test(expected) && SenderInsert.run(connection, sql, values)) {
+      String sql = insertSelecting() + " from dual where database() = ?";
+      if (served.test(expected) && Sql.on(connection).update(sql, values.toArray()) > 0) {
         return Optional.of(new OutboxReceipt(row.messageId(), expected));
       }
     }
@@ -146,13 +145,13 @@ public final class OutboxTable {
     if (!served.test(location)) {
       return Optional.empty();
     }
-    SenderInsert.run(connection, insertInto + VALUES, row.values());
+    Sql.on(connection).update(insertValues(), row.values().toArray());
     return Optional.of(new OutboxReceipt(row.messageId(), location));
   }
 
   /**
-   * Like {@link #send}, but returns the insert for PostgreSQL instead of running it. The insert
-   * shares the message's body. Not part of the API.
+   * Like {@link #sendIfServed}, but returns the insert for PostgreSQL instead of running it. The
+   * insert shares the message's body. Not part of the API.
    *
    * @param expectedTable the qualified name of the table that the insert must reach
    */
@@ -166,13 +165,11 @@ public final class OutboxTable {
 
   private Optional<OutboxReceipt> insertReturningLocation(
       Connection connection, NewRow row, Predicate<String> served) throws SQLException {
+    String sql = insertValues() + " returning id, " + TableLocator.locationByOid("tableoid");
     Map.Entry<Long, String> inserted =
         Sql.on(connection)
-            .query(
-                insertReturning,
-                it -> Map.entry(it.getLong(1), it.getString(2)),
-                row.values().toArray())
-            .get(0);
+            .query(sql, it -> Map.entry(it.getLong(1), it.getString(2)), row.values().toArray())
+            .getFirst();
     String location = locationOf(connection, inserted.getValue());
     if (served.test(location)) {
       return Optional.of(new OutboxReceipt(row.messageId(), location));
@@ -225,6 +222,14 @@ public final class OutboxTable {
     return keepSentMs;
   }
 
+  String insertValues() {
+    return insertInto + "values (" + PARAMETERS + ")";
+  }
+
+  String insertSelecting() {
+    return insertInto + "select " + PARAMETERS;
+  }
+
   String sentTableName() {
     return name() + "_sent";
   }
@@ -246,14 +251,21 @@ public final class OutboxTable {
       throw new IllegalArgumentException(message + " cannot be sent: " + e.getMessage(), e);
     }
     long nonce = ClientClock.SYSTEM.random().nextLong();
-    long keyHash =
+    Optional<Long> keyHash =
         PropertyCodec.find(given, PropertyCodec.ORDERING_KEY)
-            .map(key -> keyHash(message.topic(), key))
-            .orElse(nonce);
+            .map(key -> keyHash(message.topic(), key));
     byte[] body = Wire.body(message);
-    return new NewRow(
-        id,
-        List.of(nonce, id, message.topic(), keyHash, nowMs, (long) body.length, properties, body));
+    List<Object> values =
+        List.of(
+            nonce,
+            id,
+            message.topic(),
+            keyHash.orElse(nonce),
+            nowMs,
+            (long) body.length,
+            properties,
+            body);
+    return new NewRow(id, values, keyHash.orElse(null));
   }
 
   /** The hash is stored, so this function must never change. */

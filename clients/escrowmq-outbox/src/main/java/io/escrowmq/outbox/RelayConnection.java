@@ -2,7 +2,9 @@ package io.escrowmq.outbox;
 
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.ConfirmedCommit;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
@@ -10,6 +12,8 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -24,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RelayConnection implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(RelayConnection.class);
-  private static final int NETWORK_TIMEOUT_MS = 15_000;
+
   private static final int UNCHANGED = -1;
 
   /** The bits of Galera's {@code wsrep_sync_wait} for queries, updates and deletes. */
@@ -33,12 +37,13 @@ final class RelayConnection implements AutoCloseable {
   /**
    * Makes the commit durable, and the plan independent of statistics, which are mostly those of an
    * empty table. The settings end with the transaction, so the pool's sessions do not change. The
-   * first column shows a replica.
+   * first column shows a replica, and the second a synchronous standby.
    */
   private static final String POSTGRESQL_PREFIX =
       """
       begin isolation level read committed;
-      select %s, set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
+      select %s, current_setting('synchronous_standby_names') <> '', set_config('client_min_messages', 'warning', true),
+        set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
         set_config('enable_sort', 'off', true), set_config('jit', 'off', true),
         set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true);
       """
@@ -49,12 +54,13 @@ final class RelayConnection implements AutoCloseable {
   /** MySQL's {@code server_id} for each physical connection that has reached a primary. */
   private final Map<Connection, Long> serverIds = new WeakHashMap<>();
 
+  /** Restores the pool's settings of the borrowed connection. */
+  private final Deque<Reset> resets = new ArrayDeque<>();
+
   private long primaryId;
   private @Nullable Connection borrowed;
   private Dialect dialect = Dialect.H2;
-  private boolean poolAutoCommit;
-  private int poolTimeoutMs;
-  private int poolIsolation;
+  private boolean hasStandby;
   private boolean isolationChecked;
   private boolean galeraChecked;
   private int poolSyncWait = UNCHANGED;
@@ -66,6 +72,11 @@ final class RelayConnection implements AutoCloseable {
   Dialect dialect() throws SQLException {
     connection();
     return dialect;
+  }
+
+  /** Whether the last statement's server, on PostgreSQL, has a synchronous standby. */
+  boolean hasStandby() {
+    return hasStandby;
   }
 
   /** Reads properties of the connection or of its server. */
@@ -151,7 +162,7 @@ final class RelayConnection implements AutoCloseable {
             ? level == Connection.TRANSACTION_READ_UNCOMMITTED
             : level != Connection.TRANSACTION_READ_COMMITTED;
     if (wrong) {
-      poolIsolation = level;
+      resets.push(() -> connection.setTransactionIsolation(level));
       connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     }
     isolationChecked = true;
@@ -165,25 +176,30 @@ final class RelayConnection implements AutoCloseable {
       Sql.Mapper<Statement, T> reader)
       throws SQLException {
     Connection connection = connection();
-    boolean wrapped = dialect == Dialect.POSTGRESQL;
-    Sql.Mapper<PreparedStatement, T> execution =
+    Sql.Mapper<PreparedStatement, T> afterPrefix =
+        statement -> {
+          statement.getMoreResults();
+          hasStandby =
+              Sql.rows(
+                      statement.getResultSet(),
+                      row -> (needsPrimary ? fromPrimary(row) : row).getBoolean(2))
+                  .getFirst();
+          statement.getMoreResults();
+          return reader.apply(statement);
+        };
+    Sql.Mapper<PreparedStatement, T> alone =
         statement -> {
           if (dialect == Dialect.ORACLE) {
             statement.setFetchSize(RowStore.MAX_PAGE_ROWS);
           }
           statement.execute();
-          if (wrapped) {
-            statement.getMoreResults();
-            if (needsPrimary) {
-              Sql.rows(statement.getResultSet(), RelayConnection::fromPrimary);
-            }
-            statement.getMoreResults();
-          }
           return reader.apply(statement);
         };
     try {
-      String text = wrapped ? POSTGRESQL_PREFIX + sql + "; commit" : sql;
-      return Sql.on(connection).run(text, execution, values.toArray());
+      return dialect == Dialect.POSTGRESQL
+          ? ConfirmedCommit.withStatements(
+              connection, POSTGRESQL_PREFIX + sql, afterPrefix, values.toArray())
+          : Sql.on(connection).run(sql, alone, values.toArray());
     } catch (SQLException e) {
       recover(connection, e);
       throw e;
@@ -207,16 +223,12 @@ final class RelayConnection implements AutoCloseable {
     }
     Connection connection = dataSource.getConnection();
     borrowed = connection;
-    poolAutoCommit = true;
-    poolIsolation = UNCHANGED;
-    poolTimeoutMs = UNCHANGED;
     isolationChecked = false;
+    resets.push(PooledConnections.limitWaits(connection));
     dialect = Dialect.of(DatabaseVendor.of(connection));
-    poolTimeoutMs = connection.getNetworkTimeout();
-    connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
     PooledConnections.correctAutoCommit(connection);
-    poolAutoCommit = connection.getAutoCommit();
-    if (!poolAutoCommit) {
+    if (!connection.getAutoCommit()) {
+      resets.push(() -> connection.setAutoCommit(false));
       connection.setAutoCommit(true);
     }
     if (dialect == Dialect.MYSQL) {
@@ -235,6 +247,7 @@ final class RelayConnection implements AutoCloseable {
     }
     galeraChecked = true;
     if (poolSyncWait != UNCHANGED) {
+      resets.push(() -> run(connection, "set wsrep_sync_wait = " + poolSyncWait));
       run(connection, "set wsrep_sync_wait = " + SYNC_WAIT_BITS);
     }
   }
@@ -252,24 +265,13 @@ final class RelayConnection implements AutoCloseable {
   /** Returns the connection with the pool's settings. The next statement borrows another one. */
   @Override
   public void close() {
-    if (borrowed == null) {
-      return;
-    }
-    try (Connection connection = borrowed) {
+    try (Connection _ = borrowed) {
       borrowed = null;
-      if (poolSyncWait != UNCHANGED) {
-        run(connection, "set wsrep_sync_wait = " + poolSyncWait);
-      }
-      if (poolIsolation != UNCHANGED) {
-        connection.setTransactionIsolation(poolIsolation);
-      }
-      if (!poolAutoCommit) {
-        connection.setAutoCommit(false);
-      }
-      if (poolTimeoutMs != UNCHANGED) {
-        connection.setNetworkTimeout(Runnable::run, poolTimeoutMs);
+      while (!resets.isEmpty()) {
+        resets.pop().close();
       }
     } catch (SQLException e) {
+      resets.clear();
       log.debug("the outbox relay has returned a broken connection", e);
     }
   }

@@ -183,6 +183,18 @@ final class RelayLease {
     return connection.dialect().existsLocked(table, heldRow(values));
   }
 
+  /**
+   * Waits until the standby has the rows that were just read. A sender's row is visible even if its
+   * own wait was cancelled. The lock on the lease is a write, so its commit waits.
+   */
+  void awaitStandby() throws SQLException {
+    if (connection.hasStandby()) {
+      List<@Nullable Object> values = new ArrayList<>();
+      requireHeld(
+          connection.query("select 1 where " + heldCondition(values), values, _ -> 1).size());
+    }
+  }
+
   /** Like {@link #heldCondition} without the lock, for an update of the lease's own table. */
   String heldConditionInOwnTable(List<@Nullable Object> values) {
     return countIs(1, heldRow(values));

@@ -1,7 +1,10 @@
 package io.escrowmq.outbox;
 
+import io.escrowmq.tables.internal.Sql;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,8 +22,8 @@ final class RowReleaser {
   private final RowRouter router;
   private final RelayLease lease;
 
-  /** The resolved rows that follow the current page. */
-  private List<RowId> unread = List.of();
+  /** The pages of resolved rows that follow the current one. */
+  private final Deque<List<RowId>> unread = new ArrayDeque<>();
 
   private final List<OutboxRow> toResend = new ArrayList<>();
   private final List<OutboxRow> toDiscard = new ArrayList<>();
@@ -31,7 +34,7 @@ final class RowReleaser {
   /** Whether rows may be blocked although no row is rejected, as after a deletion with SQL. */
   private boolean mayHaveOrphans;
 
-  private List<RowId> orphans = List.of();
+  private final Deque<List<RowId>> orphans = new ArrayDeque<>();
 
   RowReleaser(RowStore store, RowRouter router, RelayLease lease) {
     this.store = store;
@@ -45,7 +48,7 @@ final class RowReleaser {
       // In this order, because an operator may resolve the last rejected row in between.
       boolean rejected = store.hasRows(RowStates.REJECTED);
       boolean resolved = store.hasRows(RowStates.RESOLVED);
-      unread = resolved ? store.ids(RowStates.RESOLVED, 0, RowStore.Filter.ALL) : List.of();
+      unread.addAll(resolved ? pagesOf(RowStates.RESOLVED) : List.of());
       router.setHasRejected(rejected || resolved);
       mayHaveOrphans = !rejected && !resolved;
     }
@@ -61,16 +64,15 @@ final class RowReleaser {
    */
   boolean releaseOrphans() throws SQLException {
     if (mayHaveOrphans && orphans.isEmpty()) {
-      orphans = store.ids(RowStates.BLOCKED, 0, RowStore.Filter.ALL);
+      orphans.addAll(pagesOf(RowStates.BLOCKED));
       mayHaveOrphans = !orphans.isEmpty();
     }
     if (orphans.isEmpty()) {
       return false;
     }
-    List<RowId> page = firstPage(orphans);
+    List<RowId> page = orphans.remove();
     router.move(
         store.readAgain(page, RowStates.BLOCKED, null), RowStates.BLOCKED, RowStates.NEW, null);
-    orphans = afterFirstPage(orphans);
     return true;
   }
 
@@ -101,12 +103,11 @@ final class RowReleaser {
   }
 
   private void readPage() throws SQLException {
-    List<RowId> page = firstPage(unread);
+    List<RowId> page = unread.remove();
     toResend.addAll(store.readAgain(page, RowStates.RESOLVED, RowStates.RESEND));
     if (toResend.size() < page.size()) {
       toDiscard.addAll(store.readAgain(page, RowStates.RESOLVED, RowStates.DISCARD));
     }
-    unread = afterFirstPage(unread);
   }
 
   /**
@@ -127,13 +128,7 @@ final class RowReleaser {
     return taken;
   }
 
-  private static List<RowId> firstPage(List<RowId> rows) {
-    return rows.subList(0, Math.min(rows.size(), RowStore.MAX_PAGE_ROWS));
-  }
-
-  private static List<RowId> afterFirstPage(List<RowId> rows) {
-    return rows.size() > RowStore.MAX_PAGE_ROWS
-        ? rows.subList(RowStore.MAX_PAGE_ROWS, rows.size())
-        : List.of();
+  private List<List<RowId>> pagesOf(String prefix) throws SQLException {
+    return Sql.parts(store.ids(prefix, 0, RowStore.Filter.ALL), RowStore.MAX_PAGE_ROWS);
   }
 }

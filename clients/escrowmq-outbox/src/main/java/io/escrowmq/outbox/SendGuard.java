@@ -8,8 +8,6 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Passes the decisions of relays to the sends of their {@link OutboxTable}. A send costs nothing
@@ -25,7 +23,6 @@ final class SendGuard {
   private final Set<OutboxOwnership> unaccepted = ConcurrentHashMap.newKeySet();
   private final Set<OutboxOwnership> relayedByOthers = ConcurrentHashMap.newKeySet();
   private volatile String user = "";
-  private volatile CountDownLatch nextUpdate = new CountDownLatch(1);
 
   synchronized void attach(OutboxOwnership relay, String relayUser) {
     // A process with several users has the permissions of each.
@@ -43,9 +40,7 @@ final class SendGuard {
     if (attached.contains(relay)) {
       setMember(unaccepted, relay, !accepted);
       setMember(relayedByOthers, relay, !relayingUser.equals(user));
-      CountDownLatch awaited = nextUpdate;
-      nextUpdate = new CountDownLatch(1);
-      awaited.countDown();
+      notifyAll();
     }
   }
 
@@ -90,16 +85,12 @@ final class SendGuard {
     return Optional.empty();
   }
 
-  private void awaitDecision(OutboxOwnership relay, String location) {
+  private synchronized void awaitDecision(OutboxOwnership relay, String location) {
     try {
-      while (true) {
-        // The latch is read before the state, so that no update is missed.
-        CountDownLatch update = nextUpdate;
-        long waitMs = relay.remainingWaitMs(location);
-        if (waitMs == 0 || !unaccepted.contains(relay)) {
-          return;
-        }
-        boolean unused = update.await(waitMs, TimeUnit.MILLISECONDS);
+      long waitMs = relay.remainingWaitMs(location);
+      while (waitMs > 0 && unaccepted.contains(relay)) {
+        wait(waitMs);
+        waitMs = relay.remainingWaitMs(location);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

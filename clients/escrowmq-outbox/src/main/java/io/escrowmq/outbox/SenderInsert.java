@@ -2,72 +2,127 @@ package io.escrowmq.outbox;
 
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.WeakHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inserts an outbox row on the application's connection, in one round trip. Keeps the application's
- * {@code LAST_INSERT_ID()} on MySQL and MariaDB if the URL asks for it. That needs several
- * statements in a request, which SQL filters and proxies may refuse, so the default is a plain
- * insert.
+ * Inserts an outbox row at any point of the application's transaction. Locks the ordering key until
+ * the commit, so that ids follow the order of commits, and restores the session's last generated
+ * id. The SQL routines take the same locks; see {@code docs/internals/formats/outbox-tables.md}.
  */
 final class SenderInsert {
-  /** The drivers ignore this parameter. */
-  private static final String KEEP_LAST_ID = "escrowmqKeepLastInsertId=true";
+  /** PostgreSQL raises an error if the session has no last value, or may not read it. */
+  private static final String SAVE_LAST_ID =
+      """
+      do $$ begin perform set_config('escrowmq.last_id', lastval()::text, true);
+      exception when object_not_in_prerequisite_state then perform set_config('escrowmq.last_id', 'none', true);
+        when insufficient_privilege then perform set_config('escrowmq.last_id', '', true);
+      end $$;
+      """;
 
-  /** A local variable would need another syntax in MariaDB's {@code sql_mode = ORACLE}. */
-  private static final String BEFORE = "set @escrow_caller_id = last_insert_id(); ";
+  /**
+   * {@code lastval()} has no setter, so a sequence carries the value: that of the routines, or else
+   * a temporary one, which a prepared transaction must not use.
+   */
+  private static final String RESTORE_LAST_ID =
+      """
+      ; do $$ declare last_id text := current_setting('escrowmq.last_id', true);
+        carrier regclass := coalesce(to_regclass('CARRIER'), to_regclass('pg_temp.escrow_lastval'));
+      begin
+        if last_id = 'none' then discard sequences;
+        elsif last_id <> '' then
+          if carrier is null and current_setting('max_prepared_transactions') = '0' and has_database_privilege(current_database(), 'temporary') then
+            create temporary sequence escrow_lastval minvalue -9223372036854775808 cycle;
+            carrier := to_regclass('pg_temp.escrow_lastval');
+          end if;
+          if has_sequence_privilege(carrier, 'update') then perform nextval(carrier), setval(carrier, last_id::bigint); end if;
+        end if;
+      end $$\
+      """;
 
-  private static final String AFTER =
-      "; do last_insert_id(@escrow_caller_id); set @escrow_caller_id = null";
+  /** Advisory locks share a small table, so after 2,000 keys one lock replaces all further ones. */
+  private static final String ADVISORY_LOCK =
+      """
+       from (select ?::bigint # t::bigint k, t::int, concat(current_setting('escrowmq.locked_keys', true)) held from (select 'OUTBOX'::regclass t) outbox) locks
+      where case when strpos(held, to_hex(k)) > 0 then ''
+        when octet_length(held) >= 2000 * 17 then concat(pg_advisory_xact_lock(1163087185, t))
+        else concat(pg_advisory_xact_lock(k), pg_advisory_xact_lock_shared(1163087185, t), set_config('escrowmq.locked_keys', held || to_hex(k) || ' ', true))
+      end is not null\
+      """;
 
-  /** By physical connection, because MariaDB's driver builds the URL by reflection at each call. */
-  private static final Map<Connection, Boolean> KEEPS_LAST_ID =
-      Collections.synchronizedMap(new WeakHashMap<>());
+  private static final String SQL_SERVER_LOCK =
+      "declare @result int; exec @result = sp_getapplock ?, 'Exclusive'; if @result < 0 throw 51000, 'the ordering key cannot be locked', 1";
 
   private SenderInsert() {}
 
-  /** Returns whether the statement has inserted a row. */
-  static boolean run(Connection connection, String insert, List<? extends @Nullable Object> values)
+  /**
+   * Inserts the row.
+   *
+   * @param keyHash null without an ordering key
+   */
+  static void run(
+      Connection connection, OutboxTable table, List<Object> row, @Nullable Long keyHash)
       throws SQLException {
     Sql sql = Sql.on(connection);
-    DatabaseMetaData server = connection.getMetaData();
-    if (Dialect.of(connection) != Dialect.MYSQL || !keepsLastId(server)) {
-      return sql.update(insert, values.toArray()) > 0;
+    Dialect dialect = Dialect.of(connection);
+    if (dialect == Dialect.POSTGRESQL) {
+      String lock = keyHash == null ? "" : ADVISORY_LOCK.replace("OUTBOX", table.name());
+      String restore =
+          RESTORE_LAST_ID.replace("CARRIER", table.schema().qualify("escrow_internal_lastval"));
+      Object[] values = Stream.concat(row.stream(), Stream.ofNullable(keyHash)).toArray();
+      sql.run(
+          SAVE_LAST_ID + table.insertSelecting() + lock + restore,
+          PreparedStatement::execute,
+          values);
+    } else if (keyHash != null && connection.getAutoCommit()) {
+      WorkTransaction.run(
+          connection,
+          same -> {
+            run(same, table, row, keyHash);
+            return true;
+          });
+    } else {
+      List<String> lastId =
+          dialect == Dialect.MYSQL ? sql.texts("select last_insert_id()") : List.of();
+      if (keyHash != null) {
+        lock(sql, dialect, table, keyHash);
+      }
+      sql.update(table.insertValues(), row.toArray());
+      for (String id : lastId) {
+        sql.texts("select last_insert_id(cast(? as unsigned))", id);
+      }
     }
-    if (countsRowsOfBlocks(server.getDatabaseProductVersion())) {
-      String block = "begin not atomic " + BEFORE + insert + AFTER + "; end";
-      return sql.update(block, values.toArray()) > 0;
-    }
-    return sql.run(BEFORE + insert + AFTER, SenderInsert::secondCount, values.toArray()) > 0;
   }
 
-  private static boolean keepsLastId(DatabaseMetaData server) throws SQLException {
-    // Spring's proxies unwrap to themselves, but return the metadata of their target.
-    Connection physical = server.getConnection().unwrap(Connection.class);
-    Boolean keeps = KEEPS_LAST_ID.get(physical);
-    if (keeps == null) {
-      keeps = String.valueOf(server.getURL()).contains(KEEP_LAST_ID);
-      KEEPS_LAST_ID.put(physical, keeps);
+  /**
+   * A row that is inserted and deleted again keeps its primary key locked, and is never visible.
+   */
+  private static void lock(Sql sql, Dialect dialect, OutboxTable table, long keyHash)
+      throws SQLException {
+    if (dialect == Dialect.MYSQL) {
+      // The negative hash is no message's id. With the update, several waiters do not deadlock.
+      String insert =
+          "insert into %s (id, state, %s) values (?, 'lock', 0, '-', '-', 0, 0, 0, '-', '-') on duplicate key update nonce = 0"
+              .formatted(table.name(), OutboxTable.COLUMNS);
+      sql.update(insert, keyHash);
+      sql.update(dialect.delete(table.name()) + " where id = ?", keyHash);
+    } else if (dialect == Dialect.SQL_SERVER) {
+      // The procedure needs an open transaction, which the driver begins only at a table's access.
+      sql.update("delete from " + table.name() + " where 1 = 0");
+      sql.run(SQL_SERVER_LOCK, PreparedStatement::execute, table.name() + keyHash);
+    } else {
+      String relay = table.relayTableName();
+      sql.update(
+          "insert into "
+              + relay
+              + " (name, source_id, epoch, holder, heartbeat) values (?, '-', 0, 0, 0)",
+          "key:" + keyHash);
+      sql.update("delete from " + relay + " where name = ?", "key:" + keyHash);
     }
-    return keeps;
-  }
-
-  /** MariaDB has compound statements since 10.1, and counts their rows since 10.3. */
-  private static boolean countsRowsOfBlocks(String version) {
-    return version.contains("MariaDB") && !version.contains("10.1.") && !version.contains("10.2.");
-  }
-
-  private static int secondCount(PreparedStatement statements) throws SQLException {
-    statements.execute();
-    statements.getMoreResults();
-    return statements.getUpdateCount();
   }
 }

@@ -31,9 +31,19 @@ class KeepSentPolicyTest {
   }
 
   @Test
+  void aRelayWithoutTheSettingKeepsBatchesForADay() throws Exception {
+    send(start(PLAIN), "kept");
+
+    assertThat(keptBatches()).hasSize(1);
+    assertThat(recorded()).containsExactly(Long.toString(DAY.keepSentMs()));
+  }
+
+  @Test
   void aPassiveInstanceMakesTheRunningHolderKeepBatches() throws Exception {
+    database.execute("drop table escrow_outbox_sent");
     SteppedRelay holder = start(PLAIN);
     send(holder, "not kept");
+    database.createSentTable();
     new SteppedRelay(database.pool(Callable::call), DAY, brokers, RelayLease.NO_HOLDER).run(100);
     holder.run(1_000);
     send(holder, "kept");
@@ -118,6 +128,7 @@ class KeepSentPolicyTest {
   @Test
   void theSettingReturnsToADatabaseThatWasRestoredWithoutIt() throws Exception {
     SteppedRelay holder = start(PLAIN);
+    database.execute("delete from escrow_outbox_relay where name = 'keep-sent'");
     List<String> backup = database.column("script");
     SteppedRelay sender = new SteppedRelay(database.pool(Callable::call), DAY, brokers);
     sender.run(100);

@@ -98,4 +98,18 @@ class MariaDbOutboxIT extends OutboxContract {
       return MariaDbOutboxIT.this.newDatabase();
     }
   }
+
+  @Nested
+  class Sends extends SendContract {
+    @Override
+    TestDatabase newDatabase() throws SQLException {
+      return MariaDbOutboxIT.this.newDatabase();
+    }
+
+    @Test
+    void keepsTheLastInsertId() throws SQLException {
+      database.execute("create table invoice (id serial) auto_increment = 18446744073709550000");
+      assertKeepsTheLastId(database.connect(), "select last_insert_id()");
+    }
+  }
 }

@@ -72,4 +72,18 @@ class MySqlOutboxIT extends OutboxContract {
       return MySqlOutboxIT.this.newDatabase();
     }
   }
+
+  @Nested
+  class Sends extends SendContract {
+    @Override
+    TestDatabase newDatabase() throws SQLException {
+      return MySqlOutboxIT.this.newDatabase();
+    }
+
+    @Test
+    void keepsTheLastInsertId() throws SQLException {
+      database.execute("create table invoice (id serial) auto_increment = 18446744073709550000");
+      assertKeepsTheLastId(database.connect(), "select last_insert_id()");
+    }
+  }
 }

@@ -349,7 +349,7 @@ abstract class OutboxContract {
             Connection.TRANSACTION_SERIALIZABLE)) {
       pooled.setTransactionIsolation(level);
       database.send(keyed("0", "committed"));
-      TABLE.send(database.begin(), keyed("0", "uncommitted"));
+      TABLE.send(database.begin(), keyed("1" + level, "uncommitted"));
       database.send(keyed("0", "committed"));
       relay.run(1_000);
       assertThat(pooled.getAutoCommit()).isFalse();

@@ -4,20 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.dev.postgres.DevPostgres;
+import io.escrowmq.light.Outgoing;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PostgresOutboxIT extends OutboxContract {
   private static final AtomicInteger SCHEMAS = new AtomicInteger();
@@ -165,6 +170,59 @@ class PostgresOutboxIT extends OutboxContract {
     @Override
     TestDatabase newDatabase() throws SQLException {
       return PostgresOutboxIT.this.newDatabase();
+    }
+  }
+
+  @Nested
+  class Sends extends SendContract {
+    @Override
+    TestDatabase newDatabase() throws SQLException {
+      return PostgresOutboxIT.this.newDatabase();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"prepareThreshold=1", "stringtype=unspecified", "autosave=always"})
+    void keepsLastvalForAUserWithoutRightsOnTheOutboxsSequence(String option) throws SQLException {
+      String name = "outbox" + SCHEMAS.get();
+      database.execute(
+          """
+          create table invoice (id serial); alter sequence invoice_id_seq restart 5000;
+          create user %1$s; grant usage on schema %1$s to %1$s; grant usage on invoice_id_seq to %1$s;
+          grant insert on escrow_outbox to %1$s; grant select, insert on invoice to %1$s
+          """
+              .formatted(name));
+      try (Connection connection =
+          DriverManager.getConnection(
+              server.url(name).replace("user=postgres", "user=" + name) + "&" + option)) {
+        TABLE.send(connection, keyed("0", "before any sequence"));
+        assertThatThrownBy(() -> Sql.on(connection).texts("select lastval()"))
+            .hasMessageContaining("not yet defined");
+        assertKeepsTheLastId(connection, "select lastval()");
+        assertKeepsTheLastId(connection, "select currval('invoice_id_seq')");
+      }
+    }
+
+    @Test
+    void aTransactionWithVeryManyKeysHoldsFewLocksAndKeepsTheOrder() throws Exception {
+      Connection bulk = database.begin();
+      for (int key = 0; key < 2_000; key++) {
+        TABLE.send(bulk, keyed("k" + key, "bulk"));
+      }
+      TABLE.send(bulk, keyed("k0", "a repeated key does not count"));
+      database.send(keyed("other", "passes"));
+      for (int key = 2_000; key < 2_100; key++) {
+        TABLE.send(bulk, keyed("k" + key, "bulk"));
+      }
+
+      assertThat(
+              Sql.on(bulk)
+                  .texts(
+                      "select count(*) from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()"))
+          .containsExactly("2002");
+      database.send(Outgoing.to("t", "passes without a key"));
+      Future<String> last = sendThatWaits(keyed("k2099", "last"));
+      bulk.commit();
+      assertThat(last.get()).isNotEmpty();
     }
   }
 }

@@ -304,8 +304,10 @@ abstract class RecoveryContract {
     restore.run();
     // A relay of an earlier release ignores this row.
     database.execute("delete from escrow_outbox_relay where name = 'keep-sent'");
+    database.execute("alter table escrow_outbox_sent rename to hidden");
     takeOver(OutboxTable.create());
     send("3", "4");
+    database.execute("alter table hidden rename to escrow_outbox_sent");
     takeOver(KEEPING);
     assertDelivered("1", "3", "4", "2");
   }

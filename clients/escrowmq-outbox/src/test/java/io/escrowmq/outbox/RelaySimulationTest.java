@@ -74,7 +74,9 @@ class RelaySimulationTest {
       this.seed = seed;
       this.random = new Random(seed);
       this.database = database;
-      database.createSentTable();
+      if (keepsSent()) {
+        database.createSentTable();
+      }
       this.operator = new SteppedRelay(database, brokers).admin;
       brokers.names = seed % 3 == 0 ? ALL_BROKERS : List.of("a");
       brokers.network = inTransit::add;

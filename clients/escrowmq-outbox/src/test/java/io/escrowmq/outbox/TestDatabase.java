@@ -67,20 +67,22 @@ final class TestDatabase implements AutoCloseable {
   }
 
   /**
-   * H2 lacks SQL Server's collations, IDENTITY_INSERT, and the second FROM clause, in which its
-   * deletes and updates have their hints.
+   * H2 lacks SQL Server's collations, application locks, IDENTITY_INSERT, and the second FROM
+   * clause, in which its deletes and updates have their hints.
    */
   private static Object[] withoutTargetHints(Object[] arguments) {
-    if (arguments != null
-        && arguments[0] instanceof String sql
-        && sql.startsWith("set identity_insert")) {
+    if (arguments == null || !(arguments[0] instanceof String sql)) {
+      return arguments;
+    }
+    if (sql.contains("sp_getapplock")) {
+      return new Object[] {"select cast(? as varchar)"};
+    }
+    if (sql.startsWith("set identity_insert")) {
       return new Object[] {
         sql.split("; ", -1)[1].replaceFirst("\\) select", ") overriding system value select")
       };
     }
-    if (arguments != null
-        && arguments[0] instanceof String sql
-        && (sql.contains("forceseek") || sql.contains("_BIN2"))) {
+    if (sql.contains("forceseek") || sql.contains("_BIN2")) {
       return new Object[] {
         sql.replaceAll("(\\w+|\\?) collate Latin1_General_BIN2", "stringtoutf8($1)")
             .replaceFirst("^delete \\S+ (from \\S+) with \\(.*?\\)", "delete $1")
@@ -102,7 +104,8 @@ final class TestDatabase implements AutoCloseable {
   }
 
   static TestDatabase h2(String mode, DatabaseVendor vendor) throws SQLException {
-    return new TestDatabase("jdbc:h2:mem:" + UUID.randomUUID() + ";MODE=" + mode, vendor);
+    return new TestDatabase(
+        "jdbc:h2:mem:" + UUID.randomUUID() + ";LOCK_TIMEOUT=20000;MODE=" + mode, vendor);
   }
 
   Connection connect() throws SQLException {

@@ -2,7 +2,7 @@ package io.escrowmq.saga;
 
 import io.escrowmq.inbox.Fence;
 import io.escrowmq.inbox.PostgresFence;
-import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -41,22 +41,6 @@ final class PlainTransactions implements LocalTransactions {
 
   @Override
   public <T> T run(Work<T> work) throws Exception {
-    try (Connection connection = database.getConnection()) {
-      PooledConnections.correctAutoCommit(connection);
-      boolean before = connection.getAutoCommit();
-      connection.setAutoCommit(false);
-      T result;
-      try {
-        result = work.on(connection);
-        connection.commit();
-      } catch (Exception | Error e) { // any exception from the application
-        PooledConnections.rollBack(connection, before, e);
-        throw e;
-      } finally {
-        work.afterCompletion();
-      }
-      connection.setAutoCommit(before);
-      return result;
-    }
+    return WorkTransaction.run(database, work::on, work::afterCompletion);
   }
 }

@@ -1,7 +1,9 @@
 package io.escrowmq.saga;
 
 import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -151,7 +153,7 @@ final class StepAttempt {
     }
     called = true;
     T result;
-    try {
+    try (Reset _ = connection == null ? null : WorkTransaction.suspendTimeout(connection)) {
       result = function.call();
     } catch (Exception | Error e) { // any exception from the application
       afterFunction(false);

@@ -104,8 +104,8 @@ public final class StepCall {
   }
 
   /**
-   * Returns the connection of the transaction that also writes the step's row. Do not commit, roll
-   * back or close it.
+   * Returns the connection of the transaction that also writes the step's row. The connection
+   * refuses to commit; do not roll it back or close it.
    *
    * @throws IllegalStateException if the step is served without a database or without a transaction
    */

@@ -1,7 +1,9 @@
 package io.escrowmq.saga;
 
 import io.escrowmq.inbox.Fence;
+import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,7 @@ record StepFunctions<C, A>(Step<C, A> step, PayloadCodec payloadCodec) {
               + " cannot be undone: make it the pivot, or place it after the pivot");
     }
     C order = commandOf(command);
-    StepCall call = new StepCall(command, connection, false, false);
+    StepCall call = new StepCall(command, guard(connection), false, false);
     Optional<A> answer =
         attempt.call(
             step.retryPolicy(),
@@ -103,7 +105,7 @@ record StepFunctions<C, A>(Step<C, A> step, PayloadCodec payloadCodec) {
         arguments == Step.Arguments.COMMAND_AND_ANSWER && row.state() == Fence.State.DONE
             ? answerOf(row.answer())
             : null;
-    StepCall call = new StepCall(attempt.command(), connection, committed, reserved);
+    StepCall call = new StepCall(attempt.command(), guard(connection), committed, reserved);
     attempt.call(
         step.retryPolicy(),
         connection,
@@ -111,6 +113,10 @@ record StepFunctions<C, A>(Step<C, A> step, PayloadCodec payloadCodec) {
           function.work().on(order, answer, call);
           return call;
         });
+  }
+
+  private static @Nullable Connection guard(@Nullable Connection connection) throws SQLException {
+    return connection == null ? null : WorkTransaction.guard(connection);
   }
 
   private static boolean isCommitted(Fence.Row row) {

@@ -86,6 +86,26 @@ final class StepParticipantTest {
   }
 
   @Test
+  void aStepCannotCommitItsFirstHalf() throws Exception {
+    Step<Long, String> committing =
+        Step.of(
+                "debit",
+                Long.class,
+                String.class,
+                (cents, call) -> {
+                  add(call, -cents);
+                  call.connection().commit();
+                  throw new IllegalStateException("before the second half");
+                })
+            .undo((cents, _, call) -> add(call, cents));
+
+    assertThatThrownBy(() -> database.deliver(committing, "do"))
+        .hasMessageContaining("must not commit");
+    assertThat(database.cents()).isEqualTo(1000);
+    assertThat(database.query("select count(*) from escrow_step")).isEqualTo("0");
+  }
+
+  @Test
   void aRowOfTheEarlierReleaseIsRepeatedAndConfirmed() throws Exception {
     database.sql(
         "insert into escrow_step values ('" + StepDatabase.ID + "', 'DONE', '\"old\"', 1)");

@@ -13,6 +13,7 @@ import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.TableSchema;
+import io.escrowmq.tables.internal.Sql;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -75,7 +76,9 @@ final class ApplicationSwitchoverIT {
       DataSource unpooled = connectingTo(() -> database.adminUrl("bank"));
       createTables(unpooled);
       assertThat(journal.hasCommitted(unpooled, "late")).contains(false);
-      assertThat(journal.written(unpooled, "late")).contains(false);
+      try (Connection other = unpooled.getConnection()) {
+        assertThat(Sql.on(other).texts("select state from escrow_tx")).containsExactly("R");
+      }
       assertThat(List.of(process(unpooled), process(unpooled))).containsExactly(true, false);
     }
   }

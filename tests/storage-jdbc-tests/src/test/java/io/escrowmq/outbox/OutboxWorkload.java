@@ -34,6 +34,10 @@ public final class OutboxWorkload implements Workload {
         "runs only when a local server replaces another",
         "RelayConnection: select %s, @@global",
         "MySQL only",
+        "SenderInsert:",
+        "not for PostgreSQL",
+        "RelayLease: select 1 where",
+        "only with a synchronous standby",
         "RowStore: select %s, min(id)",
         "not for PostgreSQL");
   }
@@ -114,6 +118,7 @@ public final class OutboxWorkload implements Workload {
 
     void besideKeptBatches() throws Exception {
       relay.machine.resign();
+      run.execute("alter table unused rename to escrow_outbox_sent");
       relay =
           new SteppedRelay(
               database.pool(Callable::call), TABLE.keepingSent(Duration.ofDays(1)), brokers);
@@ -143,6 +148,8 @@ public final class OutboxWorkload implements Workload {
       insert(rows, "plain", "n");
       insert(rows + 1, "keyed", "0");
       run.tablesFilled();
+      // The first steps measure a relay that keeps nothing.
+      run.execute("alter table escrow_outbox_sent rename to unused");
       run.measureEachCall("reject", () -> relay.run(3_500));
       assertThat(operator.count().blockedRows()).isEqualTo(rows);
     }
@@ -163,7 +170,7 @@ public final class OutboxWorkload implements Workload {
     private void send() throws Exception {
       int before = brokers.messages().size();
       try (Connection connection = database.connect()) {
-        TABLE.send(connection, Outgoing.to("t", "x".repeat(9_000)));
+        TABLE.send(connection, Outgoing.to("t", "x".repeat(9_000)).orderedBy("k"));
         TABLE.sendIfServed(
             connection, Outgoing.to("t", "served"), TABLE.location(connection)::equals);
         TABLE.sendIfServed(connection, Outgoing.to("t", "unserved"), _ -> false);

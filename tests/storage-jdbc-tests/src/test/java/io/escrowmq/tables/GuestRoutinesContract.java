@@ -5,8 +5,11 @@ import static io.escrowmq.tables.RoutineScenario.OLD_STEP;
 import static io.escrowmq.tables.RoutineScenario.SEND;
 import static io.escrowmq.tables.RoutineScenario.command;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.inbox.checkpoint.DerivedIds;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.outbox.OutboxTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.ResultSet;
@@ -17,6 +20,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -173,10 +181,12 @@ public abstract class GuestRoutinesContract {
     for (String statement : scenario.statements()) {
       run(caller, statement);
       Map<String, String> state = SessionProbe.of(caller.connection());
-      state.keySet().removeIf(name -> name.matches("(@|cursor )escrow_.*"));
+      state.keySet().removeIf(name -> name.matches("(@|cursor )escrow_.*|advisory lock .*"));
       assertSame(state, inside);
     }
-    assertSame(SessionProbe.of(caller.connection()), inside);
+    Map<String, String> finished = SessionProbe.of(caller.connection());
+    finished.keySet().removeIf(name -> name.startsWith("advisory lock ")); // of ordering keys
+    assertSame(finished, inside);
     caller.commit();
 
     assertSame(SessionProbe.of(caller.connection()), outside);
@@ -221,7 +231,7 @@ public abstract class GuestRoutinesContract {
     run(caller, scenario);
 
     begin(other, "repeatable read");
-    run(other, "insert into ~effect (name) values ('other')", SEND);
+    run(other, "insert into ~effect (name) values ('other')", SEND.replace("\"k\"", "\"other\""));
     for (int id : List.of(1, 3, 6, 9)) {
       run(
           other,
@@ -233,6 +243,46 @@ public abstract class GuestRoutinesContract {
     other.commit();
 
     assertThat(database.query("select count(*) from escrow_outbox")).containsExactly("5");
+  }
+
+  @Test
+  void theSendsOfAKeyWaitForTheCommitOfARoutineOrOfJava() throws Exception {
+    Outgoing message = Outgoing.to("t", "x").orderedBy("k");
+    try (SqlSession java = SqlSession.open(database.adminUrl());
+        SqlSession alone = SqlSession.open(url)) {
+      alone.connection().setAutoCommit(true);
+      run(caller, SEND);
+      Future<String> second =
+          assertWaits(() -> OutboxTable.create().send(java.connection(), message));
+      caller.commit();
+      String secondId = second.get();
+      Future<String> third = assertWaits(() -> run(alone, SEND).getFirst());
+      java.commit();
+      String thirdId = third.get();
+
+      assertThat(database.query("select message_id from escrow_outbox order by id"))
+          .hasSize(3)
+          .endsWith(secondId, thirdId);
+    }
+  }
+
+  private static Future<String> assertWaits(Callable<String> send) {
+    FutureTask<String> task = new FutureTask<>(send);
+    Thread.startVirtualThread(task);
+    assertThatThrownBy(() -> task.get(300, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+    return task;
+  }
+
+  @Test
+  void aSendGivesNoLastIdToASessionWithoutOne() throws SQLException {
+    if (database.isPostgres()) {
+      run(caller, "discard sequences", SEND);
+      assertThatThrownBy(() -> run(caller, "select lastval()"))
+          .hasMessageContaining("not yet defined");
+    } else {
+      assertThat(run(caller, SEND, "select last_insert_id()")).containsExactly("0");
+    }
   }
 
   @Test
@@ -264,7 +314,8 @@ public abstract class GuestRoutinesContract {
     other.rollback();
     assertSeesACommit();
     assertThat(SessionProbe.of(caller.connection()).keySet())
-        .filteredOn(name -> !name.equals(SessionProbe.LAST_ID))
+        .filteredOn(
+            name -> !name.equals(SessionProbe.LAST_ID) && !name.startsWith("advisory lock "))
         .isSubsetOf(before.keySet());
   }
 

@@ -90,6 +90,16 @@ class PostgresRoutineSchemasIT {
     assertThat(rows()).containsExactly("3", "0");
   }
 
+  @Test
+  void aStatementSendsMoreKeysThanTheLockTableHolds() throws SQLException {
+    home.install();
+
+    home.execute(
+        "select escrowmq_send('t', 'x', ordering_key => n::text) from generate_series(1, 40000) n");
+
+    assertThat(rows()).containsExactly("40000", "0");
+  }
+
   private void dropHomeTables() throws SQLException {
     home.execute("drop table escrow_outbox, escrow_inbox, escrow_step");
   }

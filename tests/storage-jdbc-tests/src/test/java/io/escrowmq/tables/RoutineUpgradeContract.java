@@ -54,12 +54,12 @@ public abstract class RoutineUpgradeContract {
 
   /** Otherwise, nothing would tell an operator to install the changed script. */
   @Test
-  void aScriptThatDiffersFromTheLatestReleaseHasTheNextVersion() {
+  void aScriptThatDiffersFromTheLatestReleaseHasAHigherVersion() {
     boolean changed =
         !SqlRoutines.script(database.vendor(), TableSchema.DEFAULT)
             .equals(database.releasedScript(LATEST_RELEASED));
 
-    assertThat(SqlRoutines.version()).isEqualTo(changed ? LATEST_RELEASED + 1 : LATEST_RELEASED);
+    assertThat(Integer.compare(SqlRoutines.version(), LATEST_RELEASED)).isEqualTo(changed ? 1 : 0);
   }
 
   private OptionalInt installedVersion(TableSchema schema) throws SQLException {

@@ -1,7 +1,8 @@
 package io.escrowmq.inbox.checkpoint;
 
 import io.escrowmq.inbox.checkpoint.CheckpointBroker.Checkpoint;
-import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.Sql;
@@ -23,6 +24,9 @@ record CheckpointTable(CheckpointDatabase database, String group, String broker,
   private static final String BY_KEY =
       " where consumer_group = ? and broker_name = ? and tenant = ?";
   private static final int TIMEOUT_SECONDS = 10;
+
+  /** The search for a group's newest row may pass all rows of the other groups. */
+  private static final int SCAN_TIMEOUT_MS = 600_000;
 
   /**
    * A row.
@@ -109,14 +113,7 @@ record CheckpointTable(CheckpointDatabase database, String group, String broker,
               + " and checkpoint_id = ?";
       values.add(old.checkpoint().id());
     }
-    try {
-      return sql(connection).update(statement, values.toArray()) == 1;
-    } catch (SQLException e) {
-      if (SqlErrors.isConstraintViolation(e) || "40001".equals(e.getSQLState())) {
-        return false;
-      }
-      throw e;
-    }
+    return sql(connection).tryWrite(statement, values.toArray());
   }
 
   boolean isMissing(Connection connection, @Nullable String key) throws SQLException {
@@ -128,7 +125,9 @@ record CheckpointTable(CheckpointDatabase database, String group, String broker,
   }
 
   long lastProcessedMs(Connection connection) throws SQLException {
-    return database.processed().lastProcessedMs(Sql.on(connection), database.schema(), group);
+    try (Reset _ = PooledConnections.replaceTimeout(connection, _ -> true, SCAN_TIMEOUT_MS)) {
+      return database.processed().lastProcessedMs(Sql.on(connection), database.schema(), group);
+    }
   }
 
   /** Never empty, because Oracle stores an empty text as null. */

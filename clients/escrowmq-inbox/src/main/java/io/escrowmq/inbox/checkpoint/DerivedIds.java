@@ -1,10 +1,9 @@
 package io.escrowmq.inbox.checkpoint;
 
+import io.escrowmq.tables.internal.JournalKeys;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 
 /** Derives the ids of a consumer's own messages, so that a replay sends them with the same ids. */
 public final class DerivedIds {
@@ -14,7 +13,7 @@ public final class DerivedIds {
    */
   private static final String PREFIX = "F0DE21ED";
 
-  private static final int HASH_BYTES = 12;
+  private static final int HASH_DIGITS = 24;
 
   private DerivedIds() {}
 
@@ -29,14 +28,8 @@ public final class DerivedIds {
     for (String part : List.of(group, tenant, incomingId, topic, Integer.toString(number))) {
       text.append(part.length()).append(':').append(part);
     }
-    try {
-      byte[] hash =
-          MessageDigest.getInstance("SHA-256")
-              .digest(text.toString().getBytes(StandardCharsets.UTF_8));
-      return PREFIX + HexFormat.of().withUpperCase().formatHex(hash, 0, HASH_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    String hash = JournalKeys.sha256(text.toString().getBytes(StandardCharsets.UTF_8));
+    return PREFIX + hash.substring(0, HASH_DIGITS).toUpperCase(Locale.ROOT);
   }
 
   public static boolean isDerived(String id) {

@@ -19,6 +19,10 @@ public final class ConfirmedCommit {
   /** The source of the warning in PostgreSQL's syncrep.c. Its text depends on the locale. */
   private static final String STANDBY_ROUTINE = "SyncRepWaitForLSN";
 
+  private static final String STANDBYS =
+      "select nullif(current_setting('synchronous_standby_names', true), '')"
+          + " where current_setting('transaction_read_only') = 'off'";
+
   private ConfirmedCommit() {}
 
   /** Calls {@link Connection#commit}, on any database. */
@@ -54,6 +58,18 @@ public final class ConfirmedCommit {
           return reader.apply(statement);
         };
     return Sql.on(connection).run(statements + "; commit", execution, values);
+  }
+
+  /**
+   * Makes the commit of a transaction that has only read wait for the standby too. Call it before
+   * acting on another transaction's row, which is visible even if its commit was not confirmed.
+   */
+  public static void coverReads(Connection connection) throws SQLException {
+    Sql sql = Sql.on(connection);
+    if (Dialect.of(connection) == Dialect.POSTGRESQL && sql.text(STANDBYS).isPresent()) {
+      // Only a commit with WAL waits. This write needs no privilege, and no subscriber sees it.
+      sql.text("select lo_unlink(lo_create(0))");
+    }
   }
 
   /** Throws if the warnings of a commit, or of a statement with auto-commit, show that outcome. */

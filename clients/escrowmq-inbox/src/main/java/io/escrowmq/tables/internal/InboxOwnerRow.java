@@ -1,6 +1,5 @@
 package io.escrowmq.tables.internal;
 
-import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.TableSchema;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -66,32 +65,15 @@ public record InboxOwnerRow(TableOwner owner, long version) {
       throws SQLException {
     Sql sql = new Sql(connection, TIMEOUT_SECONDS);
     String table = schema.qualify(TABLE);
-    try {
-      int rows =
-          equals(ABSENT)
-              ? sql.update(
-                  "insert into "
-                      + table
-                      + " (consumer_group, broker_name, tenant, epoch, checkpoint_id, message_key, sequence_no, positions) values ('-', '-', 'owner', 0, 0, ?, ?, ?)",
-                  next.owner.text(),
-                  next.version,
-                  new byte[] {'-'})
-              : sql.update(
-                  "update "
-                      + table
-                      + " set message_key = ?, sequence_no = ? where "
-                      + KEY
-                      + " and message_key = ? and sequence_no = ?",
-                  next.owner.text(),
-                  next.version,
-                  owner.text(),
-                  version);
-      return rows == 1;
-    } catch (SQLException e) {
-      if (SqlErrors.isConstraintViolation(e) || "40001".equals(e.getSQLState())) {
-        return false;
-      }
-      throw e;
+    if (equals(ABSENT)) {
+      String insert =
+          "insert into %s (consumer_group, broker_name, tenant, epoch, checkpoint_id, message_key, sequence_no, positions) values ('-', '-', 'owner', 0, 0, ?, ?, ?)"
+              .formatted(table);
+      return sql.tryWrite(insert, next.owner.text(), next.version, new byte[] {'-'});
     }
+    String update =
+        "update %s set message_key = ?, sequence_no = ? where %s and message_key = ? and sequence_no = ?"
+            .formatted(table, KEY);
+    return sql.tryWrite(update, next.owner.text(), next.version, owner.text(), version);
   }
 }

@@ -172,9 +172,13 @@ public final class JournalKeys {
 
   /** Returns the first 16 hexadecimal digits of the SHA-256 of the lines. */
   public static String hash(String... lines) {
+    return sha256(String.join("\n", lines).getBytes(StandardCharsets.UTF_8)).substring(0, 16);
+  }
+
+  /** Returns the SHA-256 in hexadecimal digits. */
+  public static String sha256(byte[] content) {
     try {
-      byte[] text = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);
-      return HEX.formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, 8);
+      return HEX.formatHex(MessageDigest.getInstance("SHA-256").digest(content));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }

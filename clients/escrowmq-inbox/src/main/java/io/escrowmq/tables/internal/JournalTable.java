@@ -1,6 +1,7 @@
 package io.escrowmq.tables.internal;
 
 import io.escrowmq.tables.PooledConnections;
+import io.escrowmq.tables.PooledConnections.Action;
 import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.TableSchema;
@@ -84,7 +85,7 @@ public final class JournalTable {
     return locator.location(connection);
   }
 
-  /** Returns the journal's names in ascending order; see {@code Journal.name}. */
+  /** Returns the journal's names in ascending order. Concurrent first uses create several. */
   public List<String> names() throws SQLException {
     String query =
         "select tx_id from "
@@ -125,7 +126,7 @@ public final class JournalTable {
   /** Replaces the owner without an update, for which applications have no privilege. */
   public void setOwner(TableOwner owner) throws SQLException {
     String row = OWNER_ROW + owner.text();
-    addRow(row);
+    insertIfAbsent(row, "J");
     delete(ownerRows().stream().filter(other -> !other.equals(row)).toList());
   }
 
@@ -144,12 +145,7 @@ public final class JournalTable {
   }
 
   public void addMark(SenderMark mark) throws SQLException {
-    addRow(mark.key());
-  }
-
-  /** Earlier libraries ignore rows with the state of a name. Needs auto-commit. */
-  private void addRow(String key) throws SQLException {
-    insertIfAbsent(key, "J");
+    insertIfAbsent(mark.key(), "J"); // earlier libraries ignore rows with the state of a name
   }
 
   /** Writes the row {@code 'C'}, and returns false if the key has a row. */
@@ -259,13 +255,9 @@ public final class JournalTable {
     return (!only && !JournalKeys.belongsTo(key, this, ids)) || JournalKeys.isNewerThan(key, this);
   }
 
-  public boolean isEmpty() throws SQLException {
-    return timed.text("select min(tx_id) from " + table + " where state <> 'J'").isEmpty();
-  }
-
   /** Returns whether the key's row is {@code 'C'}; empty if the connection sees no row. */
   public Optional<Boolean> read(String key) throws SQLException {
-    return find(key).filter(Row::isOwn).map(Row::isCommitted);
+    return find(key, "").filter(Row::isOwn).map(Row::isCommitted);
   }
 
   /** Returns whether the open transaction still has the row that it has written. */
@@ -277,13 +269,9 @@ public final class JournalTable {
 
   /** Returns the cause and the remedy if the row of an equated key has taken the key's place. */
   public Optional<String> conflict(String key) throws SQLException {
-    return find(key)
+    return find(key, "")
         .filter(row -> !row.isOwn())
         .map(row -> StoredKeys.conflict(dialect, table, "tx_id", key));
-  }
-
-  private Optional<Row> find(String key) throws SQLException {
-    return find(key, "");
   }
 
   private Optional<Row> find(String key, String locking) throws SQLException {
@@ -298,7 +286,21 @@ public final class JournalTable {
 
   /** Like {@link #read}, on a connection of any isolation level without an open transaction. */
   public Optional<Boolean> readCommitted(String key) throws SQLException {
-    return PooledConnections.withReadCommitted(connection, same -> read(key));
+    return confirmed(_ -> read(key));
+  }
+
+  /** Returns an outcome only if a failover to the synchronous standby cannot undo it. */
+  private Optional<Boolean> confirmed(Action<Optional<Boolean>> reader) throws SQLException {
+    return PooledConnections.withReadCommitted(
+        connection,
+        same -> {
+          Optional<Boolean> outcome = reader.apply(same);
+          if (dialect == Dialect.POSTGRESQL && outcome.isPresent()) {
+            ConfirmedCommit.coverReads(same);
+            ConfirmedCommit.commit(same);
+          }
+          return outcome;
+        });
   }
 
   /** Implements {@code Journal.hasCommitted}. The connection must have no open transaction. */
@@ -306,7 +308,7 @@ public final class JournalTable {
     try {
       // Under repeatable read, MariaDB deadlocks here, and the select does not see the row that the
       // insert waited for.
-      return PooledConnections.withReadCommitted(connection, same -> rollBackOrRead(key));
+      return confirmed(_ -> rollBackOrRead(key));
     } catch (SQLException e) {
       if (isBusy(e)) {
         return Optional.empty();

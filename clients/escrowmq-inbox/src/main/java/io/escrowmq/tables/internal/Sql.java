@@ -1,6 +1,7 @@
 package io.escrowmq.tables.internal;
 
 import io.escrowmq.tables.PostgresTransactionMark;
+import io.escrowmq.tables.SqlErrors;
 import java.sql.Blob;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,20 +66,23 @@ public record Sql(Connection connection, int timeoutSeconds) {
     List<Blob> temporary = new ArrayList<>(0);
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       for (int i = 0; i < values.length; i++) {
-        if (values[i] == null || values[i] instanceof String) {
-          statement.setString(i + 1, (String) values[i]);
-        } else if (values[i] instanceof byte[] bytes) {
-          statement.setBytes(i + 1, bytes);
-        } else if (values[i] instanceof Lob lob) {
-          Blob blob = connection.createBlob();
-          temporary.add(blob);
-          blob.setBytes(1, lob.bytes);
-          statement.setBlob(i + 1, blob);
-        } else {
-          statement.setObject(i + 1, values[i]);
+        switch (values[i]) {
+          case null -> statement.setString(i + 1, null);
+          case String text -> statement.setString(i + 1, text);
+          case byte[] bytes -> statement.setBytes(i + 1, bytes);
+          case Lob lob -> {
+            temporary.add(connection.createBlob());
+            temporary.getLast().setBytes(1, lob.bytes);
+            statement.setBlob(i + 1, temporary.getLast());
+          }
+          default -> statement.setObject(i + 1, values[i]);
         }
       }
-      return timeoutSeconds > 0 ? runTimed(statement, execution) : execution.apply(statement);
+      T result = timeoutSeconds > 0 ? runTimed(statement, execution) : execution.apply(statement);
+      if (connection.getAutoCommit() && Dialect.of(connection) == Dialect.POSTGRESQL) {
+        ConfirmedCommit.requireConfirmed(statement.getWarnings());
+      }
+      return result;
     } finally {
       // Oracle keeps a temporary LOB until the session ends.
       for (Blob blob : temporary) {
@@ -98,6 +103,18 @@ public record Sql(Connection connection, int timeoutSeconds) {
       if (outlasts) {
         statement.setQueryTimeout(before);
       }
+    }
+  }
+
+  /** Runs a conditional write with auto-commit, and returns false if another writer came first. */
+  public boolean tryWrite(String sql, @Nullable Object... values) throws SQLException {
+    try {
+      return update(sql, values) == 1;
+    } catch (SQLException e) {
+      if (SqlErrors.isConstraintViolation(e) || "40001".equals(e.getSQLState())) {
+        return false;
+      }
+      throw e;
     }
   }
 
@@ -135,10 +152,6 @@ public record Sql(Connection connection, int timeoutSeconds) {
 
   /** Splits items into the parts for one statement each. */
   public static <T> List<List<T>> parts(List<T> items, int maxSize) {
-    List<List<T>> parts = new ArrayList<>();
-    for (int from = 0; from < items.size(); from += maxSize) {
-      parts.add(items.subList(from, Math.min(from + maxSize, items.size())));
-    }
-    return parts;
+    return items.stream().gather(Gatherers.windowFixed(maxSize)).toList();
   }
 }

@@ -7,6 +7,6 @@ import org.junit.jupiter.api.Tag;
 class MariaDbGuestIT extends GuestConnectionContract {
   @Override
   String newDatabase() {
-    return MariaDbServer.urlFor(directory) + KEEP_LAST_ID;
+    return MariaDbServer.urlFor(directory);
   }
 }

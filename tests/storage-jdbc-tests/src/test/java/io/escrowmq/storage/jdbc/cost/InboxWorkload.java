@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.inbox.Fence;
 import io.escrowmq.inbox.Inbox;
-import io.escrowmq.inbox.InboxRow;
+import io.escrowmq.inbox.InboxBatch;
 import io.escrowmq.inbox.PostgresFence;
 import io.escrowmq.inbox.checkpoint.CheckpointBroker;
 import io.escrowmq.inbox.checkpoint.CheckpointDatabase;
@@ -65,6 +65,7 @@ public final class InboxWorkload implements Workload {
         Map.entry("DatabaseLogin: select concat_ws", "MySQL only"),
         Map.entry("TableLocator: select 1 from information_schema", "MySQL only"),
         Map.entry("PostgresSessions:", "reads no table"),
+        Map.entry("ConfirmedCommit: select lo_unlink", "only with a synchronous standby"),
         Map.entry("Dialect: update", "for the outbox"),
         Map.entry("PostgresFence: insert into", "measured, but recorded as two statements"));
   }
@@ -90,8 +91,6 @@ public final class InboxWorkload implements Workload {
       run.measure("receive", () -> receive(connection));
       run.measure("saga step", () -> step(connection));
       routines(run, connection);
-      run.allowGrowth(
-          "journal", "min(tx_id) from escrow_tx where state", "no library calls isEmpty");
       run.measure("journal", () -> journal(connection, source));
       run.measure("starter's journal", () -> startersJournal(run, connection));
       run.measure(
@@ -131,7 +130,7 @@ public final class InboxWorkload implements Workload {
     connection.commit();
     assertThat(inbox.once(connection, "g0", "new", CONTENT, _ -> {})).isFalse();
     inbox.insertEach(connection, "g0", Map.of("new", CONTENT, "next", CONTENT));
-    InboxRow row = inbox.insert(connection, "g0", "verified", CONTENT).orElseThrow();
+    InboxBatch row = inbox.insertEach(connection, "g0", Map.of("verified", CONTENT));
     connection.commit();
     row.verify(connection);
     assertThatThrownBy(() ->
@@ -236,8 +235,6 @@ public final class InboxWorkload implements Workload {
     connection.setAutoCommit(true);
     assertThat(journal.hasCommitted(source, "committed")).contains(true);
     assertThat(journal.hasCommitted(source, "absent")).contains(false);
-    assertThat(journal.hasName(source, journal.name(source))).isTrue();
-    assertThat(journal.isEmpty(source)).isFalse();
     journal.forget(source, List.of("committed"));
   }
 
