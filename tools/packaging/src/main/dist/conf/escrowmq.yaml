@@ -477,7 +477,7 @@
 #escrowmq.outbox.bank.send-as:
 # Topics to which the server relays rows, separated by commas; a trailing * matches any suffix. Other rows are rejected.
 #escrowmq.outbox.bank.topics: '*'
-# Time for which sent messages stay in escrow_outbox_sent, from 1s to 30d. They are sent again if a restore of the store loses them. Default: not kept.
+# Time for which sent messages stay in escrow_outbox_sent, from 1s to 30d. They are sent again if a restore of the store loses them. Default: the table's time, or 24 hours.
 #escrowmq.outbox.bank.keep-sent:
 
 # ---- link <name> ----

@@ -54,7 +54,7 @@ public final class IntakeConverter {
       """
       grant insert (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body) on escrow_outbox to %1$s;
       grant execute on function escrow_internal_insert, escrow_internal_require, escrow_internal_now_ms,
-        escrow_internal_delivery_ms, escrow_internal_derived_id, escrow_internal_id_part to %1$s
+        escrow_internal_delivery_ms, escrow_internal_derived_id, escrow_internal_id_part, escrow_internal_lock_key to %1$s
       """;
 
   private static final String RELAY_GRANT =

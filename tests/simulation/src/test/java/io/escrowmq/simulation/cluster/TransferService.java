@@ -111,6 +111,9 @@ final class TransferService implements AutoCloseable {
             ApplicationTable.INBOX_CHECKPOINT);
     TransferService service =
         new TransferService(cluster, configuration, role, role.group(), tables, observer);
+    if (!configuration.has(Safeguard.KEPT_BATCHES)) {
+      service.database.transact(it -> Sql.on(it).update("drop table escrow_outbox_sent"));
+    }
     service.database.transact(it ->
         Sql.on(it)
             .update(
