@@ -34,6 +34,10 @@ public final class OutboxWorkload implements Workload {
         "runs only when a local server replaces another",
         "RelayConnection: select %s, @@global",
         "MySQL only",
+        "SenderInsert:",
+        "not for PostgreSQL",
+        "RelayLease: select 1 where",
+        "only with a synchronous standby",
         "RowStore: select %s, min(id)",
         "not for PostgreSQL");
   }
@@ -163,7 +167,7 @@ public final class OutboxWorkload implements Workload {
     private void send() throws Exception {
       int before = brokers.messages().size();
       try (Connection connection = database.connect()) {
-        TABLE.send(connection, Outgoing.to("t", "x".repeat(9_000)));
+        TABLE.send(connection, Outgoing.to("t", "x".repeat(9_000)).orderedBy("k"));
         TABLE.sendIfServed(
             connection, Outgoing.to("t", "served"), TABLE.location(connection)::equals);
         TABLE.sendIfServed(connection, Outgoing.to("t", "unserved"), _ -> false);
