@@ -13,7 +13,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import javax.sql.DataSource;
 
 /**
@@ -180,20 +179,6 @@ public final class Inbox {
       throws SQLException {
     return new InboxWriter(connection, table, clock.millis())
         .write(checkedEntries(connection, group, contents));
-  }
-
-  /**
-   * Returns the insert of a message's row on PostgreSQL, which fails for a duplicate. Not part of
-   * the API.
-   *
-   * @param expectedTable the qualified name of the table that the insert must reach
-   */
-  public GuardedInsert guardedInsert(
-      String group, String messageKey, byte[] content, String expectedTable) {
-    String hash = InboxEntry.of(group, messageKey, content).contentHash();
-    return new GuardedInsert(
-        guardedSql,
-        List.of(expectedTable, group, messageKey, clock.millis(), Objects.requireNonNull(hash)));
   }
 
   private static List<InboxEntry> checkedEntries(

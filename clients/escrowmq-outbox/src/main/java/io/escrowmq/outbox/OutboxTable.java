@@ -24,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -161,6 +163,24 @@ public final class OutboxTable {
     List<Object> values = new ArrayList<>(rowOf(message).values());
     values.add(0, expectedTable);
     return new GuardedInsert(guardedSql, values);
+  }
+
+  /**
+   * Makes messages that are written at the commit wait for any {@link #send} with their ordering
+   * keys. Not part of the API.
+   *
+   * @return on PostgreSQL, the statements that must precede the inserts; elsewhere they have run
+   */
+  public List<GuardedInsert> keyLocks(Connection connection, List<Outgoing> messages)
+      throws SQLException {
+    SortedSet<Long> keyHashes = new TreeSet<>();
+    for (Outgoing message : messages) {
+      PropertyCodec.find(Wire.properties(message), PropertyCodec.ORDERING_KEY)
+          .ifPresent(key -> keyHashes.add(keyHash(message.topic(), key)));
+    }
+    return keyHashes.isEmpty()
+        ? List.of()
+        : SenderInsert.lockForCommit(connection, this, keyHashes);
   }
 
   private Optional<OutboxReceipt> insertReturningLocation(

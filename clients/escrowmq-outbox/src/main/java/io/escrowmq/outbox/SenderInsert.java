@@ -1,12 +1,15 @@
 package io.escrowmq.outbox;
 
 import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.GuardedInsert;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,13 @@ final class SenderInsert {
   private static final String SQL_SERVER_LOCK =
       "declare @result int; exec @result = sp_getapplock ?, 'Exclusive'; if @result < 0 throw 51000, 'the ordering key cannot be locked', 1";
 
+  /** Commits share a key's lock, so that a frequent key still has group commits. */
+  private static final String SHARED_LOCKS =
+      "select pg_advisory_xact_lock_shared(1163087185, t::int), pg_advisory_xact_lock_shared(k # t::bigint)"
+          + " from (select 'OUTBOX'::regclass t) outbox, unnest(?::text::bigint[]) k";
+
+  private static final int MAX_SHARED_LOCKS = 200;
+
   private SenderInsert() {}
 
   /**
@@ -97,6 +107,25 @@ final class SenderInsert {
         sql.texts("select last_insert_id(cast(? as unsigned))", id);
       }
     }
+  }
+
+  /** Implements {@link OutboxTable#keyLocks}. The sorted order prevents deadlocks. */
+  static List<GuardedInsert> lockForCommit(
+      Connection connection, OutboxTable table, SortedSet<Long> keyHashes) throws SQLException {
+    Dialect dialect = Dialect.of(connection);
+    if (dialect != Dialect.POSTGRESQL) {
+      for (long keyHash : keyHashes) {
+        lock(Sql.on(connection), dialect, table, keyHash);
+      }
+      return List.of();
+    }
+    if (keyHashes.size() > MAX_SHARED_LOCKS) {
+      String all = "select pg_advisory_xact_lock(1163087185, ?::text::regclass::int)";
+      return List.of(new GuardedInsert(all, List.of(table.name())));
+    }
+    String keys =
+        keyHashes.stream().map(String::valueOf).collect(Collectors.joining(",", "{", "}"));
+    return List.of(new GuardedInsert(SHARED_LOCKS.replace("OUTBOX", table.name()), List.of(keys)));
   }
 
   /**

@@ -4,10 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.half.HalfMessagePath;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.CommitPath;
-import io.escrowmq.spring.internal.half.HalfMessagePath;
-import io.escrowmq.spring.internal.sending.MessageSender;
 import io.escrowmq.spring.internal.sending.PlainSender;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
 import java.nio.ByteBuffer;

@@ -1,7 +1,5 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.transactions.WatchedTransactions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +7,7 @@ import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.sending.CommitPath;
 import io.escrowmq.spring.internal.sending.PlainSender;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.spring.setup.EscrowBeans;
 import java.sql.Connection;
 import java.sql.SQLException;

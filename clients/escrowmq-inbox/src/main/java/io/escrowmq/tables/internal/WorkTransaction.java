@@ -74,14 +74,18 @@ public final class WorkTransaction {
 
   /** Returns the connection for the application's work, which refuses to commit. */
   public static Connection guard(Connection connection) throws SQLException {
-    Dialect dialect = Dialect.of(connection);
+    return new Guard(connection, Dialect.of(connection)).as(Connection.class);
+  }
+
+  /** Returns whether a statement commits its transaction, explicitly or implicitly. */
+  public static boolean commits(Dialect dialect, String sql) {
     boolean ddlCommits =
         dialect == Dialect.MYSQL || dialect == Dialect.H2 || dialect == Dialect.ORACLE;
-    return new Guard(connection, ddlCommits ? COMMIT_OR_DDL : COMMIT).as(Connection.class);
+    return (ddlCommits ? COMMIT_OR_DDL : COMMIT).matcher(sql).lookingAt();
   }
 
   /** Handles the calls of a connection or a statement. Results are not wrapped. */
-  private record Guard(Object target, Pattern committingSql) implements InvocationHandler {
+  private record Guard(Object target, Dialect dialect) implements InvocationHandler {
     <T> T as(Class<T> type) {
       return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, this));
     }
@@ -102,7 +106,7 @@ public final class WorkTransaction {
                 : method.invoke(target, arguments);
         Class<?> type = method.getReturnType();
         boolean wrapped = type == Connection.class || Statement.class.isAssignableFrom(type);
-        return wrapped ? new Guard(result, committingSql).as(type) : result;
+        return wrapped ? new Guard(result, dialect).as(type) : result;
       } catch (InvocationTargetException e) {
         throw e.getCause();
       }
@@ -113,7 +117,7 @@ public final class WorkTransaction {
         case "commit" -> true;
         case "setAutoCommit" -> arguments[0].equals(true);
         case "prepareStatement", "execute", "executeUpdate", "executeLargeUpdate", "addBatch" ->
-            arguments != null && committingSql.matcher((String) arguments[0]).lookingAt();
+            arguments != null && WorkTransaction.commits(dialect, (String) arguments[0]);
         default -> false;
       };
     }

@@ -1,7 +1,5 @@
 package io.escrowmq.spring.boot;
 
-import io.escrowmq.spring.internal.events.SendingEventListeners;
-
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
 import io.escrowmq.spring.BusinessDatabase;
@@ -18,9 +16,9 @@ import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.SendInterceptor;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.database.InboxDatabase;
+import io.escrowmq.spring.internal.events.SendingEventListeners;
 import io.escrowmq.spring.internal.listening.ListenerDefaults;
 import io.escrowmq.spring.internal.listening.ListenerRegistry;
 import io.escrowmq.spring.internal.sagas.DefaultSagas;
@@ -28,6 +26,7 @@ import io.escrowmq.spring.internal.sagas.SagaServices;
 import io.escrowmq.spring.internal.streams.TopologyRunner;
 import io.escrowmq.spring.internal.template.DefaultEscrowTemplate;
 import io.escrowmq.spring.internal.template.ReactiveSends;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.spring.setup.EscrowBeans;
 import io.escrowmq.streams.Topology;
 import io.micrometer.context.ContextRegistry;

@@ -1,9 +1,5 @@
 package io.escrowmq.spring.setup;
 
-import org.springframework.context.event.EventListenerFactory;
-import io.escrowmq.spring.internal.events.SendingEventListeners;
-import io.escrowmq.spring.internal.transactions.WatchedTransactions;
-
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.EscrowTemplate;
@@ -13,6 +9,7 @@ import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.SendInterceptor;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.events.SendingEventListeners;
 import io.escrowmq.spring.internal.listening.ListenerRegistry;
 import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.sagas.DefaultSagas;
@@ -20,6 +17,7 @@ import io.escrowmq.spring.internal.sagas.SagaServices;
 import io.escrowmq.spring.internal.streams.TopologyRunner;
 import io.escrowmq.spring.internal.template.DefaultEscrowTemplate;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.micrometer.observation.ObservationRegistry;
 import java.sql.SQLException;
 import java.util.List;
@@ -28,6 +26,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.EventListenerFactory;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
 

@@ -80,8 +80,6 @@ record Program(Kind kind, int choice, List<Program> body) {
     return new Program(kind, random.nextInt(1_000), body);
   }
 
-
-
   @Override
   public String toString() {
     return kind + "(" + choice + ")" + (body.isEmpty() ? "" : body);

@@ -1,36 +1,34 @@
 package io.escrowmq.programs;
 
-import org.apache.ibatis.annotations.Update;
-import org.apache.ibatis.session.Configuration;
-import org.apache.ibatis.session.ExecutorType;
-import org.apache.ibatis.mapping.Environment;
-import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
-import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
-import java.util.HashMap;
-import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
-import org.mybatis.spring.SqlSessionTemplate;
-import org.jooq.DSLContext;
-import org.jooq.SQLDialect;
-import java.util.Map;
-
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.FailingSend;
 import io.escrowmq.spring.Outbox;
-import io.escrowmq.spring.TransactionMode;
 import jakarta.persistence.EntityManager;
 import java.sql.Connection;
 import java.sql.Savepoint;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import javax.sql.DataSource;
+import org.apache.ibatis.annotations.Update;
+import org.apache.ibatis.mapping.Environment;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.ExecutorType;
+import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
+import org.jooq.DSLContext;
+import org.jooq.SQLDialect;
+import org.mybatis.spring.SqlSessionTemplate;
+import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -73,7 +71,6 @@ final class ProgramInterpreter {
   private final Optional<EntityManager> entities;
   private final List<String> sent = new ArrayList<>();
 
-
   private String name = "";
   private int savepoints;
   private int updates;
@@ -98,7 +95,8 @@ final class ProgramInterpreter {
     DataSource source = application.bean(DataSource.class);
     this.jooq = DSL.using(new TransactionAwareDataSourceProxy(source), SQLDialect.DEFAULT);
     Configuration mappers =
-        new Configuration(new Environment("programs", new SpringManagedTransactionFactory(), source));
+        new Configuration(
+            new Environment("programs", new SpringManagedTransactionFactory(), source));
     mappers.addMapper(AnyStatement.class);
     this.myBatis =
         new SqlSessionTemplate(new DefaultSqlSessionFactory(mappers), ExecutorType.SIMPLE, null)
@@ -204,7 +202,8 @@ final class ProgramInterpreter {
     String id = name + "/" + sent.size();
     sent.add(id);
     int ledger = scope.depth() * (WORKERS + 1) + (choice % 8 < 6 ? WORKERS : worker);
-    Booking booking = new Booking(id, TenantApplication.TENANT.get() + "-" + ledger + "-" + choice % 2);
+    Booking booking =
+        new Booking(id, TenantApplication.TENANT.get() + "-" + ledger + "-" + choice % 2);
     booking.ledger = ledger;
     return booking;
   }
@@ -212,7 +211,8 @@ final class ProgramInterpreter {
   private Booking lock(Booking booking) {
     update("update ledger set version = version + 1 where id = ?", booking.ledger);
     booking.version =
-        sql.queryForObject("select version from ledger where id = ?", Integer.class, booking.ledger);
+        sql.queryForObject(
+            "select version from ledger where id = ?", Integer.class, booking.ledger);
     return booking;
   }
 

@@ -1,12 +1,8 @@
 package io.escrowmq.programs;
 
-import org.junit.jupiter.params.provider.MethodSource;
-import java.util.Locale;
-
 import static io.escrowmq.programs.ProgramInterpreter.NOTICE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.mariadb.DevMySql;
@@ -21,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
@@ -42,17 +39,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
  * In every mode, the delivered messages equal the committed business rows, in commit order for each
- * ordering key, and an event listener's notice follows its booking. The programs write with JDBC, jOOQ and MyBatis. Successive instances vary
- * auto-commit and lazy connections. A JDBC and a JPA instance run random {@link Program}s
- * concurrently, and crash repeatedly. The seed determines the programs and the crash points, but
- * not the interleaving of the threads. {@code -Descrowmq.rounds} sets the number of crashes of each
- * instance.
+ * ordering key, and an event listener's notice follows its booking. The programs write with JDBC,
+ * jOOQ and MyBatis. Successive instances vary auto-commit and lazy connections. A JDBC and a JPA
+ * instance run random {@link Program}s concurrently, and crash repeatedly. The seed determines the
+ * programs and the crash points, but not the interleaving of the threads. {@code -Descrowmq.rounds}
+ * sets the number of crashes of each instance.
  */
 @ExtendWith(TestServer.class)
 final class RandomProgramsIT {
@@ -129,7 +127,10 @@ final class RandomProgramsIT {
   }
 
   private static String nameOf(String option) {
-    return option.toLowerCase(Locale.ROOT).replaceAll("\\W", "_").substring(0, Math.min(option.length(), 40));
+    return option
+        .toLowerCase(Locale.ROOT)
+        .replaceAll("\\W", "_")
+        .substring(0, Math.min(option.length(), 40));
   }
 
   /** The driver's scheme, and its options. */
@@ -373,7 +374,6 @@ final class RandomProgramsIT {
         .as("notices that vanished, or overtook their booking")
         .isEmpty();
   }
-
 
   /** Describes the bookings that the second set lacks, those of the shortest programs first. */
   private List<String> missing(Set<String> expected, Set<String> actual) {

@@ -19,7 +19,8 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Injects the {@link DatabaseFaults} into the driver's sockets. A row shares the round trip of its commit only if nothing lies between the pool and the driver. Thread-safe.
+ * Injects the {@link DatabaseFaults} into the driver's sockets. A row shares the round trip of its
+ * commit only if nothing lies between the pool and the driver. Thread-safe.
  */
 public final class SocketFaults {
 

@@ -1,8 +1,7 @@
 package io.escrowmq.programs;
 
-import io.escrowmq.spring.EscrowTemplate;
-
 import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.EscrowTenants;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
 import jakarta.persistence.EntityManagerFactory;
@@ -22,7 +21,6 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.event.TransactionalEventListenerFactory;
 
@@ -42,7 +40,8 @@ final class TenantApplication implements AutoCloseable {
    * The settings that all instances share.
    *
    * @param name the name of the application and of its topic
-   * @param direct whether only the pool lies above the driver. The application then has one unlisted tenant, and its faults in the sockets
+   * @param direct whether only the pool lies above the driver. The application then has one
+   *     unlisted tenant, and its faults in the sockets
    */
   record Settings(
       String name, String server, String mode, List<String> tenantUrls, boolean direct) {}

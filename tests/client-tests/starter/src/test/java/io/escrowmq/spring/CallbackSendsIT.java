@@ -1,16 +1,15 @@
 package io.escrowmq.spring;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
-import io.escrowmq.spring.internal.transactions.WatchedTransactions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.spring.setup.EscrowBeans;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -38,7 +37,6 @@ import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.DefaultTransactionStatus;
@@ -159,7 +157,9 @@ class CallbackSendsIT {
         afterCompletion(callback);
       });
 
-      assertThat(refusals).hasSize(6).allSatisfy(it -> assertThat(it).hasMessageContaining("after the commit"));
+      assertThat(refusals)
+          .hasSize(6)
+          .allSatisfy(it -> assertThat(it).hasMessageContaining("after the commit"));
       assertThat(bank.delivered()).containsExactly("payment");
     }
   }
@@ -167,7 +167,8 @@ class CallbackSendsIT {
   @Test
   void aManagerThatIsNoBeanIsRefused() {
     try (SendingApplication bank = application(pool, new DataSourceTransactionManager(pool))) {
-      TransactionTemplate unwatched = new TransactionTemplate(new DataSourceTransactionManager(pool));
+      TransactionTemplate unwatched =
+          new TransactionTemplate(new DataSourceTransactionManager(pool));
 
       assertThatThrownBy(() -> unwatched.executeWithoutResult(_ -> bank.send("payment")))
           .hasMessageContaining("a transaction manager that is a bean");
@@ -190,8 +191,6 @@ class CallbackSendsIT {
     }
   }
 
-
-
   /** The statement {@code rollback} stands for a deadlock that the application catches. */
   @Test
   @Tag("mariadb")
@@ -211,7 +210,7 @@ class CallbackSendsIT {
         for (List<String> statements :
             List.of(
                 List.of("truncate staging"),
-List.of("rollback", "truncate staging"),
+                List.of("rollback", "truncate staging"),
                 List.of("truncate staging", "rollback"),
                 List.of("create temporary table scratch (id int)", "rollback"))) {
           assertThatThrownBy(() ->

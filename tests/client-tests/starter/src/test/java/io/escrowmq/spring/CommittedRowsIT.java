@@ -47,8 +47,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * In every mode, a message is visible if and only if its row has been committed. The JPA provider of
- * these tests is no bean, so its connections have no proxy.
+ * In every mode, a message is visible if and only if its row has been committed. The JPA provider
+ * of these tests is no bean, so its connections have no proxy.
  */
 @ExtendWith(TestServer.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -338,7 +338,6 @@ class CommittedRowsIT {
       assertThat(bank.delivered()).isEmpty();
     }
   }
-
 
   @ParameterizedTest
   @EnumSource

@@ -1,7 +1,5 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.transactions.WatchedTransactions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -9,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.escrowmq.server.process.ServerProcess;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.spring.setup.EscrowBeans;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

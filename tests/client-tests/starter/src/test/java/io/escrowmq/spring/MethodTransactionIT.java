@@ -1,7 +1,5 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.transactions.WatchedTransactions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertAll;
@@ -10,6 +8,7 @@ import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.transactions.WatchedTransactions;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
@@ -10,10 +8,11 @@ import io.escrowmq.light.Listening;
 import io.escrowmq.light.Received;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.half.HalfMessagePath;
 import io.escrowmq.spring.internal.messages.DeliveryTime;
 import io.escrowmq.spring.internal.messages.MessageDraft;
-import io.escrowmq.spring.internal.half.HalfMessagePath;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.spring.setup.EscrowBeans;
 import java.sql.SQLException;
 import java.time.Duration;

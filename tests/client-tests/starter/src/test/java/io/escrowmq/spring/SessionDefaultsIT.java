@@ -1,7 +1,5 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.spring.internal.transactions.WatchedTransactions;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.dev.mariadb.DevMySql;
@@ -9,6 +7,7 @@ import io.escrowmq.inbox.Inbox;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
 package io.escrowmq.spring.internal.checkpoints;
 
-import org.springframework.transaction.support.TransactionSynchronization;
-
 import io.escrowmq.inbox.checkpoint.CheckpointSession;
 import io.escrowmq.inbox.checkpoint.DerivedIds;
 import java.sql.Connection;
@@ -12,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.springframework.core.Ordered;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**

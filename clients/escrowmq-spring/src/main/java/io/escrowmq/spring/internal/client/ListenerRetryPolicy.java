@@ -1,12 +1,11 @@
 package io.escrowmq.spring.internal.client;
 
-import io.escrowmq.spring.internal.transactions.PartialCommitException;
-
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.DelayLevels;
 import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.spring.internal.transactions.PartialCommitException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -100,7 +99,9 @@ public record ListenerRetryPolicy(
   /** Returns whether a redelivery may succeed after this failure. */
   public boolean isRetriable(Throwable failure) {
     return CauseChain.of(failure)
-        .noneMatch(cause -> cause instanceof PartialCommitException || notRetried.stream().anyMatch(type -> type.isInstance(cause)));
+        .noneMatch(cause ->
+            cause instanceof PartialCommitException
+                || notRetried.stream().anyMatch(type -> type.isInstance(cause)));
   }
 
   /** Returns the delay before the next delivery; empty for the default delays. */

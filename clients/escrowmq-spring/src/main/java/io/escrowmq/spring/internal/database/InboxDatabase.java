@@ -1,14 +1,13 @@
 package io.escrowmq.spring.internal.database;
 
-
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.OnceInDatabase;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
+import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
 import java.util.List;

@@ -1,37 +1,37 @@
 package io.escrowmq.spring.internal.events;
 
+import java.io.IOException;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeElement;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.Opcode;
-import java.lang.classfile.instruction.InvokeInstruction;
-import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDesc;
 import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.invoke.MethodType;
-import org.springframework.core.io.ClassPathResource;
-import java.util.Queue;
-import java.util.ArrayDeque;
-import java.util.regex.Pattern;
 import java.lang.reflect.AnnotatedElement;
-import java.util.Set;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import java.lang.reflect.Method;
-import java.util.List;
-import org.springframework.util.ClassUtils;
-import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.stream.Stream;
-import org.springframework.util.ReflectionUtils;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Finds out from the class files whether a method sends, and whether it does anything else that
@@ -59,7 +59,8 @@ final class MethodEffects {
 
   /** Annotations of methods that change no behaviour. */
   private static final Pattern INERT =
-      Pattern.compile(".*\\.(\\w*EventListener|Reflective|Order|Deprecated|\\w*Null\\w*|Generated)");
+      Pattern.compile(
+          ".*\\.(\\w*EventListener|Reflective|Order|Deprecated|\\w*Null\\w*|Generated)");
 
   private final ConfigurableListableBeanFactory beans;
   private final Queue<Call> unvisited = new ArrayDeque<>();
@@ -80,7 +81,8 @@ final class MethodEffects {
       effects.note("publishes its result");
     }
     effects.follow(
-        new Call(method.getDeclaringClass().getName(), method.getName(), descriptorOf(method), true));
+        new Call(
+            method.getDeclaringClass().getName(), method.getName(), descriptorOf(method), true));
     while (!effects.unvisited.isEmpty()) {
       effects.visit(effects.unvisited.remove());
     }
@@ -162,10 +164,12 @@ final class MethodEffects {
   private void noteAdvice(Class<?> bean, Call call) {
     Stream<String> ofMethod =
         Stream.of(ReflectionUtils.getAllDeclaredMethods(bean))
-            .filter(it -> it.getName().equals(call.name()) && descriptorOf(it).equals(call.descriptor()))
+            .filter(it ->
+                it.getName().equals(call.name()) && descriptorOf(it).equals(call.descriptor()))
             .flatMap(MethodEffects::annotationsOf)
             .filter(INERT.asMatchPredicate().negate());
-    Stream.concat(ofMethod, annotationsOf(bean).filter(it -> it.matches(".*\\.(Transactional|Async)")))
+    Stream.concat(
+            ofMethod, annotationsOf(bean).filter(it -> it.matches(".*\\.(Transactional|Async)")))
         .findFirst()
         .ifPresent(it -> note("depends on @" + it + " of " + bean.getName() + "." + call.name()));
   }
@@ -193,7 +197,8 @@ final class MethodEffects {
       }
     }
     for (Class<?> parent :
-        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces())).toList()) {
+        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+            .toList()) {
       if (visitCode(parent, call)) {
         return true;
       }
@@ -220,7 +225,8 @@ final class MethodEffects {
                   nameOf(call.owner().asSymbol()),
                   call.name().stringValue(),
                   call.type().stringValue(),
-                  call.opcode() == Opcode.INVOKEVIRTUAL || call.opcode() == Opcode.INVOKEINTERFACE));
+                  call.opcode() == Opcode.INVOKEVIRTUAL
+                      || call.opcode() == Opcode.INVOKEINTERFACE));
       case InvokeDynamicInstruction site -> site.bootstrapArgs().forEach(this::followLambda);
       case FieldInstruction field -> noteSharedState(field);
       default -> {}
@@ -229,7 +235,8 @@ final class MethodEffects {
 
   private void followLambda(ConstantDesc argument) {
     // A record's toString and equals have handles of fields.
-    if (argument instanceof DirectMethodHandleDesc body && body.lookupDescriptor().startsWith("(")) {
+    if (argument instanceof DirectMethodHandleDesc body
+        && body.lookupDescriptor().startsWith("(")) {
       follow(
           new Call(
               nameOf(body.owner()),
@@ -239,14 +246,19 @@ final class MethodEffects {
     }
   }
 
-  /** Notes a change of a bean's or a static field, and any use of a container or function in one. */
+  /**
+   * Notes a change of a bean's or a static field, and any use of a container or function in one.
+   */
   private void noteSharedState(FieldInstruction field) throws ClassNotFoundException {
     Opcode opcode = field.opcode();
     String owner = nameOf(field.owner().asSymbol());
     boolean changes =
         opcode == Opcode.PUTFIELD
             || opcode == Opcode.PUTSTATIC
-            || field.type().stringValue().matches("Ljava/util/(?!Locale|UUID|Currency|logging|regex).*");
+            || field
+                .type()
+                .stringValue()
+                .matches("Ljava/util/(?!Locale|UUID|Currency|logging|regex).*");
     if (changes
         && (opcode == Opcode.GETSTATIC
             || opcode == Opcode.PUTSTATIC
@@ -257,6 +269,8 @@ final class MethodEffects {
 
   private static String nameOf(ClassDesc type) {
     String descriptor = type.descriptorString();
-    return type.isArray() ? descriptor : descriptor.substring(1, descriptor.length() - 1).replace('/', '.');
+    return type.isArray()
+        ? descriptor
+        : descriptor.substring(1, descriptor.length() - 1).replace('/', '.');
   }
 }

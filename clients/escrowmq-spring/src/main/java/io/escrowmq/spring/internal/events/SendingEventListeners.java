@@ -1,31 +1,31 @@
 package io.escrowmq.spring.internal.events;
 
+import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.template.DefaultOutbox;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
-import org.springframework.transaction.event.TransactionalEventListener;
-import org.springframework.transaction.event.TransactionPhase;
-import org.springframework.transaction.event.TransactionalApplicationListenerMethodAdapter;
-import org.springframework.context.event.EventListenerFactory;
-import org.springframework.transaction.annotation.Transactional;
+import io.escrowmq.spring.internal.transactions.SavepointAwareCallback;
+import java.lang.reflect.Method;
+import java.util.Optional;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
-import io.escrowmq.spring.internal.transactions.SavepointAwareCallback;
-import io.escrowmq.spring.internal.transactions.CurrentTransaction;
-import io.escrowmq.spring.Outbox;
-import org.springframework.transaction.support.TransactionSynchronization;
-import java.util.Optional;
-import java.lang.reflect.Method;
-import org.springframework.util.ClassUtils;
-import io.escrowmq.spring.SetupException;
+import org.springframework.context.event.EventListenerFactory;
 import org.springframework.core.Ordered;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import io.escrowmq.spring.internal.template.DefaultOutbox;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.event.TransactionPhase;
+import org.springframework.transaction.event.TransactionalApplicationListenerMethodAdapter;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 
 /**
- * Makes the sends of a {@link TransactionalEventListener} part of the publisher's transaction. After
- * the commit, a crash would lose them. A method that does nothing but send therefore runs as the
- * last step before the commit, and any other method that sends stops the start.
+ * Makes the sends of a {@link TransactionalEventListener} part of the publisher's transaction.
+ * After the commit, a crash would lose them. A method that does nothing but send therefore runs as
+ * the last step before the commit, and any other method that sends stops the start.
  */
 public final class SendingEventListeners implements EventListenerFactory, Ordered {
 
@@ -110,11 +110,13 @@ public final class SendingEventListeners implements EventListenerFactory, Ordere
         } else {
           SavepointAwareCallback savepoints = new SavepointAwareCallback();
           TransactionSynchronizationManager.registerSynchronization(savepoints);
-          transaction.get().runBeforeCommit(() -> {
-            if (!savepoints.isUndone()) {
-              processEvent(event);
-            }
-          });
+          transaction
+              .get()
+              .runBeforeCommit(() -> {
+                if (!savepoints.isUndone()) {
+                  processEvent(event);
+                }
+              });
         }
       }
     };

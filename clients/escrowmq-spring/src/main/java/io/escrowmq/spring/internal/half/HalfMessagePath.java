@@ -1,14 +1,13 @@
 package io.escrowmq.spring.internal.half;
 
-import io.escrowmq.spring.internal.sending.CommitPath;
 import io.escrowmq.light.internal.ClientClock;
-
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.spring.OutboxSettings;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.sending.CommitPath;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -23,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The mode {@code TransactionMode.HALF}; {@link HalfTransaction} has the protocol. This class also answers check-backs and cleans the journal. Thread-safe.
+ * The mode {@code TransactionMode.HALF}; {@link HalfTransaction} has the protocol. This class also
+ * answers check-backs and cleans the journal. Thread-safe.
  */
 public final class HalfMessagePath implements CommitPath {
 

@@ -1,7 +1,5 @@
 package io.escrowmq.spring.internal.half;
 
-import io.escrowmq.spring.internal.sending.LastDecision;
-
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.ClientLogin;
 import io.escrowmq.light.Outcome;
@@ -13,6 +11,7 @@ import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.StoreIdentity;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.client.SharedClient;
+import io.escrowmq.spring.internal.sending.LastDecision;
 import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.JournalTable;
 import io.escrowmq.tables.internal.TableOwner;

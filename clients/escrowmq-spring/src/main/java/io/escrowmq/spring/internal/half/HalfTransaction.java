@@ -1,15 +1,14 @@
 package io.escrowmq.spring.internal.half;
 
-import io.escrowmq.spring.internal.sending.CommitPath;
-import io.escrowmq.spring.internal.sending.LastDecision;
-
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Outcome;
 import io.escrowmq.light.Transaction;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.ServerAddress;
-import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.half.JournalDirectory.Identity;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.sending.CommitPath;
+import io.escrowmq.spring.internal.sending.LastDecision;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.PostgresTransactionMark;
@@ -30,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * The half messages of one database transaction. Confined to the transaction's thread.
  *
  * <ol>
- *   <li>Each send writes a journal row with a new key. The first send also starts an {@link EarlyHold} under its key, unless the message has an ordering key.
+ *   <li>Each send writes a journal row with a new key. The first send also starts an {@link
+ *       EarlyHold} under its key, unless the message has an ordering key.
  *   <li>Before the commit, one query finds the rows that have survived savepoints. Their messages
  *       are held under the key of the first surviving row. So a key is committed only together with
  *       the rows of all its messages, and a check-back needs no more than that key's row. For a
@@ -110,7 +110,9 @@ final class HalfTransaction implements CommitPath.Participant {
       }
       // A mark belongs to a physical connection, which JTA may release before the commit.
       PostgresTransactionMark mark =
-          last == null && !isGlobal() ? PostgresTransactionMark.create(connection).orElse(null) : null;
+          last == null && !isGlobal()
+              ? PostgresTransactionMark.create(connection).orElse(null)
+              : null;
       Insertion insertion = table.insert(key, journal.location(), mark);
       if (insertion != Insertion.OTHER_LOCATION) {
         last = new Row(key, message, journal, connection, insertion, mark);
@@ -213,9 +215,12 @@ final class HalfTransaction implements CommitPath.Participant {
       producer.decide(holding, Outcome.ROLLBACK);
       throw e;
     }
-    held.add(new Held(holding, first, transaction.filter(CurrentTransaction::endsAfterLastSteps).isPresent()));
+    held.add(
+        new Held(
+            holding,
+            first,
+            transaction.filter(CurrentTransaction::endsAfterLastSteps).isPresent()));
   }
-
 
   @Override
   public void complete(boolean commitReturned) {

@@ -1,5 +1,6 @@
 /**
- * The mode {@code half}: half messages, and the journal that answers their check-backs. Start at {@code HalfTransaction}. Not part of the API.
+ * The mode {@code half}: half messages, and the journal that answers their check-backs. Start at
+ * {@code HalfTransaction}. Not part of the API.
  */
 @NullMarked
 package io.escrowmq.spring.internal.half;

@@ -1,19 +1,19 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.inbox.Inbox;
-import io.escrowmq.spring.internal.transactions.CurrentTransaction;
-import java.util.Set;
-import io.escrowmq.spring.internal.transactions.WatchedConnection;
-import org.jspecify.annotations.Nullable;
-import java.sql.Connection;
-import java.util.List;
-import io.escrowmq.spring.IncomingMessage;
-import java.util.HashMap;
-import java.util.Arrays;
 import io.escrowmq.inbox.InboxBatch;
+import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.spring.internal.transactions.WatchedConnection;
+import java.sql.Connection;
 import java.sql.SQLException;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The inbox rows of one transaction of a listener. Confined to the transaction's thread. */
 final class InboxRows {

@@ -1,22 +1,19 @@
 package io.escrowmq.spring.internal.listening;
 
-import io.escrowmq.tables.PooledConnections.Action;
-import io.escrowmq.light.internal.CauseChain;
-import io.escrowmq.spring.internal.transactions.WatchingProxy;
-import io.escrowmq.spring.internal.transactions.PartialCommitException;
-import io.escrowmq.tables.internal.ConfirmedCommit;
-
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.messages.ReceivedMessage;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
-import io.escrowmq.spring.internal.transactions.DeferrableTable;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
-import io.escrowmq.spring.internal.transactions.WatchedConnection;
+import io.escrowmq.spring.internal.transactions.PartialCommitException;
+import io.escrowmq.spring.internal.transactions.WatchingProxy;
+import io.escrowmq.tables.PooledConnections.Action;
+import io.escrowmq.tables.internal.ConfirmedCommit;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -31,7 +28,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Runs listener methods in transactions that record their messages in the inbox. Thread-safe. */
 public final class InboxTransactions {
@@ -218,7 +214,8 @@ public final class InboxTransactions {
     // A failover can still undo a commit that the standby has not confirmed.
     if (CauseChain.of(failure)
         .anyMatch(it ->
-            it instanceof SQLException e && ConfirmedCommit.UNKNOWN_OUTCOME.equals(e.getSQLState()))) {
+            it instanceof SQLException e
+                && ConfirmedCommit.UNKNOWN_OUTCOME.equals(e.getSQLState()))) {
       return false;
     }
     try {

@@ -1,7 +1,5 @@
 package io.escrowmq.spring.internal.listening;
 
-import org.springframework.transaction.support.TransactionSynchronization;
-
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.tables.SqlErrors;
@@ -13,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**

@@ -1,7 +1,5 @@
 package io.escrowmq.spring.internal.listening;
 
-import org.springframework.transaction.support.TransactionSynchronization;
-
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.tables.DatabaseVendor;
 import io.micrometer.observation.Observation;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.springframework.core.Ordered;
 import org.springframework.orm.jpa.EntityManagerHolder;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 

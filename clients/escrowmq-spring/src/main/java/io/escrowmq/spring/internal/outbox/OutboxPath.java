@@ -1,33 +1,35 @@
 package io.escrowmq.spring.internal.outbox;
 
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.outbox.OutboxRelay;
+import io.escrowmq.outbox.OutboxTable;
+import io.escrowmq.spring.SendFailedException;
+import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.outbox.OutboxRelays.Place;
 import io.escrowmq.spring.internal.outbox.PipelinedTable.Target;
-import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
-import io.escrowmq.light.Outgoing;
 import io.escrowmq.spring.internal.sending.CommitPath;
-import java.util.Set;
-import io.escrowmq.spring.internal.transactions.WatchedConnection;
-import io.escrowmq.tables.internal.GuardedInsert;
-import java.util.Optional;
-import java.util.ArrayList;
-import java.util.List;
-import io.escrowmq.spring.SendFailedException;
-import java.util.HashSet;
-import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
-import org.jspecify.annotations.Nullable;
-import io.escrowmq.tables.SqlErrors;
-import java.sql.Connection;
-import io.escrowmq.outbox.OutboxRelay;
-import io.escrowmq.tables.internal.Sql;
-import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.OutboxWriter;
+import io.escrowmq.spring.internal.transactions.WatchedConnection;
+import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.DatabaseLogin;
+import io.escrowmq.tables.internal.GuardedInsert;
+import io.escrowmq.tables.internal.Sql;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import io.escrowmq.outbox.OutboxTable;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** The mode {@code outbox}: writes a transaction's messages into {@code escrow_outbox}. Thread-safe. */
+/**
+ * The mode {@code outbox}: writes a transaction's messages into {@code escrow_outbox}. Thread-safe.
+ */
 public final class OutboxPath implements CommitPath {
 
   /** The transaction of this thread that has locked ordering keys before its commit. */

@@ -1,29 +1,19 @@
 package io.escrowmq.spring.internal.outbox;
 
-
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.spring.OutboxSettings;
-import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
-import io.escrowmq.spring.internal.messages.MessageDraft;
-import io.escrowmq.spring.internal.transactions.DeferrableTable;
-import io.escrowmq.spring.internal.transactions.DeferredStatement;
-import io.escrowmq.spring.internal.transactions.WatchedConnection;
-import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.internal.DatabaseLogin;
-import io.escrowmq.tables.internal.GuardedInsert;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

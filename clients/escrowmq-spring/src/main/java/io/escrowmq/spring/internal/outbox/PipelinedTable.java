@@ -1,23 +1,23 @@
 package io.escrowmq.spring.internal.outbox;
 
 import io.escrowmq.spring.internal.outbox.OutboxRelays.Place;
-import java.util.Map;
-import io.escrowmq.tables.internal.GuardedInsert;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Optional;
-import java.sql.Connection;
-import io.escrowmq.tables.internal.DatabaseLogin;
-import io.escrowmq.tables.internal.Sql;
-import java.sql.ResultSet;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.tables.internal.DatabaseLogin;
+import io.escrowmq.tables.internal.GuardedInsert;
+import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.TableLocator;
-import org.slf4j.Logger;
+import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows the table that an insert on PostgreSQL must reach if it shares the round trip of the commit,
- * where nobody reads its result in time. Thread-safe.
+ * Knows the table that an insert on PostgreSQL must reach if it shares the round trip of the
+ * commit, where nobody reads its result in time. Thread-safe.
  */
 final class PipelinedTable {
   private static final Logger log = LoggerFactory.getLogger(PipelinedTable.class);
@@ -71,7 +71,8 @@ final class PipelinedTable {
       return Optional.empty();
     }
     Sql.Mapper<ResultSet, Target> reader =
-        row -> new Target(row.getString(1), new Place(login.server() + " " + row.getString(2), login));
+        row ->
+            new Target(row.getString(1), new Place(login.server() + " " + row.getString(2), login));
     Optional<Target> target = sql.query(IDENTIFY, reader, table).stream().findFirst();
     if (target.isPresent()) {
       targets.put(login, target);

@@ -1,8 +1,5 @@
 package io.escrowmq.spring.internal.sagas;
 
-import io.escrowmq.spring.internal.transactions.WatchingProxy;
-import io.escrowmq.saga.LocalTransactions.Purpose;
-
 import io.escrowmq.inbox.Fence;
 import io.escrowmq.inbox.Work;
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
@@ -17,8 +14,10 @@ import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.saga.CheckpointedTransactions;
 import io.escrowmq.saga.LocalTransactions;
+import io.escrowmq.saga.LocalTransactions.Purpose;
 import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
+import io.escrowmq.spring.internal.transactions.WatchingProxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

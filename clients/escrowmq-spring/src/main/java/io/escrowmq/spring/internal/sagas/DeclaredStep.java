@@ -10,12 +10,9 @@ import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
-import io.escrowmq.tables.PostgresTransactionMark;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -75,8 +72,7 @@ public record DeclaredStep(
       public <T> T run(Purpose purpose, Work<T> work) throws Exception {
         MethodTransaction transaction = transactions.getOrDefault(purpose, usual);
         return (purpose == Purpose.FENCE ? fences : calls)
-            .call(() ->
-                transaction.runAlone(new StepWork<>(work)));
+            .call(() -> transaction.runAlone(new StepWork<>(work)));
       }
     };
   }

@@ -2,8 +2,6 @@ package io.escrowmq.spring.internal.sending;
 
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.internal.messages.MessageDraft;
-import io.escrowmq.spring.internal.transactions.CurrentTransaction;
-import java.sql.SQLException;
 
 /**
  * A strategy for making messages part of a database transaction. Except with {@link
@@ -15,8 +13,6 @@ public interface CommitPath {
   /** Joins the current transaction. Called once, at the transaction's first message. */
   Participant join();
 
-
-
   /** The part of a path in one transaction. Confined to the transaction's thread. */
   interface Participant {
 
@@ -27,10 +23,9 @@ public interface CommitPath {
      */
     void add(MessageDraft message);
 
-
     /**
-     * Called just before the commit, and again for messages that are added later.
-     * An exception causes a rollback.
+     * Called just before the commit, and again for messages that are added later. An exception
+     * causes a rollback.
      */
     default void prepare() {}
 

@@ -1,23 +1,23 @@
 package io.escrowmq.spring.internal.sending;
 
-import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
-import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
-import io.escrowmq.spring.TransactionMode;
-import io.escrowmq.spring.internal.transactions.CurrentTransaction;
-import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
 import io.escrowmq.light.Received;
-import java.util.Optional;
 import io.escrowmq.light.internal.ClientClock;
-import java.time.Duration;
-import io.escrowmq.spring.internal.messages.MessageDraft;
-import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.light.internal.MessageValidator;
-import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.OutboxSettings;
+import io.escrowmq.spring.OutboxSettings.WithoutTransaction;
+import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SendReceipt;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
+import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
+import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
+import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Decides whether a message joins a transaction, gets a row of its own, or goes directly to a

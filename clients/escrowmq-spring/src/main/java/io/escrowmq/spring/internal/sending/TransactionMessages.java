@@ -7,8 +7,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Passes the messages and the end of one Spring transaction to a {@link CommitPath}. Spring suspends
- * and resumes this object with the transaction. Confined to the transaction's thread.
+ * Passes the messages and the end of one Spring transaction to a {@link CommitPath}. Spring
+ * suspends and resumes this object with the transaction. Confined to the transaction's thread.
  */
 final class TransactionMessages implements TransactionSynchronization {
   private final CommitPath path;

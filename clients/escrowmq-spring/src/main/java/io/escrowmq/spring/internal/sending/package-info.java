@@ -1,5 +1,6 @@
 /**
- * Decides how a message leaves: with its transaction, through the {@code CommitPath} of the mode, or directly. Start at {@code MessageSender}. Not part of the API.
+ * Decides how a message leaves: with its transaction, through the {@code CommitPath} of the mode,
+ * or directly. Start at {@code MessageSender}. Not part of the API.
  */
 @NullMarked
 package io.escrowmq.spring.internal.sending;

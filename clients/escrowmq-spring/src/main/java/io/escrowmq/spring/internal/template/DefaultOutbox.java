@@ -1,7 +1,5 @@
 package io.escrowmq.spring.internal.template;
 
-import io.escrowmq.spring.internal.transactions.DatabaseAccess;
-
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.OutboxSettings;
@@ -17,6 +15,7 @@ import io.escrowmq.spring.internal.sending.CommitPath;
 import io.escrowmq.spring.internal.sending.MessageSender;
 import io.escrowmq.spring.internal.sending.NoDatabasePath;
 import io.escrowmq.spring.internal.sending.PlainSender;
+import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +34,11 @@ public final class DefaultOutbox implements Outbox {
   private final LoginCheck login;
   final ExternalizedEvents events = new ExternalizedEvents();
 
-  public DefaultOutbox(SharedClient client, CommitPath path, Optional<DatabaseAccess> database, OutboxSettings settings) {
+  public DefaultOutbox(
+      SharedClient client,
+      CommitPath path,
+      Optional<DatabaseAccess> database,
+      OutboxSettings settings) {
     this.client = client;
     this.sender = new MessageSender(new PlainSender(client), path, database, settings);
     this.tables = path instanceof MessagingTables it ? Optional.of(it) : Optional.empty();

@@ -1,15 +1,5 @@
 package io.escrowmq.spring.internal.template;
 
-import io.escrowmq.spring.internal.sending.CommitPath;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Supplier;
-import io.escrowmq.spring.internal.sending.PlainSender;
-import io.escrowmq.spring.internal.sending.AfterCommitPath;
-import io.escrowmq.spring.internal.half.JournalDirectory;
-import io.escrowmq.spring.internal.outbox.OutboxRelays;
-import io.escrowmq.spring.internal.half.HalfMessagePath;
-import io.escrowmq.spring.internal.outbox.OutboxPath;
-
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.OutboxSettings;
@@ -19,7 +9,13 @@ import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.BoundedWait;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
-import io.escrowmq.spring.internal.transactions.CurrentTransaction;
+import io.escrowmq.spring.internal.half.HalfMessagePath;
+import io.escrowmq.spring.internal.half.JournalDirectory;
+import io.escrowmq.spring.internal.outbox.OutboxPath;
+import io.escrowmq.spring.internal.outbox.OutboxRelays;
+import io.escrowmq.spring.internal.sending.AfterCommitPath;
+import io.escrowmq.spring.internal.sending.CommitPath;
+import io.escrowmq.spring.internal.sending.PlainSender;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.SqlErrors;
@@ -34,6 +30,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +43,6 @@ import org.slf4j.LoggerFactory;
 final class MessagingTables implements CommitPath {
 
   private static final Logger log = LoggerFactory.getLogger(MessagingTables.class);
-
 
   /** Limits what one stray write costs an application that is meant to run on a replica. */
   private static final Duration REFUSED_WRITE_MEMORY = Duration.ofSeconds(30);
@@ -99,8 +96,6 @@ final class MessagingTables implements CommitPath {
     startBackgroundWork();
     return selected.join();
   }
-
-
 
   /**
    * Starts the background work. Logs a failure instead of throwing, so that the application starts

@@ -1,26 +1,26 @@
 package io.escrowmq.spring.internal.transactions;
 
-import org.springframework.core.PriorityOrdered;
-import org.springframework.jdbc.datasource.ConnectionProxy;
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.function.Predicate;
-import org.slf4j.LoggerFactory;
 import io.escrowmq.tables.internal.Dialect;
-import java.sql.SQLException;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayDeque;
 import java.util.Collections;
-import org.springframework.transaction.PlatformTransactionManager;
-import java.util.Optional;
-import org.springframework.transaction.TransactionExecution;
-import org.slf4j.Logger;
-import org.springframework.transaction.support.TransactionSynchronization;
 import java.util.IdentityHashMap;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.core.Ordered;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The state of the current thread's transaction, as {@link WatchedTransactions} reports it. Spring
@@ -93,7 +93,8 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
         connection = bound;
         // A JDBC manager can begin on the connection of a JPA transaction, which keeps the proxy.
         proxy = WatchingProxy.behind(bound).filter(it -> !it.isAttached()).orElse(null);
-        watched = new WatchedConnection(proxy == null ? bound : WatchingProxy.targetOf(bound), this);
+        watched =
+            new WatchedConnection(proxy == null ? bound : WatchingProxy.targetOf(bound), this);
         if (proxy != null) {
           proxy.attach(watched);
         } else {
@@ -141,7 +142,8 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
   }
 
   boolean isOpen() {
-    return stage.compareTo(Stage.COMMITTED) < 0 && (unwatchedJpa == null || unwatchedJpa.isActive());
+    return stage.compareTo(Stage.COMMITTED) < 0
+        && (unwatchedJpa == null || unwatchedJpa.isActive());
   }
 
   /** Returns the innermost matching transaction that runs its last callbacks. */
@@ -276,7 +278,9 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
   /** Called just before the manager commits or rolls back. An exception causes a rollback. */
   void onEnding(boolean commits) {
     stage = Stage.ENDING;
-    if (commits && proxy == null && (unwatchedJpa == null || !unwatchedJpa.runAfterFlush(this::endWithoutProxy))) {
+    if (commits
+        && proxy == null
+        && (unwatchedJpa == null || !unwatchedJpa.runAfterFlush(this::endWithoutProxy))) {
       endWithoutProxy();
     }
   }
@@ -296,7 +300,9 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
     stage = Stage.PAST_LAST_STEP;
   }
 
-  /** Called by the proxy. A JPA provider runs its post-commit listeners before Spring's callbacks. */
+  /**
+   * Called by the proxy. A JPA provider runs its post-commit listeners before Spring's callbacks.
+   */
   void onConnectionEnd(boolean committed) {
     if (stage == Stage.ENDING) {
       end(committed);

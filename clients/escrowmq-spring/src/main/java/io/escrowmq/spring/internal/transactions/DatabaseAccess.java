@@ -1,6 +1,5 @@
 package io.escrowmq.spring.internal.transactions;
 
-
 import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Action;
@@ -21,7 +20,6 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -216,7 +214,8 @@ public final class DatabaseAccess {
 
   /** Returns the data source under which transaction managers bind their connections. */
   public static DataSource target(DataSource source) {
-    return (source instanceof TransactionAwareDataSourceProxy || source instanceof WatchedDataSource)
+    return (source instanceof TransactionAwareDataSourceProxy
+                || source instanceof WatchedDataSource)
             && ((DelegatingDataSource) source).getTargetDataSource() instanceof DataSource inner
         ? target(inner)
         : source;
@@ -231,8 +230,6 @@ public final class DatabaseAccess {
   public <T> T withJournal(Sql.Mapper<JournalTable, T> action) throws SQLException {
     return withAutoCommit(connection -> action.apply(new JournalTable(schema, connection)));
   }
-
-
 
   /**
    * Runs a query of the catalog. Uses the current transaction if there is one, because senders may

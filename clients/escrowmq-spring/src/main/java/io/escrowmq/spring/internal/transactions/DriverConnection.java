@@ -1,11 +1,11 @@
 package io.escrowmq.spring.internal.transactions;
 
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.util.ClassUtils;
-import java.util.Optional;
-import java.lang.reflect.Method;
-import java.sql.SQLException;
-import java.sql.Connection;
 import org.springframework.util.ReflectionUtils;
 
 /** Reads the state of PostgreSQL's driver, on which this library does not depend. */

@@ -1,6 +1,5 @@
 package io.escrowmq.spring.internal.transactions;
 
-
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -30,7 +29,8 @@ public final class FailedSendVeto extends SavepointAwareCallback {
     } catch (Exception | Error e) { // any exception of a converter or an interceptor
       CurrentTransaction transaction =
           CurrentTransaction.find().filter(CurrentTransaction::isOpen).orElse(null);
-      if (transaction != null && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+      if (transaction != null
+          && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
         String text = "the transaction must not commit, because one of its sends has failed: ";
         FailedSendVeto veto = new FailedSendVeto(refusal.apply(text + e.getMessage(), e));
         TransactionSynchronizationManager.registerSynchronization(veto);
@@ -49,7 +49,6 @@ public final class FailedSendVeto extends SavepointAwareCallback {
         },
         refusal);
   }
-
 
   private void enforce() {
     if (!isUndone()) {

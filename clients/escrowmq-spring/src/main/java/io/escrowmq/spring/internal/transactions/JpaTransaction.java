@@ -3,18 +3,17 @@ package io.escrowmq.spring.internal.transactions;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The transaction of a JPA provider whose connections have no proxy. Within one step of Spring's commit, a provider
- * flushes, commits and calls its post-commit listeners, so only the provider knows whether the
- * transaction is still open. Uses reflection, because most applications lack the JPA API.
+ * The transaction of a JPA provider whose connections have no proxy. Within one step of Spring's
+ * commit, a provider flushes, commits and calls its post-commit listeners, so only the provider
+ * knows whether the transaction is still open. Uses reflection, because most applications lack the
+ * JPA API.
  */
 final class JpaTransaction {
 
@@ -72,7 +71,6 @@ final class JpaTransaction {
         REGISTER, transaction, Proxy.newProxyInstance(types[0].getClassLoader(), types, callback));
     return true;
   }
-
 
   private static @Nullable Object call(@Nullable Method method, @Nullable Object target) {
     try {

@@ -1,6 +1,5 @@
 package io.escrowmq.spring.internal.transactions;
 
-
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -27,12 +26,10 @@ public record MethodTransaction(
     TransactionDefinition definition,
     boolean nested) {
 
-
   /** The work of one transaction, which may throw any exception. */
   @FunctionalInterface
   public interface Work<T> {
     T on(Connection connection) throws Exception;
-
 
     /** Throws if the transaction has lost the row of the finished work. */
     default void verify(Connection connection) throws SQLException {}
@@ -97,8 +94,6 @@ public record MethodTransaction(
     manager.commit(status);
     return result;
   }
-
-
 
   /**
    * Like {@link #run}, but suspends a transaction that an interceptor has begun. A step's reply is
@@ -179,8 +174,8 @@ public record MethodTransaction(
   }
 
   /**
-   * Carries an exception of the application through {@code DatabaseAccess.withBoundConnection}, whose
-   * only checked exception is {@code SQLException}.
+   * Carries an exception of the application through {@code DatabaseAccess.withBoundConnection},
+   * whose only checked exception is {@code SQLException}.
    */
   private static final class Failure extends RuntimeException {
 

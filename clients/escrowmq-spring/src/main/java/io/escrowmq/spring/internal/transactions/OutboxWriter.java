@@ -1,10 +1,10 @@
 package io.escrowmq.spring.internal.transactions;
 
 import io.escrowmq.spring.internal.messages.MessageDraft;
-import java.util.List;
-import java.sql.SQLException;
-import java.sql.Connection;
 import io.escrowmq.tables.internal.GuardedInsert;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
 
 /** Writes the rows of messages that have waited in a {@link WatchedConnection}. */
 public interface OutboxWriter {

@@ -1,11 +1,11 @@
 package io.escrowmq.spring.internal.transactions;
 
 import io.escrowmq.tables.PooledConnections.Action;
-import io.escrowmq.tables.internal.WorkTransaction;
 import io.escrowmq.tables.internal.Dialect;
-import java.util.Optional;
-import java.sql.SQLException;
+import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -21,7 +21,8 @@ final class OwnTransaction {
    */
   static <T> T run(DataSource source, Action<T> write) throws SQLException {
     Optional<Connection> completed =
-        CurrentTransaction.completedConnection(TransactionSynchronizationManager.getResource(source));
+        CurrentTransaction.completedConnection(
+            TransactionSynchronizationManager.getResource(source));
     if (completed.isPresent() && isUsable(completed.get())) {
       return WorkTransaction.run(completed.get(), write::apply);
     }

@@ -1,6 +1,5 @@
 package io.escrowmq.spring.internal.transactions;
 
-
 /**
  * A listener has failed after something committed its transaction without the proxy's knowledge. A
  * retry would find the inbox row and skip the rest of the work, so a person must decide.

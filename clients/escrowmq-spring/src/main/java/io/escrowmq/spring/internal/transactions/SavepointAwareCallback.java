@@ -11,7 +11,9 @@ public class SavepointAwareCallback implements TransactionSynchronization {
 
   private boolean undone;
 
-  /** Returns whether a rollback to a savepoint has undone the work that registered this callback. */
+  /**
+   * Returns whether a rollback to a savepoint has undone the work that registered this callback.
+   */
   public final boolean isUndone() {
     return undone;
   }

@@ -1,10 +1,10 @@
 package io.escrowmq.spring.internal.transactions;
 
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.Optional;
-import java.util.Objects;
-import java.util.Locale;
 
 /** Tells from the text of a statement what the statement can do to its transaction. */
 final class SqlText {

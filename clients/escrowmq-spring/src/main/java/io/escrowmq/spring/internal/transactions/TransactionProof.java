@@ -1,13 +1,13 @@
 package io.escrowmq.spring.internal.transactions;
 
+import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Action;
-import java.sql.Statement;
 import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.tables.internal.Dialect;
-import java.util.Optional;
-import java.sql.SQLException;
 import java.sql.Connection;
-import io.escrowmq.tables.PooledConnections;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +62,9 @@ final class TransactionProof {
     return dialect;
   }
 
-  /** Saves the savepoint of a transaction whose first statement writes a listener's or step's row. */
+  /**
+   * Saves the savepoint of a transaction whose first statement writes a listener's or step's row.
+   */
   void expectRow() {
     usesRow = true;
   }

@@ -1,27 +1,28 @@
 package io.escrowmq.spring.internal.transactions;
 
-import java.sql.Savepoint;
-import io.escrowmq.tables.internal.WorkTransaction;
-import java.util.Iterator;
 import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.tables.internal.ConfirmedCommit;
 import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.GuardedInsert;
+import io.escrowmq.tables.internal.Sql;
+import io.escrowmq.tables.internal.WorkTransaction;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.util.ArrayList;
-import io.escrowmq.tables.internal.GuardedInsert;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.sql.Connection;
-import java.util.LinkedHashMap;
 import java.util.IdentityHashMap;
-import io.escrowmq.tables.internal.ConfirmedCommit;
-import io.escrowmq.tables.internal.Sql;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connection of one read-write transaction, with the messages that wait for its commit. {@link
- * #commit} is the one place where a transaction ends (ADR 42). Confined to the transaction's thread.
+ * #commit} is the one place where a transaction ends (ADR 42). Confined to the transaction's
+ * thread.
  */
 public final class WatchedConnection {
 
@@ -243,7 +244,8 @@ public final class WatchedConnection {
 
   private void writeAndCommit(List<Waiting> all) throws SQLException {
     Map<OutboxWriter, List<MessageDraft>> byWriter = new LinkedHashMap<>();
-    all.forEach(it -> byWriter.computeIfAbsent(it.writer(), _ -> new ArrayList<>()).add(it.message()));
+    all.forEach(
+        it -> byWriter.computeIfAbsent(it.writer(), _ -> new ArrayList<>()).add(it.message()));
     boolean pipelined = byWriter.size() == 1 && DriverConnection.canPipeline(target);
     for (Map.Entry<OutboxWriter, List<MessageDraft>> rows : byWriter.entrySet()) {
       proof.onStatement(true);

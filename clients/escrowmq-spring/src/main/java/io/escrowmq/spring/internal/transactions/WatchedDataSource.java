@@ -1,11 +1,11 @@
 package io.escrowmq.spring.internal.transactions;
 
-import org.springframework.core.InfrastructureProxy;
-import org.springframework.jdbc.datasource.SmartDataSource;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
-import java.sql.SQLException;
 import java.sql.Connection;
+import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.springframework.core.InfrastructureProxy;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SmartDataSource;
 
 /**
  * Gives a transaction manager or a JPA provider connections behind a {@link WatchingProxy}. Spring

@@ -1,17 +1,17 @@
 package io.escrowmq.spring.internal.transactions;
 
-import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassBuilder;
+import java.lang.classfile.ClassFile;
 import java.lang.classfile.TypeKind;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
-import java.util.stream.Stream;
-import java.sql.Statement;
-import java.sql.ResultSet;
 import java.lang.reflect.Method;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,11 @@ abstract class WatchedResultSet implements ResultSet {
                       init,
                       0,
                       code ->
-                          code.aload(0).aload(1).aload(2).invokespecial(base, "<init>", init).return_());
+                          code.aload(0)
+                              .aload(1)
+                              .aload(2)
+                              .invokespecial(base, "<init>", init)
+                              .return_());
                   Stream.of(ResultSet.class.getMethods())
                       .filter(method -> !method.getName().equals("getStatement"))
                       .forEach(method -> addDelegation(builder, base, method));

@@ -1,29 +1,30 @@
 package io.escrowmq.spring.internal.transactions;
 
-import org.springframework.jdbc.datasource.ConnectionHolder;
-
-import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
-import org.springframework.core.PriorityOrdered;
-import org.springframework.core.NativeDetector;
-import org.slf4j.LoggerFactory;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.support.ResourceHolderSupport;
 import java.sql.SQLException;
-import java.util.List;
-import org.springframework.jdbc.datasource.DataSourceTransactionManager;
-import java.util.function.Consumer;
-import org.springframework.transaction.TransactionExecution;
-import org.slf4j.Logger;
-import org.springframework.beans.factory.config.BeanPostProcessor;
-import java.util.function.Supplier;
-import java.util.IdentityHashMap;
-import org.springframework.transaction.TransactionExecutionListener;
-import javax.sql.DataSource;
-import java.util.Set;
 import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.NativeDetector;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -66,7 +67,9 @@ public final class WatchedTransactions implements BeanPostProcessor, PriorityOrd
 
   /** A native image can define neither the proxies nor the class of their result sets. */
   private static void watch(@Nullable DataSource source, Consumer<DataSource> replace) {
-    if (source != null && !(source instanceof WatchedDataSource) && !NativeDetector.inNativeImage()) {
+    if (source != null
+        && !(source instanceof WatchedDataSource)
+        && !NativeDetector.inNativeImage()) {
       replace.accept(new WatchedDataSource(source));
     }
   }
@@ -84,7 +87,8 @@ public final class WatchedTransactions implements BeanPostProcessor, PriorityOrd
   /** Loaded only if JPA is present. */
   private static final class EntityManagers {
     static void watch(Object bean) {
-      LocalContainerEntityManagerFactoryBean factory = (LocalContainerEntityManagerFactoryBean) bean;
+      LocalContainerEntityManagerFactoryBean factory =
+          (LocalContainerEntityManagerFactoryBean) bean;
       WatchedTransactions.watch(factory.getDataSource(), factory::setDataSource);
     }
   }
@@ -120,7 +124,11 @@ public final class WatchedTransactions implements BeanPostProcessor, PriorityOrd
       return (resource instanceof ResourceHolderSupport holder
               && holder.isSynchronizedWithTransaction())
           || (resource instanceof ConnectionHolder
-              && source.get().map(TransactionSynchronizationManager::getResource).filter(resource::equals).isEmpty());
+              && source
+                  .get()
+                  .map(TransactionSynchronizationManager::getResource)
+                  .filter(resource::equals)
+                  .isEmpty());
     }
 
     @Override

@@ -1,18 +1,18 @@
 package io.escrowmq.spring.internal.transactions;
 
-import org.springframework.jdbc.datasource.ConnectionProxy;
-import java.sql.Savepoint;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.lang.reflect.InvocationTargetException;
-import java.sql.Statement;
-import java.sql.ResultSet;
-import java.util.Objects;
 import java.lang.reflect.Method;
-import java.sql.SQLException;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionProxy;
 
 /**
  * The proxy of a borrowed connection. While a read-write transaction is attached, the proxy reports

@@ -1,7 +1,5 @@
 package io.escrowmq.spring.internal.half;
 
-import io.escrowmq.spring.internal.outbox.OutboxPath;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +13,7 @@ import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
+import io.escrowmq.spring.internal.outbox.OutboxPath;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.DatabaseLogin;

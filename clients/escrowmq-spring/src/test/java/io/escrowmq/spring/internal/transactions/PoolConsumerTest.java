@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

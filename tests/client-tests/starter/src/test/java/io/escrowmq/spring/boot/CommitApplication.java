@@ -1,19 +1,13 @@
 package io.escrowmq.spring.boot;
 
-import org.springframework.util.function.ThrowingConsumer;
-import org.springframework.jdbc.datasource.DataSourceUtils;
-import java.sql.Connection;
-
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.escrowmq.spring.EscrowListener;
-import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowTemplate;
-import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.TestServer;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,9 +17,11 @@ import javax.sql.DataSource;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.ThrowingConsumer;
 
 /** An application that receives its own messages, in their order. */
 final class CommitApplication implements AutoCloseable {
@@ -90,7 +86,6 @@ final class CommitApplication implements AutoCloseable {
   void send(String text) {
     context.getBean(EscrowTemplate.class).to(name).orderingKey("all").send(text);
   }
-
 
   /** Runs an action on the transaction's connection, as an older DAO does. */
   void onConnection(ThrowingConsumer<Connection> action) {

@@ -1,42 +1,43 @@
 package io.escrowmq.spring.boot;
 
-import jakarta.persistence.Version;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.hibernate.Session;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.Listening;
+import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.TestServer;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.Id;
+import jakarta.persistence.Version;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.hibernate.Session;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.jdbc.PgConnection;
-import io.escrowmq.light.Listening;
-import org.junit.jupiter.api.extension.ExtendWith;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.transaction.event.TransactionalEventListener;
-import jakarta.persistence.EntityManagerFactory;
-import io.escrowmq.light.EscrowClient;
-import org.springframework.orm.jpa.SharedEntityManagerCreator;
-import org.springframework.context.ApplicationContext;
-import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import jakarta.persistence.EntityManager;
-import jakarta.persistence.Id;
-import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
-import io.escrowmq.spring.EscrowTemplate;
-import org.springframework.orm.jpa.JpaTransactionManager;
-import org.springframework.transaction.support.TransactionTemplate;
-import java.util.function.Consumer;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
-import javax.sql.DataSource;
-import java.util.concurrent.CompletableFuture;
-import io.escrowmq.spring.TestServer;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.junit.jupiter.api.Test;
-import jakarta.persistence.Entity;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
-import com.zaxxer.hikari.HikariDataSource;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.event.TransactionalEventListener;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** With JPA, a message takes its place in the order at the commit, after the flush. */
 @ExtendWith(TestServer.class)
@@ -61,7 +62,8 @@ final class JpaOrderIT {
   /** The first sender commits last. With "unwrap", its row cannot wait for the commit. */
   @ParameterizedTest
   @CsvSource({"outbox, false", "half, false", "outbox, true"})
-  void theLastMessageIsThatOfTheLastCommit(String mode, boolean unwraps, TestServer.Running running) {
+  void theLastMessageIsThatOfTheLastCommit(
+      String mode, boolean unwraps, TestServer.Running running) {
     String name = "order_" + mode + "_" + unwraps;
     run(
         running,
@@ -87,8 +89,13 @@ final class JpaOrderIT {
                       transaction.executeWithoutResult(_ -> send.accept("sent second"));
                       commits.add("sent second");
                     });
-                await().atMost(CommitApplication.AWAIT_TIMEOUT).until(() ->
-                    second.isDone() || !sql.queryForList("select pid from pg_locks where locktype = 'advisory' and not granted").isEmpty());
+                await()
+                    .atMost(CommitApplication.AWAIT_TIMEOUT)
+                    .until(() ->
+                        second.isDone()
+                            || !sql.queryForList(
+                                    "select pid from pg_locks where locktype = 'advisory' and not granted")
+                                .isEmpty());
                 commits.add("sent first");
                 return second;
               });
@@ -125,7 +132,8 @@ final class JpaOrderIT {
 
           await().atMost(CommitApplication.AWAIT_TIMEOUT).until(() -> !received.isEmpty());
           assertThat(received).containsExactly("version 1");
-          assertThat(sql.queryForObject("select state from card", String.class)).isEqualTo("ACTIVE");
+          assertThat(sql.queryForObject("select state from card", String.class))
+              .isEqualTo("ACTIVE");
         });
   }
 
@@ -142,7 +150,8 @@ final class JpaOrderIT {
     running.server().request("POST", "/api/v1/topics", "{\"name\":\"" + name + "\",\"queues\":1}");
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(running.postgres().url(name));
-    new JdbcTemplate(pool).execute("create table card as select 'card' id, 'NEW' state, 0 as version");
+    new JdbcTemplate(pool)
+        .execute("create table card as select 'card' id, 'NEW' state, 0 as version");
     LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
     factory.setDataSource(pool);
     factory.setManagedTypes(PersistenceManagedTypes.of(Card.class.getName()));

@@ -1,15 +1,14 @@
 package io.escrowmq.spring.boot;
 
-import static org.awaitility.Awaitility.await;
-import java.util.List;
-import java.util.ArrayList;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.dev.mariadb.DevMariaDb;
 import io.escrowmq.dev.mariadb.DevMySql;
 import io.escrowmq.spring.TestServer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -53,8 +52,12 @@ final class MySqlCommitIT {
             new CommitApplication(
                 running,
                 "commit_hidden",
-                database.url("hidden").replace("jdbc:mariadb:", "jdbc:mysql:") + "&useServerPrepStmts=true")) {
-      app.sql.batchUpdate("create table a (id int)", "create table a_new like a", "create table booking_new like booking");
+                database.url("hidden").replace("jdbc:mariadb:", "jdbc:mysql:")
+                    + "&useServerPrepStmts=true")) {
+      app.sql.batchUpdate(
+          "create table a (id int)",
+          "create table a_new like a",
+          "create table booking_new like booking");
       List<CompletableFuture<?>> rotation = new ArrayList<>();
 
       assertThatThrownBy(() ->
@@ -64,10 +67,12 @@ final class MySqlCommitIT {
                     CompletableFuture.runAsync(() ->
                         app.sql.execute(
                             "rename table a to a_old, a_new to a, booking to booking_old, booking_new to booking")));
-                await().until(() ->
-                    !app.sql
-                        .queryForList("select id from information_schema.processlist where state like '%metadata lock'")
-                        .isEmpty());
+                await()
+                    .until(() ->
+                        !app.sql
+                            .queryForList(
+                                "select id from information_schema.processlist where state like '%metadata lock'")
+                            .isEmpty());
                 app.sql.update("insert into a values (?)", 1);
                 app.send("without its booking");
               }))
@@ -101,7 +106,8 @@ final class MySqlCommitIT {
 
     app.onMessage(_ -> {
       app.book(3);
-      assertThatThrownBy(() -> app.sql.execute("truncate account")).hasMessageContaining("must not commit");
+      assertThatThrownBy(() -> app.sql.execute("truncate account"))
+          .hasMessageContaining("must not commit");
       if (app.failures.isEmpty()) {
         catchDeadlock(app);
       }

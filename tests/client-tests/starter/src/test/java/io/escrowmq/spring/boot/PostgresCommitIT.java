@@ -1,17 +1,10 @@
 package io.escrowmq.spring.boot;
 
-import org.springframework.util.function.ThrowingConsumer;
-import static org.awaitility.Awaitility.await;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.IntStream;
-import io.escrowmq.dev.postgres.DevPostgres;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TestServer;
 import java.sql.Connection;
@@ -19,16 +12,17 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.jdbc.PgConnection;
-import org.springframework.dao.DataAccessException;
-import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.StatementCallback;
@@ -36,6 +30,7 @@ import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.ThrowingConsumer;
 
 /** Messages wait for the commit, which only an intact transaction passes. */
 @ExtendWith(TestServer.class)
@@ -126,7 +121,8 @@ final class PostgresCommitIT {
       app.onConnection(it -> {
         it.setSavepoint("own");
         app.send("undone");
-        assertThat(app.sql.queryForList("select id from escrow_outbox where body = 'first'")).hasSize(1);
+        assertThat(app.sql.queryForList("select id from escrow_outbox where body = 'first'"))
+            .hasSize(1);
         assertThat(app.sql.queryForObject("select lastval()", Long.class)).isEqualTo(5000);
       });
       app.sql.execute("rollback to savepoint own");
@@ -171,7 +167,12 @@ final class PostgresCommitIT {
             Connection::commit,
             it -> it.setAutoCommit(true),
             it -> it.createStatement().execute("COMMIT"),
-            it -> it.createStatement().executeQuery("select 1").getStatement().getConnection().commit());
+            it ->
+                it.createStatement()
+                    .executeQuery("select 1")
+                    .getStatement()
+                    .getConnection()
+                    .commit());
     app.onMessage(_ -> {
       app.book(1);
       for (ThrowingConsumer<Connection> commit : commits) {
@@ -209,7 +210,8 @@ final class PostgresCommitIT {
     try (DevPostgres server =
         DevPostgres.start(
             Map.of("synchronous_standby_names", "absent", "synchronous_commit", "local"))) {
-      app = new CommitApplication(running, "commit_standby", server.url("bank") + "&queryTimeout=1");
+      app =
+          new CommitApplication(running, "commit_standby", server.url("bank") + "&queryTimeout=1");
       CompletableFuture<?> payment =
           CompletableFuture.runAsync(() ->
               app.inTransaction(() -> {
@@ -227,10 +229,6 @@ final class PostgresCommitIT {
       app.close();
     }
   }
-
-
-
-
 
   @Test
   @Tag("campaign")
@@ -273,7 +271,8 @@ final class PostgresCommitIT {
   void aRowNeverCommitsInATableThatNoRelayServes() {
     start("served", "");
     app.sql.execute("create schema commit_unserved");
-    app.sql.execute("create table commit_unserved.escrow_outbox (like escrow_outbox including all)");
+    app.sql.execute(
+        "create table commit_unserved.escrow_outbox (like escrow_outbox including all)");
 
     assertThatThrownBy(() ->
             app.inTransaction(() -> {
@@ -312,14 +311,9 @@ final class PostgresCommitIT {
         .isInstanceOf(TransactionTimedOutException.class);
 
     assertThat(app.received())
-        .startsWith("inner", "outer").containsOnly("inner", "outer", "locks its key", "does not wait");
+        .startsWith("inner", "outer")
+        .containsOnly("inner", "outer", "locks its key", "does not wait");
   }
-
-
-
-
-
-
 
   @Test
   void aListenerWhoseCallbackRollsBackIsRetried() {
@@ -338,7 +332,6 @@ final class PostgresCommitIT {
     assertThat(app.failures).singleElement().asString().contains("was rolled back");
   }
 
-
   private static void beforeCommit(Runnable action) {
     TransactionSynchronizationManager.registerSynchronization(
         new TransactionSynchronization() {
@@ -349,14 +342,8 @@ final class PostgresCommitIT {
         });
   }
 
-
-
-
-
-
   private void bookAndSend(int id, String text) {
     app.book(id);
     app.send(text);
   }
-
 }
