@@ -130,4 +130,20 @@ public interface OutgoingMessage {
    * @param replyType for example {@code new ParameterizedTypeReference<List<Price>>() {}}
    */
   <T> T request(Object payload, ParameterizedTypeReference<T> replyType, Duration timeout);
+
+  /**
+   * Like {@link #request(Object, Class, Duration)}, without blocking. The payload is read before
+   * this method returns. Concurrent requests have no order.
+   *
+   * @return fails with the exceptions of {@code request}
+   * @throws IllegalStateException within a transaction
+   */
+  default <T> CompletableFuture<T> requestAsync(
+      Object payload, Class<T> replyType, Duration timeout) {
+    return requestAsync(payload, ParameterizedTypeReference.<T>forType(replyType), timeout);
+  }
+
+  /** Like {@link #requestAsync(Object, Class, Duration)}, for a reply of a generic type. */
+  <T> CompletableFuture<T> requestAsync(
+      Object payload, ParameterizedTypeReference<T> replyType, Duration timeout);
 }

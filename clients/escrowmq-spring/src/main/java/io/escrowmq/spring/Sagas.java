@@ -10,11 +10,13 @@ import io.escrowmq.saga.SagaState;
 import io.escrowmq.saga.StepCall;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Starts, awaits, queries and cancels sagas. Within a transaction, a saga starts if and only if the
- * transaction commits. Thread-safe.
+ * transaction commits. A thread that waits returns its idle database connection to the pool.
+ * Thread-safe.
  */
 public interface Sagas {
 
@@ -47,6 +49,13 @@ public interface Sagas {
    * @see EscrowSagas#awaitEnd
    */
   Optional<SagaEnd> awaitEnd(Saga<?> saga, String key, Duration timeout);
+
+  /**
+   * Like {@link #awaitEnd}, without blocking. Cancelling the future does not cancel the saga.
+   *
+   * @throws IllegalStateException within a transaction
+   */
+  CompletableFuture<Optional<SagaEnd>> awaitEndAsync(Saga<?> saga, String key, Duration timeout);
 
   /** See {@link EscrowSagas#state}. */
   Optional<SagaState> state(Saga<?> saga, String key);

@@ -26,6 +26,7 @@ import io.escrowmq.spring.internal.sagas.SagaServices;
 import io.escrowmq.spring.internal.streams.TopologyRunner;
 import io.escrowmq.spring.internal.template.DefaultEscrowTemplate;
 import io.escrowmq.spring.internal.template.ReactiveSends;
+import io.escrowmq.spring.internal.waiting.OpenTransactions;
 import io.escrowmq.spring.setup.EscrowBeans;
 import io.escrowmq.streams.Topology;
 import io.micrometer.context.ContextRegistry;
@@ -36,8 +37,6 @@ import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -100,8 +99,6 @@ import tools.jackson.databind.json.JsonMapper;
   SendMonitoringConfiguration.class
 })
 public class EscrowAutoConfiguration {
-
-  private static final Logger log = LoggerFactory.getLogger(EscrowAutoConfiguration.class);
 
   @Bean
   @ConditionalOnMissingBean
@@ -247,6 +244,11 @@ public class EscrowAutoConfiguration {
             .orElse(false)
         ? WatchedTransactions.savingRoundTrips()
         : new WatchedTransactions();
+  }
+
+  @Bean
+  static OpenTransactions escrowOpenTransactions() {
+    return new OpenTransactions();
   }
 
   /**
@@ -455,30 +457,6 @@ public class EscrowAutoConfiguration {
               beans.getBeansOfType(PlatformTransactionManager.class),
               managers.getIfUnique());
       return recovery.checkpoints() ? once : once.withoutCheckpoints();
-    }
-  }
-
-  /** The replacement beans for an application without a {@code DataSource}. */
-  @Configuration(proxyBeanMethods = false)
-  @ConditionalOnMissingBean(DataSource.class)
-  static class WithoutDatabase {
-
-    /**
-     * Returns null, so that listeners run without an inbox, and warns if the application has only
-     * reactive transactions. The check is deferred until listeners start, when all beans exist.
-     */
-    @Bean
-    @Lazy
-    @ConditionalOnMissingBean
-    @Nullable OnceInDatabase escrowOnceInDatabase(ListableBeanFactory beans) {
-      if (beans.getBeanNamesForType(ReactiveTransactionManager.class, true, false).length > 0) {
-        log.warn(
-            "Effects of @EscrowListener methods may happen twice: the application has only"
-                + " reactive transactions (R2DBC), which messages cannot join. Declare a"
-                + " DataSource for the listeners' writes, or set once = false on them if"
-                + " duplicates are harmless.");
-      }
-      return null;
     }
   }
 }

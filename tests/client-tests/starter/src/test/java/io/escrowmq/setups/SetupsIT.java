@@ -9,6 +9,7 @@ import io.escrowmq.setups.Application.Items;
 import io.escrowmq.setups.Setup.Manager;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
+import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.TestServer;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
@@ -35,8 +36,6 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.r2dbc.connection.R2dbcTransactionManager;
 import org.springframework.transaction.ReactiveTransactionManager;
@@ -121,21 +120,35 @@ final class SetupsIT {
                 })));
   }
 
+  static final class Repeatable {
+    @EscrowListener(topic = "setups-reactive", group = "setups-repeatable", once = false)
+    void on(String text) {}
+  }
+
+  static final class Charging {
+    @SagaStep(value = "setups-charge", undo = SagaStep.Undoing.NOTHING)
+    void charge(String text) {}
+  }
+
   /** An R2DBC listener's writes cannot share a transaction with a row of the inbox. */
   @Test
-  @ExtendWith(OutputCaptureExtension.class)
-  void anApplicationThatHasOnlyR2dbcIsToldWhatItsListenersCannotHave(CapturedOutput output) {
-    new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
-        .withPropertyValues("group=setups-reactive", "escrowmq.client.servers=127.0.0.1:1")
-        .withBean(
-            ReactiveTransactionManager.class,
-            () -> new R2dbcTransactionManager(SharedDatabases.reactive()))
+  void anApplicationThatHasOnlyR2dbcMustAcceptRepeatedCalls() {
+    ApplicationContextRunner reactive =
+        new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
+            .withPropertyValues(
+                "group=setups-reactive", "escrowmq.client.servers=" + running.address())
+            .withBean(
+                ReactiveTransactionManager.class,
+                () -> new R2dbcTransactionManager(SharedDatabases.reactive()));
+
+    reactive
         .withBean(Booking.class, () -> new Booking("", (id, text) -> {}))
-        .run(beans -> {
-          assertThat(beans).hasNotFailed();
-          assertThat(output).contains("may happen twice", "once = false");
-        });
+        .run(beans -> assertThat(beans).getFailure().hasStackTraceContaining("set once = false"));
+    reactive
+        .withBean(Charging.class)
+        .run(beans -> assertThat(beans).getFailure().hasStackTraceContaining("set outside = true"));
+    reactive.withBean(Repeatable.class).run(beans -> assertThat(beans).hasNotFailed());
   }
 
   private static void keeps(Setup setup) {

@@ -8,7 +8,9 @@ import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
+import io.escrowmq.spring.internal.waiting.OpenTransactions;
 import io.escrowmq.tables.ApplicationTable;
+import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -17,8 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 
 /**
@@ -43,6 +47,20 @@ public record InboxDatabase(
   public static @Nullable InboxDatabase find(BeanFactory beans) {
     OnceInDatabase declared = beans.getBeanProvider(OnceInDatabase.class).getIfAvailable();
     return declared == null ? null : of(declared);
+  }
+
+  /** Throws if work without a database would repeat its effects in reactive transactions. */
+  public static void requireNoReactiveManager(
+      ListableBeanFactory beans, Method work, String optOut) {
+    if (beans.getBeanNamesForType(ReactiveTransactionManager.class, true, false).length > 0) {
+      throw new SetupException(
+          "The effects of "
+              + work
+              + " could happen twice: the application has only reactive transactions (R2DBC), which messages cannot join",
+          "Declare a DataSource for the method's writes, or set "
+              + optOut
+              + " if repeated calls are harmless.");
+    }
   }
 
   public static InboxDatabase of(OnceInDatabase declared) {
@@ -79,6 +97,7 @@ public record InboxDatabase(
     if (found == null) {
       found = new JdbcTransactionManager(target);
       new WatchedTransactions().postProcessBeforeInitialization(found, "");
+      new OpenTransactions().postProcessBeforeInitialization(found, "");
     }
     return new OnceInDatabase(database, found);
   }

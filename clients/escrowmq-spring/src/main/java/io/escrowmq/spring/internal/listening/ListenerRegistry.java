@@ -149,6 +149,9 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
     for (int i = 0; i < listeners.size(); i++) {
       AnnotatedMethod one = listeners.get(i);
       ListenerConfig config = configs.get(i);
+      if (one.once() && databaseOf(one) == null) {
+        InboxDatabase.requireNoReactiveManager(beans, one.method(), "once = false");
+      }
       ListenerContainer container =
           new ListenerContainer(
               shared,

@@ -21,9 +21,12 @@ import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.messages.DeclaredKeys;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.spring.internal.template.DefaultOutgoingMessage;
+import io.escrowmq.spring.internal.waiting.AwaitedFuture;
+import io.escrowmq.spring.internal.waiting.ThreadConnections;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -80,15 +83,26 @@ public class DefaultSagas implements Sagas {
         body ->
             ((DefaultOutgoingMessage) startMessage(saga, key)).sendAwaited(body.getBytes(UTF_8));
     return guarded(() -> {
-      requireNoTransaction(saga);
+      ThreadConnections.releaseFor(endOf(saga));
       return results().startAndAwait(saga, key, input, timeout, send);
     });
   }
 
   @Override
   public Optional<SagaEnd> awaitEnd(Saga<?> saga, String key, Duration timeout) {
-    requireNoTransaction(saga);
+    ThreadConnections.releaseFor(endOf(saga));
     return results().awaitEnd(saga, key, timeout);
+  }
+
+  @Override
+  public CompletableFuture<Optional<SagaEnd>> awaitEndAsync(
+      Saga<?> saga, String key, Duration timeout) {
+    EscrowSagas results = results();
+    return AwaitedFuture.start(endOf(saga), () -> results.awaitEnd(saga, key, timeout));
+  }
+
+  private static String endOf(Saga<?> saga) {
+    return "the end of saga " + saga.name();
   }
 
   @Override
@@ -98,6 +112,7 @@ public class DefaultSagas implements Sagas {
 
   @Override
   public CancelResult cancel(Saga<?> saga, String key, String reason) {
+    ThreadConnections.releaseIdle(); // the call may wait for the relay
     return results().cancel(saga, key, reason);
   }
 
@@ -108,17 +123,6 @@ public class DefaultSagas implements Sagas {
 
   private EscrowSagas results() {
     return new EscrowSagas(outbox.get().client().get(), json.get());
-  }
-
-  private static void requireNoTransaction(Saga<?> saga) {
-    if (TransactionSynchronizationManager.isActualTransactionActive()
-        && TransactionSynchronizationManager.isSynchronizationActive()) {
-      throw new IllegalStateException(
-          "the end of saga "
-              + saga.name()
-              + " was awaited within a transaction, but a saga starts only when its transaction"
-              + " commits: call start within the transaction, and awaitEnd after it");
-    }
   }
 
   @Override

@@ -192,6 +192,9 @@ public final class StepMethods {
     StepMethod stepMethod = Objects.requireNonNull(steps.get(name));
     SagaStep annotation = annotationOf(stepMethod.method(), SagaStep.class).orElseThrow();
     requireConsistent(annotation);
+    if (database.isEmpty() && !annotation.outside()) {
+      InboxDatabase.requireNoReactiveManager(beans, stepMethod.method(), "outside = true");
+    }
     Map<Purpose, StepMethod> methods = new EnumMap<>(Map.of(Purpose.STEP, stepMethod));
     Optional.ofNullable(undos.get(name)).ifPresent(it -> methods.put(Purpose.UNDO, it));
     Optional.ofNullable(confirmations.get(name)).ifPresent(it -> methods.put(Purpose.CONFIRM, it));

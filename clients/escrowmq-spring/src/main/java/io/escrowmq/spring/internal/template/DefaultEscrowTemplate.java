@@ -13,6 +13,7 @@ import org.springframework.messaging.converter.MessageConverter;
 public class DefaultEscrowTemplate implements EscrowTemplate {
 
   final DefaultOutbox outbox;
+  final ObservationRegistry registry;
   final MessageObservations observations;
   final List<SendInterceptor> interceptors;
   private final PayloadConverter converter;
@@ -24,6 +25,7 @@ public class DefaultEscrowTemplate implements EscrowTemplate {
       List<SendInterceptor> interceptors) {
     this.outbox = DefaultOutbox.of(outbox);
     this.converter = PayloadConverter.around(converter);
+    this.registry = registry;
     this.observations = new MessageObservations(registry);
     this.interceptors = List.copyOf(interceptors);
   }

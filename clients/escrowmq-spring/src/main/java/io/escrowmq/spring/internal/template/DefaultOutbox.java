@@ -16,6 +16,7 @@ import io.escrowmq.spring.internal.sending.DatabasePaths;
 import io.escrowmq.spring.internal.sending.MessageSender;
 import io.escrowmq.spring.internal.sending.NoDatabasePath;
 import io.escrowmq.spring.internal.sending.PlainSender;
+import io.escrowmq.spring.internal.waiting.ThreadConnections;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +78,7 @@ public final class DefaultOutbox implements Outbox {
 
   @Override
   public long flush(Duration timeout) {
+    ThreadConnections.releaseIdle();
     return sender.tables().map(paths -> paths.flush(timeout)).orElse(0L);
   }
 

@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.template;
 
+import io.escrowmq.light.Received;
 import io.escrowmq.spring.OutgoingMessage;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.SendReceipt;
@@ -12,6 +13,10 @@ import io.escrowmq.spring.internal.messages.SentHeaders;
 import io.escrowmq.spring.internal.messages.SentPayload;
 import io.escrowmq.spring.internal.messages.TypeHeaders;
 import io.escrowmq.spring.internal.transactions.FailedSendVeto;
+import io.escrowmq.spring.internal.transactions.ReactiveTransaction;
+import io.escrowmq.spring.internal.waiting.AwaitedFuture;
+import io.escrowmq.spring.internal.waiting.ThreadConnections;
+import io.micrometer.observation.Observation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -208,19 +213,40 @@ public final class DefaultOutgoingMessage implements OutgoingMessage {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the converter knows the full generic type
   public <T> T request(Object payload, ParameterizedTypeReference<T> replyType, Duration timeout) {
+    return guarded(() -> {
+      MessageDraft request = draftOf(payload);
+      ThreadConnections.releaseFor("the reply to " + request);
+      return read(observe(request, it -> outbox.sender().request(it, timeout)), replyType);
+    });
+  }
+
+  @Override
+  public <T> CompletableFuture<T> requestAsync(
+      Object payload, ParameterizedTypeReference<T> replyType, Duration timeout) {
+    return guarded(() -> {
+      MessageDraft request = draftOf(payload);
+      if (ReactiveTransaction.isActive()) {
+        throw new IllegalStateException(
+            request + " was sent within a reactive transaction, which messages cannot join");
+      }
+      Observation parent = template.registry.getCurrentObservation();
+      Supplier<T> wait =
+          () -> read(observe(request, it -> outbox.sender().request(it, timeout)), replyType);
+      return AwaitedFuture.start(
+          "the reply to " + request, () -> Observation.tryScoped(parent, wait));
+    });
+  }
+
+  @SuppressWarnings("unchecked") // the converter knows the full generic type
+  private <T> T read(Received received, ParameterizedTypeReference<T> type) {
+    ReceivedMessage reply = new ReceivedMessage(received);
     return (T)
-        guarded(() -> {
-          ReceivedMessage reply =
-              new ReceivedMessage(
-                  observe(draftOf(payload), it -> outbox.sender().request(it, timeout)));
-          return template
-              .converter()
-              .read(
-                  new GenericMessage<>(reply.body(), reply.properties()),
-                  PayloadType.of(replyType.getType()));
-        });
+        template
+            .converter()
+            .read(
+                new GenericMessage<>(reply.body(), reply.properties()),
+                PayloadType.of(type.getType()));
   }
 
   /** Builds the complete message on a copy, because this builder may be sent again. */
