@@ -26,22 +26,7 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
 
   private static final int CONNECT_MS = 1_000;
 
-  /**
-   * Checks the health without sending a message.
-   *
-   * @param listeners the application's listeners, if any
-   */
-  public static ServerHealth of(ServerAddress address, @Nullable EscrowListeners listeners) {
-    return of(address, listeners, null);
-  }
-
-  /** Checks the health, including the saga steps that the application serves. */
-  public static ServerHealth of(
-      ServerAddress address, @Nullable EscrowListeners listeners, @Nullable SagaServices sagas) {
-    return of(address, listeners, sagas, null);
-  }
-
-  /** Checks the health, including the topologies that the application runs. */
+  /** Checks the health without sending a message. */
   public static ServerHealth of(
       ServerAddress address,
       @Nullable EscrowListeners listeners,

@@ -196,7 +196,9 @@ class ListenersStartTest {
 
     withFactoryOf(json)
         .run(context ->
-            assertThat(context).getFailure().hasStackTraceContaining("PayloadConverter.of"));
+            assertThat(context)
+                .getFailure()
+                .hasStackTraceContaining("EscrowBeans.payloadConverter"));
     withFactoryOf(PayloadConverter.of(List.of(), json))
         .run(context -> assertThat(context).hasNotFailed());
   }

@@ -466,6 +466,38 @@ final class CheckpointsIT {
         .hasSize(2);
   }
 
+  static final class SameStepName {
+    private final Ledger ledger;
+
+    SameStepName(Ledger ledger) {
+      this.ledger = ledger;
+    }
+
+    @SagaStep(value = "same-name", undo = SagaStep.Undoing.NOTHING)
+    void credit(String text) {
+      ledger.credit(text);
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  void aSecondServiceWithTheSameStepNameGetsNoCommands() throws SQLException {
+    running.server().request("POST", "/api/v1/topics", "{\"name\":\"same-name\",\"queues\":8}");
+    Database first = postgres(name);
+    Database second = postgres(name + "other");
+    Sagas sagas = start(first, SameStepName.class, "outbox").getBean(Sagas.class);
+    SagaServices refused = start(second, SameStepName.class, "outbox").getBean(SagaServices.class);
+    Saga<String> saga = Saga.of(name, String.class).step("same-name", it -> it);
+
+    for (String text : texts(0, 16)) {
+      assertThat(sagas.startAndAwait(saga, text, text, Duration.ofSeconds(60))).isPresent();
+    }
+
+    until(() -> refused.problems().toString().contains("is a copy"));
+    assertThat(first.entries()).hasSize(16);
+    assertThat(second.entries()).isEmpty();
+  }
+
   @Test
   @Tag("campaign")
   void aNewInstanceContinuesAfterAPlannedSwitchover() throws Exception {

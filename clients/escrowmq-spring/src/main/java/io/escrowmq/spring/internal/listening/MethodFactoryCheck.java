@@ -33,7 +33,7 @@ public final class MethodFactoryCheck {
     if (!(methods instanceof ListenerMethodFactory) && acceptsAbsentAmount(methods)) {
       throw new SetupException(
           "The application's MessageHandlerMethodFactory reads an absent number of a JSON payload as 0",
-          "Give it the converter PayloadConverter.of(ownConverters, jsonConverter), or remove the bean.");
+          "Give it the converter EscrowBeans.payloadConverter(ownConverters, jsonConverter), or remove the bean.");
     }
   }
 
