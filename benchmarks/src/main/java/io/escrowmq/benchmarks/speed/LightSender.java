@@ -2,7 +2,6 @@ package io.escrowmq.benchmarks.speed;
 
 import io.escrowmq.benchmarks.speed.shared.MessageSender;
 import io.escrowmq.benchmarks.speed.shared.TopicSpec;
-import io.escrowmq.light.ClientException;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Sent;
@@ -34,22 +33,13 @@ final class LightSender implements MessageSender {
   }
 
   @Override
-  public @Nullable CompletableFuture<Sent> trySend() {
-    CompletableFuture<Sent> sent = client.sendAsync(messages.get());
-    boolean busy =
-        sent.isCompletedExceptionally()
-            && sent.exceptionNow() instanceof ClientException failure
-            && failure.kind() == ClientException.Kind.BUSY;
-    return busy ? null : sent;
+  public CompletableFuture<Sent> trySend() {
+    return client.sendAsync(messages.get());
   }
 
   @Override
   public boolean trySend(Consumer<@Nullable Throwable> completion) {
-    CompletableFuture<Sent> sent = trySend();
-    if (sent == null) {
-      return false;
-    }
-    var _ = sent.whenComplete((_, failure) -> completion.accept(failure));
+    var _ = trySend().whenComplete((_, failure) -> completion.accept(failure));
     return true;
   }
 

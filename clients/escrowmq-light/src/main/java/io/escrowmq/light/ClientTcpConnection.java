@@ -99,7 +99,7 @@ final class ClientTcpConnection {
    * @param addressNumber selects one of the IP addresses that the server's host name resolves to
    */
   void start(int addressNumber) {
-    DaemonThreads.start("reader-" + serverEndpoint, () -> run(addressNumber));
+    DaemonThreads.ioFactory("reader-" + serverEndpoint).newThread(() -> run(addressNumber)).start();
   }
 
   private void run(int addressNumber) {

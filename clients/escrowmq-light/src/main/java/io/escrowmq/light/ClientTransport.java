@@ -40,14 +40,14 @@ final class ClientTransport {
   private final ClientEvents events;
   private final ClientClock clock;
   private final ScheduledThreadPoolExecutor timer =
-      new ScheduledThreadPoolExecutor(1, DaemonThreads.factory("timer"));
+      new ScheduledThreadPoolExecutor(1, DaemonThreads.ioFactory("timer"));
 
   /**
    * The threads that write to sockets. Each connection uses at most one thread at a time; a thread
    * exits after one idle minute.
    */
   private final ExecutorService writers =
-      Executors.newCachedThreadPool(DaemonThreads.factory("writer"));
+      Executors.newCachedThreadPool(DaemonThreads.ioFactory("writer"));
 
   ClientTransport(
       @Nullable SSLContext tls,

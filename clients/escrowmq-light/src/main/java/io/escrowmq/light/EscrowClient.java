@@ -103,13 +103,26 @@ public final class EscrowClient implements AutoCloseable {
    * Sends a message asynchronously. Messages that are in flight together share requests. Order is
    * preserved only among messages with the same ordering key.
    *
+   * <p>Blocks while {@link Builder#maxInFlight} messages or 32 MiB are in flight, for at most the
+   * client's timeout. A call from {@link ClientEvents} may fail instead of blocking.
+   *
+   * <p>A failure pauses the message's ordering key: all sends with that key are refused until the
+   * key's first failed message is sent again, or {@link #resumeKey} is called.
+   *
    * @return a future that completes on a small thread pool shared by all callbacks of this client.
-   *     A failure is a {@link ClientException}, of kind {@code BUSY} while {@link
-   *     Builder#maxInFlight} messages or 32 MiB are in flight
+   *     A failure is a {@link ClientException}, of kind {@code BUSY} if the wait has timed out
    */
   public CompletableFuture<Sent> sendAsync(Outgoing message) {
     requireUsable();
     return messageDispatcher.sendAsync(message);
+  }
+
+  /**
+   * Lets an ordering key continue without the messages whose {@link #sendAsync} has failed. Has no
+   * effect on a key that is not paused.
+   */
+  public void resumeKey(String topic, String orderingKey) {
+    messageDispatcher.resumeKey(topic, orderingKey);
   }
 
   /**

@@ -19,6 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ final class MessageDispatcher {
   private final Map<String, SendAccumulator<PendingSend>> accumulators = new ConcurrentHashMap<>();
   private final Map<Transaction, CompletableFuture<?>> decisions = new ConcurrentHashMap<>();
   private final CallbackPool callbacks;
+  private final SendFailureReporter reporter;
 
   /** Read-locked from the release of a send's capacity until its callback is submitted. */
   private final ReadWriteLock finishing = new StampedLock().asReadWriteLock();
@@ -54,6 +56,7 @@ final class MessageDispatcher {
     this.compress = compress;
     this.capacity = new Semaphore(limit.slots());
     this.router = new SendRouter(transport.clock());
+    this.reporter = new SendFailureReporter(transport);
     this.callbacks =
         new CallbackPool(
             DaemonThreads.factory("callback"),
@@ -109,24 +112,17 @@ final class MessageDispatcher {
     return all;
   }
 
-  /** Starts a send, or fails with {@code BUSY} if there is no capacity. Does not block. */
+  /** Starts a send, and first waits while too many messages are in flight. */
   CompletableFuture<Sent> sendAsync(Outgoing message) {
-    PendingSend send = newSend(message, true);
-    if (callbacks.backlog() < limit.messages() && capacity.tryAcquire(send.slots())) {
-      enqueue(send, null, null);
-    } else {
-      rejectAsBusy(send);
-    }
-    return send.outcome();
-  }
-
-  /** Like {@link #sendAsync}, but waits for capacity. */
-  CompletableFuture<Sent> sendPaced(Outgoing message) {
     PendingSend send = newSend(message, true);
     if (acquirePaced(send)) {
       enqueue(send, null, null);
     }
     return send.outcome();
+  }
+
+  void resumeKey(String topic, String orderingKey) {
+    accumulatorOf(topic).resume(orderingKey);
   }
 
   /**
@@ -135,12 +131,13 @@ final class MessageDispatcher {
    * timeout. For speed, the clock is read only if the send has to wait.
    */
   private boolean acquirePaced(PendingSend send) {
-    if (!Thread.currentThread().isInterrupted()
+    if ((send.isAsync() || !Thread.currentThread().isInterrupted())
         && !waitsForCallbacks(send)
         && capacity.tryAcquire(send.slots())) {
       return true;
     }
-    long deadline = transport.deadline();
+    // An I/O thread would wait for responses that only this thread can process.
+    long deadline = DaemonThreads.isIoThread() ? transport.clock().nanos() : transport.deadline();
     // An ordered send gets no deadline yet, because it may wait behind thousands of sends with the
     // same key. Its timeout starts when it joins a request.
     if (send.message().orderingKey() == null) {
@@ -157,7 +154,9 @@ final class MessageDispatcher {
   }
 
   private boolean waitsForCallbacks(PendingSend send) {
-    return send.isAsync() && callbacks.backlog() >= limit.messages();
+    return send.isAsync()
+        && callbacks.backlog() >= limit.messages()
+        && !CallbackPool.isPoolThread();
   }
 
   /** Acquires the capacity for a send, or fails the send and returns false. */
@@ -189,10 +188,21 @@ final class MessageDispatcher {
   }
 
   private void reject(PendingSend send, ClientException.Kind kind, String why) {
-    send.markFailed();
-    transport.emit(events -> events.sendFailed(send.message().topic(), kind));
-    send.outcome()
-        .completeExceptionally(new ClientException(kind, send.message() + " was not sent: " + why));
+    String topic = send.message().topic();
+    for (var one = accumulatorOf(topic); !one.onRejected(send); one = accumulatorOf(topic)) {
+      accumulators.remove(topic, one);
+    }
+    ClientException failure = new ClientException(kind, send.message() + " was not sent: " + why);
+    reporter.report(send, failure);
+    send.outcome().completeExceptionally(failure);
+  }
+
+  private SendAccumulator<PendingSend> accumulatorOf(String topic) {
+    SendAccumulator<PendingSend> known = accumulators.get(topic);
+    return known != null
+        ? known
+        : accumulators.computeIfAbsent(
+            topic, _ -> new SendAccumulator<>(transport.clock(), transport.timeout().toNanos()));
   }
 
   /**
@@ -203,17 +213,12 @@ final class MessageDispatcher {
    */
   private void enqueue(PendingSend send, @Nullable PendingSend previous, @Nullable Thread writer) {
     String topic = send.message().topic();
-    SendAccumulator<PendingSend> accumulator = accumulators.get(topic);
-    if (accumulator == null) {
-      accumulator =
-          accumulators.computeIfAbsent(
-              topic,
-              unused -> new SendAccumulator<>(transport.clock(), transport.timeout().toNanos()));
-    }
+    SendAccumulator<PendingSend> accumulator = accumulatorOf(topic);
     switch (accumulator.add(send, previous)) {
       case QUEUED -> {}
       case READY -> dispatchReady(accumulator, writer);
-      case PREDECESSOR_FAILED -> failSuccessors(List.of(send));
+      case PREDECESSOR_FAILED -> fail(List.of(send), SendFailureReporter::predecessorFailed);
+      case PAUSED -> fail(List.of(send), SendFailureReporter::keyPaused);
       case RETIRED -> {
         accumulators.remove(topic, accumulator);
         enqueue(send, previous, writer);
@@ -272,25 +277,14 @@ final class MessageDispatcher {
     }
   }
 
-  private void fail(List<PendingSend> sends, IntFunction<ClientException> failures) {
+  private void fail(List<PendingSend> sends, Function<PendingSend, ClientException> failures) {
     List<RuntimeException> each = new ArrayList<>(sends.size());
     for (PendingSend send : sends) {
-      ClientException failure = send.withEarlierDoubt(failures.apply(each.size()));
+      ClientException failure = send.withEarlierDoubt(failures.apply(send));
       each.add(send.exceptionFor(failure));
-      transport.emit(events -> events.sendFailed(send.message().topic(), failure.kind()));
+      reporter.report(send, failure);
     }
     finish(sends, (future, index) -> future.completeExceptionally(each.get(index)));
-  }
-
-  private void failSuccessors(List<PendingSend> sends) {
-    fail(
-        sends,
-        index ->
-            new ClientException(
-                ClientException.Kind.UNAVAILABLE,
-                sends.get(index).message()
-                    + " was not sent, because an earlier message with the same ordering key"
-                    + " failed"));
   }
 
   /**
@@ -472,9 +466,9 @@ final class MessageDispatcher {
 
     private void onFailed(List<PendingSend> sends, ClientException failure) {
       List<PendingSend> successors = accumulator.onFailed(group, sends);
-      fail(sends, index -> failure);
+      fail(sends, _ -> failure);
       if (!successors.isEmpty()) {
-        failSuccessors(successors);
+        fail(successors, SendFailureReporter::predecessorFailed);
       }
       dispatchReady(accumulator, null);
     }

@@ -135,9 +135,9 @@ public final class Outgoing {
 
   /**
    * Sets the ordering key. All messages of the topic with this key go to one queue, and are stored
-   * in the order in which they were sent. If a send fails, the sends queued behind it at that time
-   * fail too. Later sends proceed, and a message whose outcome is unknown may appear among them.
-   * Use {@link Listening#ordered} to preserve the order on the consumer side.
+   * in the order in which they were sent. If a send fails, the sends queued behind it fail too, and
+   * {@link EscrowClient#sendAsync} pauses the key. A message whose outcome is unknown may appear
+   * among later ones. Use {@link Listening#ordered} to preserve the order on the consumer side.
    */
   public Outgoing orderedBy(String orderingKey) {
     return with(PropertyCodec.ORDERING_KEY, PropertyCodec.checked("the ordering key", orderingKey));

@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.QueuedSend;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,8 +42,14 @@ final class PendingSend extends QueuedSend {
   }
 
   /** Whether the future must be completed on a thread that the application may block. */
-  boolean isAsync() {
+  @Override
+  public boolean isAsync() {
     return async;
+  }
+
+  @Override
+  protected String tag() {
+    return message.find(PropertyCodec.TAG).orElse("");
   }
 
   /** Returns the share of the {@link InFlightLimit} that the send takes until it ends. */

@@ -231,12 +231,6 @@ public final class Wire {
     return clientContext.topicRouteCache().outage();
   }
 
-  /** Like {@link EscrowClient#sendAsync}, but blocks while too many messages are in flight. */
-  public CompletableFuture<Sent> sendPaced(Outgoing message) {
-    client.requireUsable();
-    return client.messageDispatcher().sendPaced(message);
-  }
-
   /**
    * Returns a future with the same outcome that completes on a callback thread, which the
    * application may block.

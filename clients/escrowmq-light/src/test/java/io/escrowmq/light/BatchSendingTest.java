@@ -281,14 +281,7 @@ final class BatchSendingTest {
   }
 
   @Test
-  void theLimitOfMessagesInFlightIsASetting() {
-    client.close();
-    client = EscrowClient.at(server.address()).clock(clock).maxInFlight(3).start();
-    List<CompletableFuture<Sent>> all =
-        Stream.generate(() -> client.sendAsync(ORDER)).limit(4).toList();
-
-    assertThat(all.get(2)).isNotDone();
-    assertThat(kindOf(all.get(3))).isEqualTo(ClientException.Kind.BUSY);
+  void theLimitOfMessagesInFlightMustBePositive() {
     assertThatThrownBy(() -> EscrowClient.at(server.address()).maxInFlight(0))
         .hasMessageContaining("1 to 262144");
   }

@@ -30,7 +30,7 @@ final class SendAccumulatorTest {
   /** The numbers of the sends that are neither stored nor failed, by ordering key. */
   private final Map<String, TreeSet<Integer>> unfinished = new HashMap<>();
 
-  private static final class Numbered extends QueuedSend {
+  private static class Numbered extends QueuedSend {
     private final String key;
     private final int number;
 
@@ -130,6 +130,31 @@ final class SendAccumulatorTest {
     assertThat(accumulator.sweep(0)).isTrue();
     assertThat(accumulator.add(new Numbered(null, 0, 1), null))
         .isEqualTo(SendAccumulator.Admission.RETIRED);
+  }
+
+  @Test
+  void pausedKeysOutlastIdleTimeAndAreBounded() {
+    for (int key = 0; key <= 100_000; key++) {
+      accumulator.onRejected(new AsyncSend("k" + key));
+      assertThat(accumulator.add(new Numbered("k0", 0, 1), null))
+          .isEqualTo(SendAccumulator.Admission.PAUSED);
+    }
+    accumulator.sweep(0);
+
+    assertThat(accumulator.sweep(0)).isFalse();
+    assertThat(accumulator.add(new Numbered("k1", 0, 1), null))
+        .isEqualTo(SendAccumulator.Admission.READY);
+  }
+
+  private static final class AsyncSend extends Numbered {
+    AsyncSend(String key) {
+      super(key, 0, 0);
+    }
+
+    @Override
+    public boolean isAsync() {
+      return true;
+    }
   }
 
   @Test

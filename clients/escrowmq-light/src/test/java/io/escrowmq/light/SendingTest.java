@@ -284,11 +284,10 @@ final class SendingTest {
   }
 
   @Test
-  void memoryIsBoundedAndNothingOvertakesAMessageThatFailed() throws Exception {
+  void nothingOvertakesAMessageThatFailed() throws Exception {
     Outgoing ordered = ORDER.orderedBy("ann");
     List<CompletableFuture<Sent>> all =
-        Stream.generate(() -> client.sendAsync(ordered)).limit(8_193).toList();
-    assertThat(failureOf(all.get(8_192)).kind()).isEqualTo(ClientException.Kind.BUSY);
+        Stream.generate(() -> client.sendAsync(ordered)).limit(8_192).toList();
 
     server.next().answer(16);
     assertThat(failureOf(all.get(8_191)))

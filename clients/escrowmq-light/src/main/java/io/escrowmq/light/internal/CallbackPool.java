@@ -70,6 +70,11 @@ public final class CallbackPool {
     return backlog.get();
   }
 
+  /** Whether the backlog shrinks only while the calling thread runs. */
+  public static boolean isPoolThread() {
+    return Thread.currentThread() instanceof CallbackThread;
+  }
+
   /** Calls {@code completion}, which must not throw, once for each index below {@code count}. */
   public void execute(int count, IntConsumer completion) {
     backlog.addAndGet(count);

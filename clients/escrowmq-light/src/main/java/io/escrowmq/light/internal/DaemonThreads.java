@@ -15,6 +15,23 @@ public final class DaemonThreads {
     };
   }
 
+  /** Like {@link #factory}, for the threads that read, write and time a client's requests. */
+  public static ThreadFactory ioFactory(String purpose) {
+    return task -> new IoThread(task, "escrowmq-" + purpose);
+  }
+
+  /** Whether sends complete only while the calling thread runs, so that it must wait for none. */
+  public static boolean isIoThread() {
+    return Thread.currentThread() instanceof IoThread;
+  }
+
+  private static final class IoThread extends Thread {
+    IoThread(Runnable task, String name) {
+      super(task, name);
+      setDaemon(true);
+    }
+  }
+
   /**
    * Runs a task on a new thread, and returns the thread. For tasks that are too rare for a pool.
    */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,12 +79,21 @@ public class QueuedSend {
     deadlineNanos = nanos;
   }
 
-  /**
-   * Records a failure before the send was queued, so that the later sends with the same ordering
-   * key fail too.
-   */
-  public final void markFailed() {
-    failed = true;
+  /** Whether the application continues without waiting for the outcome. */
+  public boolean isAsync() {
+    return false;
+  }
+
+  /** Returns the tag, or an empty string. */
+  protected String tag() {
+    return "";
+  }
+
+  /** Identifies the content, so that a resend is recognized although its id and trace differ. */
+  final long fingerprint() {
+    CRC32C checksum = new CRC32C();
+    checksum.update(body);
+    return (long) tag().hashCode() << Integer.SIZE | checksum.getValue();
   }
 
   /** Returns the message id, or an empty string before the first request is built. */

@@ -3,11 +3,16 @@ package io.escrowmq.light.internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * atomically. The key's later messages wait for that request and are then sent together. Retries
  * and rejections therefore cannot reorder the messages of a key, and the broker needs no sequence
  * numbers.
+ *
+ * <p>A failed asynchronous send <em>pauses</em> its ordering key, because the application may send
+ * the next message before it learns of the failure. The key then admits only a resend of its first
+ * failed message, until {@link #resume}.
  */
 public final class SendAccumulator<T extends QueuedSend> {
 
@@ -40,11 +49,18 @@ public final class SendAccumulator<T extends QueuedSend> {
 
   private static final int MAX_DOUBLINGS = 9;
 
+  /** Beyond this number, the key that has been unused for the longest time resumes. */
+  private static final int MAX_PAUSED_KEYS = 100_000;
+
   private final ClientClock clock;
   private final long timeoutNanos;
   private final GroupCollector unkeyed = new GroupCollector();
   private final GroupCollector keyed = new GroupCollector();
   private final Map<String, KeyState<T>> keys = new HashMap<>();
+
+  /** The fingerprint of each paused key's first failed message, in the order of access. */
+  private final SequencedMap<String, Long> paused = new LinkedHashMap<>(0, 0.75f, true);
+
   private final List<SendGroup<T>> ready = new ArrayList<>();
   private volatile boolean batching = true;
   private int unfinished;
@@ -59,6 +75,8 @@ public final class SendAccumulator<T extends QueuedSend> {
     READY,
     /** The send is rejected, because its predecessor has failed. */
     PREDECESSOR_FAILED,
+    /** The send is rejected, because its ordering key is paused. */
+    PAUSED,
     /** The send is rejected, because the accumulator was idle and must be replaced. */
     RETIRED
   }
@@ -138,6 +156,50 @@ public final class SendAccumulator<T extends QueuedSend> {
       send.failed = true;
       return Admission.PREDECESSOR_FAILED;
     }
+    if (staysPaused(send)) {
+      send.failed = true;
+      return Admission.PAUSED;
+    }
+    return queue(send);
+  }
+
+  private boolean staysPaused(T send) {
+    Long expected = paused.isEmpty() ? null : paused.get(send.orderingKey);
+    if (expected == null) {
+      return false;
+    }
+    if (expected != send.fingerprint()) {
+      return true;
+    }
+    paused.remove(send.orderingKey);
+    return false;
+  }
+
+  private void pause(String orderingKey, T firstFailed) {
+    paused.put(orderingKey, firstFailed.fingerprint());
+    if (paused.size() > MAX_PAUSED_KEYS) {
+      paused.pollFirstEntry();
+    }
+  }
+
+  /** Admits all sends with this ordering key again. */
+  public synchronized void resume(String orderingKey) {
+    paused.remove(orderingKey);
+  }
+
+  /**
+   * Records that a send has failed before it was added. Returns false if the accumulator was idle
+   * and must be replaced.
+   */
+  public synchronized boolean onRejected(T send) {
+    send.failed = true;
+    if (send.isAsync() && send.orderingKey != null && !paused.containsKey(send.orderingKey)) {
+      pause(send.orderingKey, send);
+    }
+    return !retired;
+  }
+
+  private Admission queue(T send) {
     usedSinceSweep = true;
     unfinished++;
     if (send.orderingKey != null && waitsForKey(send, send.orderingKey)) {
@@ -238,8 +300,24 @@ public final class SendAccumulator<T extends QueuedSend> {
     }
     successors.forEach(send -> send.failed = true);
     unfinished -= sends.size() + successors.size();
+    pauseKeys(Stream.concat(sends.stream(), successors.stream()).toList());
     end(group, sends);
     return successors;
+  }
+
+  /** A key that is already paused was paused by a later message, which found no capacity. */
+  private void pauseKeys(List<T> failed) {
+    Map<String, T> firstOfKey = new HashMap<>();
+    Set<String> pausing = new HashSet<>();
+    for (T send : failed) {
+      String key = send.orderingKey;
+      if (key != null) {
+        T first = firstOfKey.computeIfAbsent(key, _ -> send);
+        if ((send.isAsync() || paused.containsKey(key)) && pausing.add(key)) {
+          pause(key, first);
+        }
+      }
+    }
   }
 
   /**
@@ -322,7 +400,7 @@ public final class SendAccumulator<T extends QueuedSend> {
   public synchronized boolean sweep(long nowNanos) {
     unkeyed.sweep(nowNanos);
     keyed.sweep(nowNanos);
-    retired = unfinished == 0 && !usedSinceSweep;
+    retired |= unfinished == 0 && !usedSinceSweep && paused.isEmpty();
     usedSinceSweep = false;
     return retired;
   }

@@ -126,7 +126,8 @@ public final class DriverSender implements AutoCloseable {
    * {@link DriverException}.
    */
   public CompletableFuture<String> sendAsync(DriverMessageDraft message) {
-    return translated(message, () -> wire.sendPaced(message.outgoing()).thenApply(Sent::id));
+    return translated(
+        message, () -> connection.client().sendAsync(message.outgoing()).thenApply(Sent::id));
   }
 
   /** Sends messages of one topic asynchronously, as an atomic batch. */
@@ -145,12 +146,16 @@ public final class DriverSender implements AutoCloseable {
     }
   }
 
-  /** Sends a message asynchronously. A failure is only logged. */
+  /** Sends a message asynchronously. A failure is only logged, so its ordering key continues. */
   public void sendOneway(DriverMessageDraft message) {
     CompletableFuture<?> unused =
         sendAsync(message)
             .exceptionally(failure -> {
               log.warn("A one-way send failed; the message may be lost", failure);
+              String key = message.property(PropertyCodec.ORDERING_KEY);
+              if (key != null) {
+                connection.client().resumeKey(message.topic(), key);
+              }
               return "";
             });
   }
