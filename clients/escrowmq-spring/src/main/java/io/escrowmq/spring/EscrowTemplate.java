@@ -97,6 +97,14 @@ public class EscrowTemplate {
     return new OutgoingMessage(this, topic);
   }
 
+  /**
+   * Lets an ordering key continue without the messages whose {@link OutgoingMessage#sendAsync} has
+   * failed. Has no effect on a key that is not paused.
+   */
+  public void resumeKey(String topic, String orderingKey) {
+    client().get().resumeKey(topic, orderingKey);
+  }
+
   /** Runs a whole public call, so that any failure also fails the current transaction. */
   static <T> T guarded(Supplier<T> call) {
     return FailedSendVeto.guard(call, SendFailedException::new);

@@ -35,8 +35,8 @@ public record PlainSender(SharedClient client) {
     try {
       CompletableFuture<?> unused =
           client
-              .wire()
-              .sendPaced(draft.outgoing())
+              .get()
+              .sendAsync(draft.outgoing())
               .handle((sent, failure) ->
                   failure == null
                       ? stored.complete(receipt(draft, sent))
