@@ -54,7 +54,6 @@ record SpringBenchmark(BenchmarkSetup setup) {
                   TransactionMode.OUTBOX,
                   OutboxSettings.DEFAULT_COMMIT_TIMEOUT,
                   false,
-                  Optional.empty(),
                   true,
                   WithoutTransaction.DIRECT,
                   Optional.empty()),

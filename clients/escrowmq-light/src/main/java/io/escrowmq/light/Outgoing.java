@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Outgoing {
 
-  /** The largest body that a server can be configured to accept, leaving room for the header. */
+  /** The largest body that fits into a frame. Servers refuse much smaller ones. */
   private static final int MAX_BODY_BYTES = 256 << 20;
 
   /** Servers accept this many bytes of properties, including the properties that they add. */
@@ -81,7 +81,7 @@ public final class Outgoing {
    * Creates a message for a topic.
    *
    * @param body not copied, so it must not be modified until the send has completed. Servers accept
-   *     up to 4 MiB by default
+   *     up to 4 MiB
    */
   public static Outgoing to(String topic, byte[] body) {
     if (body.length > MAX_BODY_BYTES) {

@@ -8,6 +8,12 @@ import java.time.Duration;
  * Each method throws an {@link IllegalArgumentException} with the cause and the remedy.
  */
 public final class MessageValidator {
+  /**
+   * The largest body that a server accepts. It has no setting, so that an application can apply it
+   * while no server is reachable.
+   */
+  public static final int MAX_BODY_BYTES = 4 << 20;
+
   /** The protocol's limit of 32,767 bytes, less the id and the properties that a broker adds. */
   private static final int MAX_PROPERTY_BYTES = 32_500;
 
@@ -18,16 +24,15 @@ public final class MessageValidator {
   private MessageValidator() {}
 
   /** Checks the rules for every message. */
-  public static void check(String topic, int bodyBytes, int maxBodyBytes) {
+  public static void check(String topic, int bodyBytes) {
     require(
         TopicNames.isValid(topic) || TopicNames.isGroupTopic(topic),
         "a topic's name has 1 to 127 letters, digits, - and _, and no dots; rename the topic");
-    if (bodyBytes > maxBodyBytes) {
+    if (bodyBytes > MAX_BODY_BYTES) {
       throw new IllegalArgumentException(
-          "the body exceeds "
-              + maxBodyBytes
-              + " bytes; store the data elsewhere and send a reference, or raise the limit (in"
-              + " Spring Boot, escrowmq.client.send.max-body-size)");
+          "the body exceeds the servers' limit of "
+              + MAX_BODY_BYTES
+              + " bytes; store the data elsewhere and send a reference");
     }
   }
 

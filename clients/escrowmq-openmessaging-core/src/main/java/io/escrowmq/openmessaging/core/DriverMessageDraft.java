@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.MessageValidator;
 import io.escrowmq.light.internal.PropertyCodec;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -33,12 +34,12 @@ public final class DriverMessageDraft {
           DriverErrorCode.NO_BODY,
           "the message to " + topic + " has no body: the body must have at least one byte");
     }
-    if (body.length > DriverSender.MAX_BODY_BYTES) {
+    if (body.length > MessageValidator.MAX_BODY_BYTES) {
       throw new DriverException(
           DriverErrorCode.BODY_TOO_LARGE,
           ("the message to %s has %s bytes, but the maximum is %s: split it, or send a"
                   + " reference to the data")
-              .formatted(topic, body.length, DriverSender.MAX_BODY_BYTES));
+              .formatted(topic, body.length, MessageValidator.MAX_BODY_BYTES));
     }
     this.topic = topic;
     this.body = body.clone();

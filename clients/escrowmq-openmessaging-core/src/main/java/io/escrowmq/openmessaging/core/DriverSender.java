@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
 /** Sends normal messages and the half messages of transactions. Thread-safe. */
 public final class DriverSender implements AutoCloseable {
 
-  /** The maximum body size that the server accepts, in bytes. */
-  public static final int MAX_BODY_BYTES = 4 * 1024 * 1024;
-
   private static final Logger log = LoggerFactory.getLogger(DriverSender.class);
 
   /** The system flag of a half message. */

@@ -1,7 +1,7 @@
 package io.escrowmq.openmessaging.standard;
 
+import io.escrowmq.light.internal.MessageValidator;
 import io.escrowmq.openmessaging.core.DriverErrorCode;
-import io.escrowmq.openmessaging.core.DriverSender;
 import io.escrowmq.openmessaging.core.DriverSettings;
 import io.openmessaging.KeyValue;
 import io.openmessaging.MessagingAccessPoint;
@@ -78,12 +78,12 @@ public class EscrowAccessPoint implements MessagingAccessPoint {
 
   /** Creates a message addressed to a queue. */
   static Message message(@Nullable String queue, byte @Nullable [] body) {
-    if (body != null && body.length > DriverSender.MAX_BODY_BYTES) {
+    if (body != null && body.length > MessageValidator.MAX_BODY_BYTES) {
       throw new OMSMessageFormatException(
           DriverErrorCode.BODY_TOO_LARGE.statusCode(),
           ("the body has %s bytes, but at most %s are allowed: split the message, or send a"
                   + " reference to the data")
-              .formatted(body.length, DriverSender.MAX_BODY_BYTES));
+              .formatted(body.length, MessageValidator.MAX_BODY_BYTES));
     }
     EscrowMessage message = new EscrowMessage(EscrowMessageReceipt.NOT_RECEIVED, body);
     message.header().setDestination(queue);

@@ -57,6 +57,7 @@ class UnknownSettingsTest {
         "ssl.verify-host-names",
         "send.delay-from-arrival",
         "send.affects-readiness",
+        "send.max-body-size",
         "listener.refuse-renames",
         "commit.patience"
       })

@@ -2,6 +2,7 @@ package io.escrowmq.streams.internal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.escrowmq.light.internal.MessageValidator;
 import io.escrowmq.stream.coordinator.ApplicationRow;
 import io.escrowmq.stream.coordinator.Commit;
 import io.escrowmq.stream.coordinator.CommitRules;
@@ -41,7 +42,6 @@ import java.util.stream.Stream;
  * responds immediately. Not thread-safe.
  */
 public final class MemoryBroker implements StreamRequests {
-  private static final int MAX_BODY_BYTES = 4 << 20;
 
   private final String name;
   private final StoreClock clock;
@@ -256,7 +256,7 @@ public final class MemoryBroker implements StreamRequests {
       return new Open.Answer(
           name,
           application.map(ApplicationRow::layout),
-          MAX_BODY_BYTES,
+          MessageValidator.MAX_BODY_BYTES,
           StreamLimits.COMMIT_CHANGES,
           Open.StoredSteps.of(application),
           Open.Answer.FORMAT,
