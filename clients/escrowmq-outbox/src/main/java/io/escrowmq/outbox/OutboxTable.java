@@ -38,13 +38,11 @@ public final class OutboxTable {
   static final String COLUMNS =
       "nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body";
 
-  private static final int DEFAULT_MAX_BODY_BYTES = 4 << 20;
   private static final MessageIdGenerator IDS = new MessageIdGenerator();
   private static final String PARAMETERS = "?, ?, ?, ?, ?, ?, ?, ?";
   private static final String VALUES = "values (" + PARAMETERS + ")";
 
   private final TableSchema schema;
-  private final int maxBodyBytes;
   private final long keepSentMs;
   private final String insertInto;
   private final String insertReturning;
@@ -53,9 +51,8 @@ public final class OutboxTable {
 
   private record NewRow(String messageId, List<Object> values) {}
 
-  private OutboxTable(TableSchema schema, int maxBodyBytes, long keepSentMs) {
+  private OutboxTable(TableSchema schema, long keepSentMs) {
     this.schema = schema;
-    this.maxBodyBytes = maxBodyBytes;
     this.keepSentMs = keepSentMs;
     this.insertInto =
         "insert into " + schema.qualify(ApplicationTable.OUTBOX) + " (" + COLUMNS + ") ";
@@ -67,7 +64,7 @@ public final class OutboxTable {
 
   /** Returns the table in the default schema of each connection. Executes no DDL. */
   public static OutboxTable create() {
-    return new OutboxTable(TableSchema.DEFAULT, DEFAULT_MAX_BODY_BYTES, 0);
+    return new OutboxTable(TableSchema.DEFAULT, 0);
   }
 
   /**
@@ -76,15 +73,7 @@ public final class OutboxTable {
    * @param name a plain identifier, or null for the default schema of each connection
    */
   public OutboxTable inSchema(@Nullable String name) {
-    return new OutboxTable(TableSchema.of(name), maxBodyBytes, keepSentMs);
-  }
-
-  /** Returns a copy with another limit for bodies. The default is the servers' default, 4 MiB. */
-  public OutboxTable withMaxBodyBytes(int limit) {
-    if (limit < 1) {
-      throw new IllegalArgumentException("the limit for bodies must be positive, not " + limit);
-    }
-    return new OutboxTable(schema, limit, keepSentMs);
+    return new OutboxTable(TableSchema.of(name), keepSentMs);
   }
 
   /**
@@ -96,7 +85,7 @@ public final class OutboxTable {
    * @param time from 1 second to 30 days; longer than the age of any backup that may be restored
    */
   public OutboxTable keepingSent(Duration time) {
-    return new OutboxTable(schema, maxBodyBytes, KeepSentRow.checkedMs(time));
+    return new OutboxTable(schema, KeepSentRow.checkedMs(time));
   }
 
   /**
@@ -240,7 +229,7 @@ public final class OutboxTable {
         guard.withSender(PropertyCodec.with(given, PropertyCodec.ID, id)).getBytes(UTF_8);
     long nowMs = ClientClock.SYSTEM.nowMs();
     try {
-      MessageValidator.check(message.topic(), Wire.body(message).length, maxBodyBytes);
+      MessageValidator.check(message.topic(), Wire.body(message).length);
       MessageValidator.checkTransactional(given, nowMs);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(message + " cannot be sent: " + e.getMessage(), e);

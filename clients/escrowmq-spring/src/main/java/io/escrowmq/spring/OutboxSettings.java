@@ -14,8 +14,6 @@ import java.util.Optional;
  * @param commitTimeout how long a committing transaction waits, while holding its locks, for an
  *     unresponsive server before it rolls back
  * @param compressBatches whether the bodies in a record batch are compressed with zlib
- * @param maxBodyBytes the largest body that a send accepts. If empty, the server's limit applies,
- *     and 4 MiB for the rows of {@link TransactionMode#OUTBOX}
  * @param relay false if this process leaves the rows of {@code escrow_outbox} to other processes
  * @param withoutTransaction what a send does on a thread that has no transaction
  * @param keepSent how long the relay keeps sent messages, to send them again if a broker loses
@@ -26,7 +24,6 @@ public record OutboxSettings(
     TransactionMode transactions,
     Duration commitTimeout,
     boolean compressBatches,
-    Optional<Integer> maxBodyBytes,
     boolean relay,
     WithoutTransaction withoutTransaction,
     Optional<Duration> keepSent) {
@@ -59,10 +56,6 @@ public record OutboxSettings(
     if (commitTimeout.isNegative() || commitTimeout.isZero()) {
       throw new IllegalArgumentException(
           "the commit timeout must be positive, not " + commitTimeout);
-    }
-    if (maxBodyBytes.filter(bytes -> bytes <= 0).isPresent()) {
-      throw new IllegalArgumentException(
-          "the maximum body size must be positive, not " + maxBodyBytes.get());
     }
     if (withoutTransaction == WithoutTransaction.OUTBOX && transactions != TransactionMode.OUTBOX) {
       throw new SetupException(
@@ -98,7 +91,6 @@ public record OutboxSettings(
         mode,
         DEFAULT_COMMIT_TIMEOUT,
         false,
-        Optional.empty(),
         true,
         WithoutTransaction.defaultValue(hasDatabase),
         Optional.empty());

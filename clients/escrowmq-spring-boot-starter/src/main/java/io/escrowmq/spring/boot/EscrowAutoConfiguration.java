@@ -148,7 +148,6 @@ public class EscrowAutoConfiguration {
             properties.transactions(),
             commit.timeout(),
             send.compressBatches(),
-            send.maxBodyBytes(),
             environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true),
             Objects.requireNonNullElse(
                 send.withoutTransaction(), WithoutTransaction.defaultValue(target.isPresent())),

@@ -377,7 +377,6 @@ class CallbackSendsIT {
         mode,
         Duration.ofSeconds(8),
         false,
-        Optional.empty(),
         true,
         setting,
         Optional.empty());

@@ -344,9 +344,7 @@ class TenantsIT {
     ApplicationContextRunner application =
         new ApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
-            .withPropertyValues(
-                "escrowmq.client.servers=" + running.address(),
-                "escrowmq.client.send.max-body-size=1B")
+            .withPropertyValues("escrowmq.client.servers=" + running.address())
             .withBean(DataSource.class, () -> routing)
             .withBean(Credits.class);
 
@@ -359,8 +357,8 @@ class TenantsIT {
             "escrowmq.client.recovery.checkpoints=false")
         .run(beans -> {
           beans.getBean(Outbox.class).resume();
-          assertThatThrownBy(() -> beans.getBean(EscrowTemplate.class).send("tenants", "12"))
-              .hasMessageContaining("max-body-size");
+          assertThatThrownBy(() -> beans.getBean(EscrowTemplate.class).send("no.topic", "12"))
+              .hasMessageContaining("rename the topic");
         });
     application
         .withPropertyValues("escrowmq.client.create-tables=always")

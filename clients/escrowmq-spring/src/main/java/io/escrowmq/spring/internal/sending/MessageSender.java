@@ -197,10 +197,7 @@ public final class MessageSender implements Implementation.Sender {
    * Applies the same rules in every mode. A broker checks the attributes of a plain send itself.
    */
   private void validate(MessageDraft message) {
-    int maxBytes = settings.maxBodyBytes().orElse(Integer.MAX_VALUE);
-    check(
-        message,
-        () -> MessageValidator.check(message.topic(), message.body().remaining(), maxBytes));
+    check(message, () -> MessageValidator.check(message.topic(), message.body().remaining()));
   }
 
   private static void check(MessageDraft message, Runnable rules) {

@@ -79,12 +79,11 @@ final class OutboxPath implements CommitPath, AutoCloseable {
     OutboxTable located = OutboxTable.create().inSchema(database.schema().orElse(null));
     this.client = client;
     this.database = database;
-    OutboxTable limited = settings.maxBodyBytes().map(located::withMaxBodyBytes).orElse(located);
     this.selected = settings.transactions() == TransactionMode.OUTBOX;
     this.table =
         selected
-            ? limited.keepingSent(settings.keepSent().orElse(OutboxSettings.DEFAULT_KEEP_SENT))
-            : limited;
+            ? located.keepingSent(settings.keepSent().orElse(OutboxSettings.DEFAULT_KEEP_SENT))
+            : located;
     this.deferrable = new DeferrableTable(database.access(), TABLE);
     this.active = settings.relay();
   }
