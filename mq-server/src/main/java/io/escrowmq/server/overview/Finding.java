@@ -202,8 +202,6 @@ public record Finding(
     GROUP_BLOCKED(Severity.ACT, Scope.SUMMED),
     /** An operator has paused a group. */
     GROUP_PAUSED(Severity.LOOK, Scope.SUMMED),
-    /** A group uses both POP and pulls on a server of an earlier release, which delivers twice. */
-    GROUP_MIXED_MODES(Severity.LOOK, Scope.SHARED),
     /** Several clients of a group, or several devices, use the same client id. */
     ID_SHARED(Severity.LOOK, Scope.SHARED),
     /** Devices use at least 80 percent of a limit, in total or for one user. */
