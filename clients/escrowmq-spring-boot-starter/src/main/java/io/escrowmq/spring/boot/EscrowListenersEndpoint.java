@@ -3,6 +3,7 @@ package io.escrowmq.spring.boot;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.ListenerState;
 import java.util.List;
+import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
@@ -10,7 +11,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /** An actuator endpoint that lists the application's listeners and lets operators pause them. */
-@Endpoint(id = "escrowlisteners")
+@Endpoint(id = "escrowlisteners", defaultAccess = Access.READ_ONLY)
 public final class EscrowListenersEndpoint {
 
   private final EscrowListeners listeners;

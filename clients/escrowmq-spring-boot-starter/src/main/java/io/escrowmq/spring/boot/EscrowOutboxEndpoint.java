@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.DeleteOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -18,7 +19,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  * An actuator endpoint that shows the outbox tables, and resends or discards rejected messages. It
  * shows no message bodies.
  */
-@Endpoint(id = "escrowoutbox")
+@Endpoint(id = "escrowoutbox", defaultAccess = Access.READ_ONLY)
 public final class EscrowOutboxEndpoint {
   private static final int MAX_LISTED_MESSAGES = 100;
 
