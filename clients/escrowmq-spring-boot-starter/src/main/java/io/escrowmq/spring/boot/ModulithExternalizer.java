@@ -3,25 +3,27 @@ package io.escrowmq.spring.boot;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.OutgoingMessage;
 import io.escrowmq.spring.SendFailedException;
-import io.escrowmq.spring.internal.messages.ExternalizedEvents;
+import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.transactions.FailedSendVeto;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.annotation.ClassPathScanningCandidateComponentProvider;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.filter.AnnotationTypeFilter;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ParserContext;
 import org.springframework.expression.spel.SpelEvaluationException;
@@ -31,6 +33,7 @@ import org.springframework.expression.spel.support.StandardEvaluationContext;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.support.MessageBuilder;
 import org.springframework.modulith.events.EventExternalizationConfiguration;
+import org.springframework.modulith.events.Externalized;
 import org.springframework.modulith.events.RoutingTarget;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ConcurrentLruCache;
@@ -40,8 +43,12 @@ import org.springframework.util.function.SingletonSupplier;
  * Sends the events that Spring Modulith selects for externalization. The listener is synchronous,
  * so a message joins the publishing transaction, and needs no entry in Modulith's publication
  * registry. Thread-safe.
+ *
+ * <p>An application with such events must set {@code escrowmq.modulith.enabled}, because its own
+ * code may forward them too.
  */
-final class ModulithExternalizer implements ApplicationListener<ApplicationEvent> {
+final class ModulithExternalizer
+    implements ApplicationListener<ApplicationEvent>, SmartInitializingSingleton {
   private static final Logger log = LoggerFactory.getLogger(ModulithExternalizer.class);
   private static final int MAX_CACHED_EXPRESSIONS = 256;
 
@@ -56,7 +63,7 @@ final class ModulithExternalizer implements ApplicationListener<ApplicationEvent
   private final Supplier<EscrowTemplate> template;
   private final Environment environment;
   private final boolean explicit;
-  private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
+  private final BeanFactory beans;
   private final StandardEvaluationContext context = new StandardEvaluationContext();
   private final ConcurrentLruCache<String, Expression> expressions =
       new ConcurrentLruCache<>(
@@ -67,6 +74,7 @@ final class ModulithExternalizer implements ApplicationListener<ApplicationEvent
   /** Creates the listener. No bean is resolved before the first event. */
   ModulithExternalizer(ConfigurableListableBeanFactory beans, Environment environment) {
     this.environment = environment;
+    this.beans = beans;
     this.explicit = environment.containsProperty("escrowmq.modulith.enabled");
     this.configuration =
         SingletonSupplier.of(() ->
@@ -109,6 +117,27 @@ final class ModulithExternalizer implements ApplicationListener<ApplicationEvent
                 .build());
   }
 
+  /** Finds annotated events at the start; an event that other rules select fails when published. */
+  @Override
+  public void afterSingletonsInstantiated() {
+    if (!explicit && AutoConfigurationPackages.has(beans) && configuration.get().isPresent()) {
+      var scanner = new ClassPathScanningCandidateComponentProvider(false, environment);
+      scanner.addIncludeFilter(new AnnotationTypeFilter(Externalized.class));
+      for (String name : AutoConfigurationPackages.get(beans)) {
+        scanner.findCandidateComponents(name).forEach(it -> requireSetting(it.getBeanClassName()));
+      }
+    }
+  }
+
+  private void requireSetting(@Nullable String eventClass) {
+    if (!explicit) {
+      throw new SetupException(
+          eventClass + " is externalized, but escrowmq.modulith.enabled is not set",
+          "Set it to true to have the starter send such events, or to false if the application's"
+              + " own code forwards them.");
+    }
+  }
+
   @Override
   public boolean supportsAsyncExecution() {
     return false;
@@ -128,6 +157,7 @@ final class ModulithExternalizer implements ApplicationListener<ApplicationEvent
   }
 
   private void send(Object event, EventExternalizationConfiguration rules) {
+    requireSetting(event.getClass().getName());
     RoutingTarget target = rules.determineTarget(event);
     Object payload = rules.map(event);
     OutgoingMessage message = template.get().to(topicOf(target.getTarget(), event, payload));
@@ -140,18 +170,7 @@ final class ModulithExternalizer implements ApplicationListener<ApplicationEvent
         payload instanceof Message<?> given
             ? given
             : MessageBuilder.withPayload(payload).copyHeaders(rules.getHeadersFor(payload)).build();
-    if (explicit) {
-      message.send(content);
-      return;
-    }
-    if (reported.add(event.getClass())) {
-      log.warn(
-          "The starter sends {} to {}. If the application forwards these events too, they can arrive"
-              + " twice: set escrowmq.modulith.enabled to false in that case, and otherwise to true",
-          event.getClass().getName(),
-          message.topic());
-    }
-    ExternalizedEvents.externalize(content, () -> message.send(content));
+    message.send(content);
   }
 
   private String topicOf(String target, Object event, Object payload) {

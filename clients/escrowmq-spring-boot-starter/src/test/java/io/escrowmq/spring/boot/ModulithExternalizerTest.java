@@ -3,8 +3,8 @@ package io.escrowmq.spring.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.SetupException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,24 +12,20 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.modulith.events.EventExternalizationConfiguration;
 import org.springframework.modulith.events.Externalized;
 import org.springframework.modulith.events.support.EventExternalizerModuleListener;
-import org.springframework.transaction.TransactionStatus;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The conditions under which events are sent. */
@@ -95,6 +91,7 @@ class ModulithExternalizerTest {
             new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
+        .withPropertyValues("escrowmq.modulith.enabled=true")
         .run(context -> {
           Runnable payment =
               () ->
@@ -105,28 +102,48 @@ class ModulithExternalizerTest {
         });
   }
 
-  /** A comma begins a new transaction. */
-  private static final Map<String, Integer> MESSAGES_BY_PROGRAM =
-      Map.ofEntries(
-          Map.entry("publish", 1),
-          Map.entry("publish send", 1),
-          Map.entry("send publish", 1),
-          Map.entry("publish,send", 1),
-          Map.entry("publish publish send send", 2),
-          Map.entry("publish send send", 2),
-          Map.entry("send,publish,publish,publish", 3),
-          Map.entry("publish,send rollBack,send", 1),
-          Map.entry("publish,publish rollBack,send send", 2),
-          Map.entry("publish,sendAsync", 1),
-          Map.entry("sendRejoined,publish", 1),
-          Map.entry("publish sendEqual", 2),
-          Map.entry("publish sendElsewhere", 2),
-          Map.entry("publish rollBack,send", 1),
-          Map.entry("publishUndone send", 1));
+  @Test
+  void anApplicationWithAnnotatedEventsMustSayWhoSendsThem() {
+    ApplicationContextRunner application = inPackage(Debited.class.getPackageName());
+
+    application.run(context ->
+        assertThat(context)
+            .getFailure()
+            .isInstanceOf(SetupException.class)
+            .hasMessageContaining("is externalized, but escrowmq.modulith.enabled is not set"));
+    for (boolean enabled : List.of(true, false)) {
+      application
+          .withPropertyValues("escrowmq.modulith.enabled=" + enabled)
+          .run(context -> assertThat(context).hasNotFailed());
+    }
+    inPackage("io.escrowmq.light").run(context -> assertThat(context).hasNotFailed());
+  }
+
+  @Test
+  void anEventThatOtherRulesSelectNeedsTheSettingToo() {
+    inPackage("io.escrowmq.light")
+        .withBean(
+            EventExternalizationConfiguration.class,
+            () ->
+                EventExternalizationConfiguration.externalizing()
+                    .selectByType(String.class)
+                    .build())
+        .run(context ->
+            assertThatThrownBy(() -> context.publishEvent("paid"))
+                .hasMessageContaining("escrowmq.modulith.enabled is not set"));
+  }
+
+  private static ApplicationContextRunner inPackage(String name) {
+    return new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
+        .withInitializer(context ->
+            AutoConfigurationPackages.register(
+                (BeanDefinitionRegistry) context.getBeanFactory(), name));
+  }
 
   /** Without a relay, the rows of the outbox show what was sent. */
   @Test
-  void anEventIsRoutedAndSentOnceEvenIfTheApplicationForwardsIt() throws IOException {
+  void anEventIsRoutedAndJoinsItsTransaction() throws IOException {
     unavailableServer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     DataSource source = new DriverManagerDataSource("jdbc:h2:mem:events;DB_CLOSE_DELAY=-1");
     JdbcTransactionManager manager = new JdbcTransactionManager(source);
@@ -136,6 +153,7 @@ class ModulithExternalizerTest {
             "escrowmq.client.servers=127.0.0.1:" + unavailableServer.getLocalPort(),
             "escrowmq.client.send.without-transaction=outbox",
             "escrowmq.client.relay.enabled=false",
+            "escrowmq.modulith.enabled=true",
             "topics.debits=debits")
         .withBean(DataSource.class, () -> source)
         .withBean(JdbcTransactionManager.class, () -> manager)
@@ -148,15 +166,10 @@ class ModulithExternalizerTest {
         .run(context -> {
           TransactionTemplate transaction = new TransactionTemplate(manager);
           JdbcTemplate jdbc = new JdbcTemplate(source);
-          MESSAGES_BY_PROGRAM.forEach((program, messages) -> {
-            Debited event = new Debited("ann");
-            for (String steps : program.split(",", -1)) {
-              transaction.executeWithoutResult(status ->
-                  Stream.of(steps.split(" ")).forEach(step -> run(step, event, context, status)));
-            }
-            assertThat(jdbc.update("delete from escrow_outbox")).as(program).isEqualTo(messages);
+          transaction.executeWithoutResult(status -> {
+            context.publishEvent(new Debited("ann"));
+            status.setRollbackOnly();
           });
-
           transaction.executeWithoutResult(
               status -> context.publishEvent(new Closed("bob", "north")));
           assertThat(
@@ -172,34 +185,5 @@ class ModulithExternalizerTest {
               .isEmpty();
           jdbc.update("delete from escrow_outbox");
         });
-  }
-
-  private static void run(
-      String step, Debited event, ApplicationContext context, TransactionStatus status) {
-    EscrowTemplate messages = context.getBean(EscrowTemplate.class);
-    switch (step) {
-      case "publish" -> context.publishEvent(event);
-      case "send" -> messages.send("debits", event);
-      case "sendAsync" ->
-          CompletableFuture.runAsync(() -> messages.to("debits").sendAsync(event).join()).join();
-      case "sendRejoined" ->
-          TransactionSynchronizationManager.registerSynchronization(
-              new TransactionSynchronization() {
-                @Override
-                public void afterCompletion(int outcome) {
-                  new TransactionTemplate(context.getBean(JdbcTransactionManager.class))
-                      .executeWithoutResult(joined -> messages.send("debits", event));
-                }
-              });
-      case "sendEqual" -> messages.send("debits", new Debited(event.account()));
-      case "sendElsewhere" -> messages.send("audit", event);
-      case "rollBack" -> status.setRollbackOnly();
-      case "publishUndone" -> {
-        Object savepoint = status.createSavepoint();
-        context.publishEvent(event);
-        status.rollbackToSavepoint(savepoint);
-      }
-      default -> throw new IllegalArgumentException(step);
-    }
   }
 }

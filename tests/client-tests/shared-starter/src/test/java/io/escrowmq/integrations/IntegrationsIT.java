@@ -74,6 +74,7 @@ class IntegrationsIT {
         .withPropertyValues(
             "escrowmq.client.servers=" + server.address(),
             "escrowmq.client.group=integrations",
+            "escrowmq.modulith.enabled=true",
             "escrowmq.client.send.without-transaction=outbox");
   }
 
