@@ -130,18 +130,6 @@ public class EscrowTemplate {
     return converter.read(message, wanted);
   }
 
-  void sendOnce(Object payload, MessageDraft message) {
-    outbox.events.sendOnce(
-        payload, message, () -> observe(message, (to, it) -> to.send(it, false)));
-  }
-
-  CompletableFuture<?> sendOnceAsync(Object payload, MessageDraft message) {
-    return outbox
-        .events
-        .<CompletableFuture<?>>sendOnce(payload, message, () -> sendAsync(message, false))
-        .orElseGet(() -> CompletableFuture.completedFuture(true));
-  }
-
   TransactionMode mode() {
     return outbox.mode();
   }

@@ -4,7 +4,6 @@ import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.spring.Implementation.Tables;
 import io.escrowmq.spring.internal.client.LoginCheck;
 import io.escrowmq.spring.internal.client.SharedClient;
-import io.escrowmq.spring.internal.messages.ExternalizedEvents;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +22,6 @@ public final class Outbox implements AutoCloseable {
   private final Implementation.Sender sender;
   private final OutboxSettings settings;
   private final LoginCheck login;
-  final ExternalizedEvents events = new ExternalizedEvents();
 
   Outbox(SharedClient client, Implementation.Sender sender, OutboxSettings settings) {
     this.client = client;

@@ -194,7 +194,7 @@ public final class OutgoingMessage {
 
   /** See {@link EscrowTemplate#send}. */
   public void send(Object payload) {
-    step(() -> template.sendOnce(payload, draftOf(payload)));
+    submit(payload, (sender, draft) -> sender.send(draft, false));
   }
 
   /** See {@link EscrowTemplate#sendForReceipt}. */
@@ -215,7 +215,7 @@ public final class OutgoingMessage {
   public CompletableFuture<Void> sendAsync(Object payload) {
     CompletableFuture<Void> stored = new CompletableFuture<>();
     CompletableFuture<?> unused =
-        guarded(() -> template.sendOnceAsync(payload, draftOf(payload)))
+        guarded(() -> template.sendAsync(draftOf(payload), false))
             .whenComplete((receipt, failure) -> {
               if (failure == null) {
                 stored.complete(null);
