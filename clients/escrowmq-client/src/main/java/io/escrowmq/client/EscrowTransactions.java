@@ -1,12 +1,17 @@
 package io.escrowmq.client;
 
+import io.escrowmq.light.internal.SystemTls;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
 import org.apache.rocketmq.client.exception.MQClientException;
+import org.apache.rocketmq.client.impl.MQClientManager;
 import org.apache.rocketmq.client.producer.LocalTransactionState;
 import org.apache.rocketmq.client.producer.TransactionListener;
 import org.apache.rocketmq.client.producer.TransactionMQProducer;
@@ -111,6 +116,7 @@ public final class EscrowTransactions implements AutoCloseable {
     private @Nullable RPCHook hook;
     private @Nullable String instanceName;
     private @Nullable Boolean tls;
+    private @Nullable SSLContext tlsContext;
     private int timeoutMs = 3_000;
     private int maxAttempts = 8;
     private Duration retryTimeout = Duration.ofDays(1);
@@ -144,10 +150,20 @@ public final class EscrowTransactions implements AutoCloseable {
       return this;
     }
 
-    /** Sets whether connections use TLS. The default comes from the official client's settings. */
+    /**
+     * Sets whether connections use TLS; the default is the system property {@code tls.enable}. A
+     * server's certificate must name its host, and be trusted by {@code tls.client.trustCertPath}
+     * or else by the JDK.
+     */
     public Builder tls(boolean encrypted) {
       tls = encrypted;
       return this;
+    }
+
+    /** Enables TLS with a context that trusts the servers, such as that of an SSL bundle. */
+    public Builder tls(SSLContext context) {
+      tlsContext = Objects.requireNonNull(context, "context");
+      return tls(true);
     }
 
     /**
@@ -208,9 +224,24 @@ public final class EscrowTransactions implements AutoCloseable {
       producer.setMqClientApiTimeout(
           (int) Math.min(producer.getMqClientApiTimeout(), lookupTimeoutMs));
       producer.setTransactionListener(new CheckListenerAdapter(listener));
+      if (producer.isUseTLS()) {
+        verifyServers(producer);
+      }
       producer.start();
       return new EscrowTransactions(
           producer, new ProducerTransport(producer, timeoutMs, maxAttempts, retryTimeout));
+    }
+
+    /** Creates the producer's connections in advance, apart from those of other clients. */
+    private void verifyServers(TransactionMQProducer producer) {
+      SSLContext context = tlsContext == null ? SystemTls.context() : tlsContext;
+      producer.setInstanceName(producer.getInstanceName() + "#" + UUID.randomUUID());
+      VerifyingSslContext.install(
+          context,
+          MQClientManager.getInstance()
+              .getOrCreateMQClientInstance(producer, hook)
+              .getMQClientAPIImpl()
+              .getRemotingClient());
     }
   }
 

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -16,7 +15,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -30,19 +28,15 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the process-wide TLS configuration of the official client, which consists of system
  * properties such as {@code tls.enable} (source: {@code TlsSystemConfig} and {@code TlsHelper} of
  * Apache RocketMQ 5.x). Used by the libraries that applications configure in the same way. Unlike
- * the official client, they always verify the server's certificate and host name.
+ * the official client, they always verify the server's certificate and host name. This class sets
+ * no property.
  */
 public final class SystemTls {
-
-  private static final Logger log = LoggerFactory.getLogger(SystemTls.class);
 
   /**
    * The official client's class that copies the system properties once into static fields, which
@@ -56,8 +50,6 @@ public final class SystemTls {
 
   private enum Setting {
     ENABLED("tls.enable", "tlsEnable", "false"),
-    TEST_MODE("tls.test.mode.enable", "tlsTestModeEnable", "true"),
-    CHECKS("tls.client.authServer", "tlsClientAuthServer", "false"),
     TRUSTED("tls.client.trustCertPath", "tlsClientTrustCertPath", ""),
     CERTIFICATE("tls.client.certPath", "tlsClientCertPath", ""),
     KEY_FILE("tls.client.keyPath", "tlsClientKeyPath", ""),
@@ -79,26 +71,11 @@ public final class SystemTls {
 
     String text() {
       try {
-        return Objects.toString(official().get(null), defaultValue);
+        return Objects.toString(
+            Class.forName(OFFICIAL_CONFIG_CLASS).getField(field).get(null), defaultValue);
       } catch (ReflectiveOperationException absent) {
         return System.getProperty(property, defaultValue);
       }
-    }
-
-    void set(Object value) {
-      System.setProperty(property, value.toString());
-      try {
-        official().set(null, value);
-      } catch (ReflectiveOperationException absent) {
-        log.trace(
-            "Could not set {} in the official client, which is probably not on the class path",
-            property,
-            absent);
-      }
-    }
-
-    private Field official() throws ReflectiveOperationException {
-      return Class.forName(OFFICIAL_CONFIG_CLASS).getField(field);
     }
   }
 
@@ -110,26 +87,12 @@ public final class SystemTls {
   }
 
   /**
-   * Makes the process, including the official client, trust only the certificates in this PEM file.
+   * Returns the trust managers for the configured file, or for the JDK's default trust store if
+   * there is no file.
    */
-  public static void trustOnly(Path file) {
-    Setting.TRUSTED.set(file.toString());
-    Setting.CHECKS.set(true);
-    Setting.TEST_MODE.set(false);
-  }
-
-  /** Whether a file of trusted certificates is configured. */
-  public static boolean hasTruststore() {
-    return !Setting.TRUSTED.text().isBlank();
-  }
-
-  /**
-   * Returns a trust manager for the configured file, or for the JDK's default trust store if there
-   * is no file.
-   */
-  public static X509TrustManager trust() throws IOException, GeneralSecurityException {
+  private static TrustManager[] trust() throws IOException, GeneralSecurityException {
     KeyStore trusted = null;
-    if (hasTruststore()) {
+    if (!Setting.TRUSTED.text().isBlank()) {
       trusted = emptyStore();
       for (Certificate one : certificates(Setting.TRUSTED)) {
         trusted.setCertificateEntry("trusted-" + trusted.size(), one);
@@ -138,11 +101,7 @@ public final class SystemTls {
     TrustManagerFactory factory =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     factory.init(trusted);
-    return Arrays.stream(factory.getTrustManagers())
-        .filter(X509TrustManager.class::isInstance)
-        .map(X509TrustManager.class::cast)
-        .findFirst()
-        .orElseThrow(() -> new GeneralSecurityException("this JDK has no X.509 trust manager"));
+    return factory.getTrustManagers();
   }
 
   /**
@@ -153,7 +112,7 @@ public final class SystemTls {
   public static SSLContext context() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(keys(), new TrustManager[] {trust()}, null);
+      context.init(keys(), trust(), null);
       return context;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException(

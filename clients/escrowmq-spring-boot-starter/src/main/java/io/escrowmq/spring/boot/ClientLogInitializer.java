@@ -17,7 +17,7 @@ import org.springframework.util.ClassUtils;
 final class ClientLogInitializer
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {
 
-  static final String CLIENT = "org.apache.rocketmq.client.ClientConfig";
+  private static final String CLIENT = "org.apache.rocketmq.client.ClientConfig";
   private static final String LOGGER = "org.apache.rocketmq";
 
   /** The client's own property for its log level. */

@@ -1,19 +1,24 @@
 package io.escrowmq.spring.boot;
 
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.SagaServices;
 import io.escrowmq.spring.ServerAddress;
-import io.escrowmq.spring.ServerCertificates;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Whether a server is reachable, and listeners, saga steps and topologies are free of problems.
@@ -25,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record ServerHealth(boolean up, Map<String, Object> details) {
 
   private static final int CONNECT_MS = 1_000;
+  private static final int HANDSHAKE_MS = 3_000;
 
   /**
    * Checks the health without sending a message.
@@ -32,26 +38,16 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
    * @param listeners the application's listeners, if any
    */
   public static ServerHealth of(ServerAddress address, @Nullable EscrowListeners listeners) {
-    return of(address, listeners, null);
+    return of(address, listeners, null, null);
   }
 
-  /** Checks the health, including the saga steps that the application serves. */
-  public static ServerHealth of(
-      ServerAddress address, @Nullable EscrowListeners listeners, @Nullable SagaServices sagas) {
-    return of(address, listeners, sagas, null);
-  }
-
-  /** Checks the health, including the topologies that the application runs. */
+  /** Checks the health, including the saga steps and topologies that the application runs. */
   public static ServerHealth of(
       ServerAddress address,
       @Nullable EscrowListeners listeners,
       @Nullable SagaServices sagas,
       @Nullable EscrowStreams streams) {
     Map<String, Object> details = new LinkedHashMap<>();
-    List<String> outdated = address.tls() ? ServerCertificates.outdated() : List.of();
-    if (!outdated.isEmpty()) {
-      details.put("truststore", outdated);
-    }
     List<String> failures = new ArrayList<>();
     for (String server : address.servers().split(";", -1)) {
       Optional<String> failure = failure(server, address.tls());
@@ -73,17 +69,35 @@ public record ServerHealth(boolean up, Map<String, Object> details) {
     return new ServerHealth(false, details);
   }
 
-  private static Optional<String> failure(String server, boolean tls) {
+  private static Optional<String> failure(String server, @Nullable SSLContext tls) {
     int colon = server.lastIndexOf(':');
+    String host = server.substring(0, colon);
     try (Socket socket = new Socket()) {
-      socket.connect(
-          new InetSocketAddress(
-              server.substring(0, Math.max(0, colon)),
-              Integer.parseInt(server.substring(colon + 1))),
-          CONNECT_MS);
+      int port = Integer.parseInt(server.substring(colon + 1));
+      socket.connect(new InetSocketAddress(host, port), CONNECT_MS);
+      return tls == null ? Optional.empty() : refusal(tls, socket, host).map(it -> server + it);
     } catch (IOException | IllegalArgumentException e) {
       return Optional.of(server + ": " + e.getMessage());
     }
-    return ServerCertificates.refusal(new ServerAddress(server, "", "", tls));
+  }
+
+  /** Reports only a rejected certificate, because a slow handshake is no outage. */
+  private static Optional<String> refusal(SSLContext tls, Socket socket, String host) {
+    try (SSLSocket secured =
+        (SSLSocket) tls.getSocketFactory().createSocket(socket, host, socket.getPort(), true)) {
+      SSLParameters parameters = secured.getSSLParameters();
+      parameters.setEndpointIdentificationAlgorithm("HTTPS");
+      secured.setSSLParameters(parameters);
+      secured.setSoTimeout(HANDSHAKE_MS);
+      secured.startHandshake();
+      return Optional.empty();
+    } catch (IOException e) {
+      return CauseChain.find(e, CertificateException.class)
+          .map(NestedExceptionUtils::getMostSpecificCause)
+          .map(cause ->
+              ": the certificate must be valid, name this host, and be trusted by"
+                  + " escrowmq.client.ssl.bundle: "
+                  + cause);
+    }
   }
 }

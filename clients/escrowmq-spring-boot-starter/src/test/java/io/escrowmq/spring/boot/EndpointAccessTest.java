@@ -32,7 +32,7 @@ class EndpointAccessTest {
   @Test
   void changesAreAllowedForEachEndpoint() {
     application
-        .withPropertyValues("management.endpoint.escrowlisteners.access=unrestricted")
+        .withPropertyValues("management.endpoint.escrowlisteners.access=UNRESTRICTED")
         .run(context ->
             assertThat(operations(context))
                 .containsExactlyInAnyOrder(

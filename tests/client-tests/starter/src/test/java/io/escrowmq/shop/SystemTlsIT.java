@@ -1,8 +1,12 @@
 package io.escrowmq.shop;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.escrowmq.client.EscrowException;
+import io.escrowmq.client.EscrowTransaction;
+import io.escrowmq.client.EscrowTransactions;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.internal.SystemTls;
@@ -28,7 +32,7 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
+import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -48,6 +52,7 @@ final class SystemTlsIT {
   @AfterEach
   void forget() {
     TlsSystemConfig.tlsEnable = false;
+    TlsSystemConfig.tlsClientTrustCertPath = null;
     TlsSystemConfig.tlsClientCertPath = null;
     TlsSystemConfig.tlsClientKeyPath = null;
     TlsSystemConfig.tlsClientKeyPassword = null;
@@ -57,21 +62,17 @@ final class SystemTlsIT {
   void theSettingsOfTheOfficialClientCount() throws Exception {
     TestCertificates certificates = new TestCertificates(directory);
     certificates.install("both");
-    SystemTls.trustOnly(certificates.authority());
+    TlsSystemConfig.tlsClientTrustCertPath = certificates.authority().toString();
     TlsSystemConfig.tlsEnable = true;
     TlsSystemConfig.tlsClientCertPath = certificates.certificate().toString();
     TlsSystemConfig.tlsClientKeyPassword = "sesame";
-    SSLContext gateway = SSLContext.getInstance("TLS");
-    gateway.init(
+    SSLContext gateway =
         SslBundle.of(
                 new PemSslStoreBundle(
                     PemSslStoreDetails.forCertificate("file:" + certificates.certificate())
                         .withPrivateKey("file:" + certificates.key()),
-                    null))
-            .getManagers()
-            .getKeyManagers(),
-        new TrustManager[] {SystemTls.trust()},
-        null);
+                    PemSslStoreDetails.forCertificate("file:" + certificates.authority())))
+            .createSslContext();
 
     for (Path key : List.of(certificates.key(), encrypted(certificates.key(), "sesame"))) {
       TlsSystemConfig.tlsClientKeyPath = key.toString();
@@ -140,6 +141,45 @@ final class SystemTlsIT {
                 .start()) {
       assertThatThrownBy(() -> client.send(Outgoing.to("salt", "rock salt")))
           .hasStackTraceContaining("unable to find valid certification path");
+    }
+  }
+
+  @Test
+  void transactionsOnTheOfficialClientVerifyTheChainAndTheHost() throws Exception {
+    TestCertificates certificates = new TestCertificates(directory);
+    certificates.installForAddress("named", "127.0.0.1");
+    try (EscrowServer server =
+        EscrowServer.start(
+            "escrowmq.remoting.tls=enforced",
+            "escrowmq.remoting.tls-certificate=" + certificates.certificate(),
+            "escrowmq.remoting.tls-key=" + certificates.key())) {
+      TlsSystemConfig.tlsClientTrustCertPath = certificates.authority().toString();
+      try (EscrowClient light =
+          EscrowClient.at(server.address()).tls(SystemTls.context()).start()) {
+        light.send(Outgoing.to("salt", "first"));
+      }
+      transact(server.address(), "verified");
+
+      String unnamed = server.address().replace("127.0.0.1", "localhost");
+      assertThatThrownBy(() -> transact(unnamed, "of another host"))
+          .isInstanceOf(EscrowException.class);
+
+      TlsSystemConfig.tlsClientTrustCertPath = null;
+      assertThatThrownBy(() -> transact(server.address(), "of an unknown authority"))
+          .isInstanceOf(EscrowException.class);
+      server.topic("salt").hasTexts("first", "verified");
+    }
+  }
+
+  private static void transact(String nameServer, String text) throws Exception {
+    try (EscrowTransactions transactions =
+        EscrowTransactions.builder("millers", nameServer)
+            .tls(true)
+            .retryTimeout(Duration.ofSeconds(20))
+            .start()) {
+      EscrowTransaction transaction = transactions.open(text);
+      transaction.send(new Message("salt", text.getBytes(UTF_8)));
+      transaction.commit();
     }
   }
 }

@@ -110,7 +110,7 @@ class DeclaredTopicsIT {
         });
     try (Outbox outbox =
             Outboxes.create(
-                new ServerAddress(server.nameServer(), "admin", SECRET, false),
+                new ServerAddress(server.nameServer(), "admin", SECRET),
                 "early",
                 TransactionMode.OUTBOX,
                 Optional.empty());

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
+import org.apache.rocketmq.remoting.netty.TlsSystemConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -195,11 +196,14 @@ class DefaultsIT {
                       + certificates.authority());
 
       application.run(context -> {
+        assertThat(System.getProperties().stringPropertyNames())
+            .noneMatch(it -> it.startsWith("tls.") || it.startsWith("io.netty.handler.ssl."));
+        assertThat(TlsSystemConfig.tlsClientTrustCertPath).isNull();
         EscrowTemplate messages = context.getBean(EscrowTemplate.class);
         assertThatThrownBy(() -> messages.send("seed", "oats"))
             .isInstanceOf(SendFailedException.class);
         assertThat(ApplicationHealth.of(context).toString())
-            .contains("DOWN", "does not name that host");
+            .contains("DOWN", "name this host", "IP address 127.0.0.1");
 
         certificates.install("here");
         await()
