@@ -1,7 +1,10 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.light.internal.SystemTls;
 import io.escrowmq.spring.internal.client.SharedClient;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The addresses of the servers, and this application's credentials.
@@ -9,9 +12,10 @@ import java.util.regex.Pattern;
  * @param servers {@code host:port}, or several separated by semicolons or commas
  * @param user empty if the servers do not require authentication
  * @param secret the user's secret
- * @param tls whether connections use TLS, with verification of the server's certificate
+ * @param tls verifies the servers' certificates, which must also name their hosts. If null,
+ *     connections use TLS only with the official client's system property {@code tls.enable}
  */
-public record ServerAddress(String servers, String user, String secret, boolean tls)
+public record ServerAddress(String servers, String user, String secret, @Nullable SSLContext tls)
     implements SharedClient.Address {
 
   private static final Pattern ADDRESSES =
@@ -23,11 +27,14 @@ public record ServerAddress(String servers, String user, String secret, boolean 
       throw new IllegalArgumentException(
           "a server address must be host:port, for example 127.0.0.1:9876, not '" + servers + "'");
     }
+    if (tls == null && SystemTls.isEnabled()) {
+      tls = SystemTls.context();
+    }
   }
 
-  /** Creates an address without TLS. */
+  /** Creates an address without a TLS context of its own. */
   public ServerAddress(String servers, String user, String secret) {
-    this(servers, user, secret, false);
+    this(servers, user, secret, null);
   }
 
   /** Returns the address of servers that do not require authentication. */

@@ -27,6 +27,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -110,15 +111,10 @@ public class EscrowAutoConfiguration {
       EscrowClientProperties properties,
       ObjectProvider<SslBundles> bundles) {
     String bundle = Objects.requireNonNullElse(properties.ssl().bundle(), "");
-    boolean encrypted = !bundle.isBlank();
-    if (encrypted) {
-      ServerTrust.use(bundle, bundles.getObject().getBundle(bundle));
-    }
+    SSLContext tls =
+        bundle.isBlank() ? null : bundles.getObject().getBundle(bundle).createSslContext();
     try {
-      ServerAddress address =
-          new ServerAddress(servers.servers(), servers.user(), servers.secret(), encrypted);
-      ServerTrust.logCertificateProblems(address);
-      return address;
+      return new ServerAddress(servers.servers(), servers.user(), servers.secret(), tls);
     } catch (IllegalArgumentException e) {
       throw new SetupException(
           "escrowmq.client.servers is '" + servers.servers() + "'",

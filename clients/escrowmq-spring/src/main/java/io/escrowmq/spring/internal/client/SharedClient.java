@@ -2,10 +2,10 @@ package io.escrowmq.spring.internal.client;
 
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
-import io.escrowmq.light.internal.SystemTls;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ public final class SharedClient implements AutoCloseable {
 
     String secret();
 
-    boolean tls();
+    @Nullable SSLContext tls();
   }
 
   /**
@@ -98,7 +98,8 @@ public final class SharedClient implements AutoCloseable {
     if (!address.user().isEmpty()) {
       settings.user(address.user(), address.secret());
     }
-    return address.tls() || SystemTls.isEnabled() ? settings.tls(SystemTls.context()) : settings;
+    SSLContext tls = address.tls();
+    return tls == null ? settings : settings.tls(tls);
   }
 
   /** Waits for the requests in flight, and closes the client. */

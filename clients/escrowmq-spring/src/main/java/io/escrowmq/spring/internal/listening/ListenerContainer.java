@@ -10,8 +10,6 @@ import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.ProgressGate;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.spring.ListenerState;
-import io.escrowmq.spring.ServerAddress;
-import io.escrowmq.spring.ServerCertificates;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
@@ -226,7 +224,6 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
     io.escrowmq.light.Subscription current = receiving;
     return Optional.ofNullable(checkpoints)
         .flatMap(CheckpointSupervisor::problem)
-        .map(it -> ServerCertificates.refusal((ServerAddress) client.address()).orElse(it))
         .or(() -> Optional.ofNullable(renameGuard).flatMap(GroupRenameGuard::problem))
         .or(() -> current == null ? Optional.empty() : current.lastError().map(this::describe));
   }
@@ -234,8 +231,7 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
   private String describe(ClientException failure) {
     String rest = " (" + client.address() + "): " + failure.getMessage();
     if (CauseChain.of(failure).anyMatch(SSLException.class::isInstance)) {
-      return ServerCertificates.refusal((ServerAddress) client.address())
-          .orElse("the TLS connection failed" + rest);
+      return "the TLS connection failed" + rest;
     }
     return switch (failure.kind()) {
       case REFUSED, CONFLICT -> "the server refuses it" + rest;
