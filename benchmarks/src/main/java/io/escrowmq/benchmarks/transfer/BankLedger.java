@@ -1,14 +1,17 @@
 package io.escrowmq.benchmarks.transfer;
 
+import com.zaxxer.hikari.HikariDataSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -16,14 +19,21 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The tables of the debiting and the crediting bank, with the statements of the README's example.
+ * The tables of the debiting and the crediting bank, with the README's statements or with entities.
  * Counts a transfer when its credit has committed. Thread-safe.
+ *
+ * <p>The pool is first used by a transaction or its manager, so that the starter finds the pool
+ * unstarted, as in an application.
  */
 final class BankLedger implements TransactionExecutionListener {
 
@@ -35,29 +45,47 @@ final class BankLedger implements TransactionExecutionListener {
   private static final long CREDIT_TIMEOUT_SECONDS = 60;
 
   private final JdbcTemplate sql;
-  private final JdbcTransactionManager manager;
-  private final TransactionTemplate transaction;
+  private final JdbcTemplate unpooled;
+  private final @Nullable Supplier<BankEntities> entities;
+  private final Supplier<TransactionTemplate> transaction =
+      SingletonSupplier.<TransactionTemplate>of(this::newTransaction)::obtain;
   private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
   private final AtomicLong started = new AtomicLong();
   private final Recorder latency = new Recorder(3);
   private final Map<Thread, List<BankTransfer>> uncommittedCredits = new ConcurrentHashMap<>();
 
   /** Creates the tables in the pool's schema. */
-  BankLedger(DataSource pool) {
+  BankLedger(HikariDataSource pool, boolean jpa) {
     sql = new JdbcTemplate(pool);
-    manager = new JdbcTransactionManager(pool);
-    manager.addListener(this);
-    transaction = new TransactionTemplate(manager);
+    unpooled = new JdbcTemplate(new DriverManagerDataSource(pool.getJdbcUrl()));
+    entities =
+        jpa ? SingletonSupplier.<BankEntities>of(() -> new BankEntities(pool))::obtain : null;
     String accounts =
         IntStream.range(0, ACCOUNTS)
             .mapToObj(owner -> "(" + owner + ", 0)")
             .collect(Collectors.joining(", "));
     for (String bank : List.of("debit", "credit")) {
-      sql.execute(
-          "create table " + bank + "_account (owner int primary key, cents bigint not null)");
-      sql.execute("insert into " + bank + "_account values " + accounts);
-      sql.execute("create table " + bank + " (id bigint primary key, owner int, cents bigint)");
+      define("create table " + bank + "_account (owner int primary key, cents bigint not null)");
+      define("insert into " + bank + "_account values " + accounts);
+      define("create table " + bank + " (id bigint primary key, owner int, cents bigint)");
     }
+  }
+
+  private TransactionTemplate newTransaction() {
+    AbstractPlatformTransactionManager manager =
+        entities == null ? new JdbcTransactionManager(pool()) : entities.get().manager();
+    manager.addListener(this);
+    return new TransactionTemplate(manager);
+  }
+
+  /** Runs a statement that prepares the tables. */
+  void define(String statement) {
+    unpooled.execute(statement);
+  }
+
+  /** Returns the entities of a JPA side. */
+  Optional<BankEntities> entities() {
+    return Optional.ofNullable(entities).map(Supplier::get);
   }
 
   JdbcTemplate sql() {
@@ -68,12 +96,12 @@ final class BankLedger implements TransactionExecutionListener {
     return Objects.requireNonNull(sql.getDataSource());
   }
 
-  JdbcTransactionManager manager() {
-    return manager;
+  PlatformTransactionManager manager() {
+    return Objects.requireNonNull(transaction.get().getTransactionManager());
   }
 
   void inTransaction(Runnable work) {
-    transaction.executeWithoutResult(_ -> work.run());
+    transaction.get().executeWithoutResult(_ -> work.run());
   }
 
   /** Returns a transfer from one of the first accounts to any account. */
@@ -91,24 +119,32 @@ final class BankLedger implements TransactionExecutionListener {
   /** Debits the account and sends the message, in one transaction. */
   void debit(BankTransfer transfer, Runnable send) {
     inTransaction(() -> {
-      sql.update(
-          "update debit_account set cents = cents - ? where owner = ?",
-          transfer.cents(),
-          transfer.from());
-      sql.update(
-          "insert into debit values (?, ?, ?)", transfer.id(), transfer.from(), transfer.cents());
+      if (entities != null) {
+        entities.get().debit(transfer);
+      } else {
+        sql.update(
+            "update debit_account set cents = cents - ? where owner = ?",
+            transfer.cents(),
+            transfer.from());
+        sql.update(
+            "insert into debit values (?, ?, ?)", transfer.id(), transfer.from(), transfer.cents());
+      }
       send.run();
     });
   }
 
   /** Credits the account in the caller's transaction. */
   void credit(BankTransfer transfer) {
-    sql.update(
-        "insert into credit values (?, ?, ?)", transfer.id(), transfer.to(), transfer.cents());
-    sql.update(
-        "update credit_account set cents = cents + ? where owner = ?",
-        transfer.cents(),
-        transfer.to());
+    if (entities != null) {
+      entities.get().credit(transfer);
+    } else {
+      sql.update(
+          "insert into credit values (?, ?, ?)", transfer.id(), transfer.to(), transfer.cents());
+      sql.update(
+          "update credit_account set cents = cents + ? where owner = ?",
+          transfer.cents(),
+          transfer.to());
+    }
     uncommittedCredits
         .computeIfAbsent(Thread.currentThread(), _ -> new ArrayList<>())
         .add(transfer);

@@ -49,30 +49,35 @@ final class HandWrittenTables {
     if (escrowInbox) {
       create(ApplicationTable.INBOX);
     } else {
-      ledger.sql().execute("create table inbox (id bigint primary key)");
+      ledger.define("create table inbox (id bigint primary key)");
     }
     if (escrowOutbox) {
       create(ApplicationTable.OUTBOX);
     } else {
-      ledger
-          .sql()
-          .execute(
-              postgres
-                  ? "create table outbox (id bigserial primary key, topic text, body bytea)"
-                  : "create table outbox (id bigint auto_increment primary key, topic text, body blob)");
+      ledger.define(
+          postgres
+              ? "create table outbox (id bigserial primary key, topic text, body bytea)"
+              : "create table outbox (id bigint auto_increment primary key, topic text, body blob)");
     }
   }
 
   void create(ApplicationTable table) {
     TableSchema.DEFAULT
         .statements(postgres ? DatabaseVendor.POSTGRESQL : DatabaseVendor.MYSQL, table)
-        .forEach(ledger.sql()::execute);
+        .forEach(ledger::define);
   }
 
   /** Inserts a message in the caller's transaction. The minimal table has no headers. */
   void insertMessage(BankTransfer transfer, byte[] body, Map<String, String> headers) {
     if (!escrowOutbox) {
-      ledger.sql().update("insert into outbox (topic, body) values (?, ?)", topic, body);
+      ledger
+          .entities()
+          .ifPresentOrElse(
+              entities -> entities.addToOutbox(topic, body),
+              () ->
+                  ledger
+                      .sql()
+                      .update("insert into outbox (topic, body) values (?, ?)", topic, body));
       return;
     }
     String id = messageId(transfer);
@@ -142,7 +147,11 @@ final class HandWrittenTables {
                 ",", Collections.nCopies(sorted.size(), escrowInbox ? "(?, ?, ?, ?)" : "(?)"));
     ledger.inTransaction(() -> {
       // A run has no crashes, so a duplicate fails the benchmark instead of being skipped.
-      ledger.sql().update(insert, inboxValues(sorted));
+      ledger
+          .entities()
+          .ifPresentOrElse(
+              entities -> sorted.forEach(it -> entities.addToInbox(it.transfer())),
+              () -> ledger.sql().update(insert, inboxValues(sorted)));
       sorted.forEach(it -> ledger.credit(it.transfer()));
     });
   }

@@ -27,15 +27,13 @@ enum Rung {
   CONTAINER,
   /** The starter's transaction with its inbox row replaces the hand-written transaction. */
   LISTENER_HOOKS,
-  /** The listener writes checkpoints. */
+  /** The listener writes checkpoints. This is the side {@code outbox}. */
   CHECKPOINTS,
-  /** Each insert shares the round trip of its commit. This is the side {@code outbox}. */
-  ROUND_TRIPS,
   /** The application has an {@code ObservationRegistry}, which neither compared side has. */
   OBSERVATIONS;
 
   /** The rung that equals the side {@code outbox}. */
-  static final Rung PRODUCT = ROUND_TRIPS;
+  static final Rung PRODUCT = CHECKPOINTS;
 
   /** Whether this rung has the part that another rung introduces. */
   boolean includes(Rung other) {

@@ -14,7 +14,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
 
 /** The README's example: a Spring Boot application with the default settings. */
 final class StarterTransferService implements TransferService {
@@ -90,7 +90,13 @@ final class StarterTransferService implements TransferService {
             .initializers((GenericApplicationContext context) -> {
               beans.forEach(bean -> register(context, bean.getClass(), bean));
               context.registerBean(DataSource.class, ledger::pool);
-              context.registerBean(JdbcTransactionManager.class, ledger::manager);
+              context.registerBean(
+                  PlatformTransactionManager.class,
+                  () -> {
+                    context.getBean(
+                        DataSource.class); // the starter sees the pool before Hibernate connects
+                    return ledger.manager();
+                  });
             })
             .properties(
                 "spring.application.name=" + name,

@@ -24,11 +24,10 @@ public final class TransferBenchmark {
         --database NAME      postgresql (default), or mysql: the mysqld that MQ_MYSQLD names or the PATH has
         --what PARTS         spread (10,000 accounts), hot (one debited account), latency, drain; on request also bytes
                              (the growth of the tables on PostgreSQL), and ladder (the cost of each part of the product)
-        --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-batch, outbox-shared, half, half-jdbc
-                             and outbox-jdbc (the broker's store is in the database); on request also outbox-saving
-                             (with commit.save-round-trips)
+        --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-batch, outbox-shared, kafka-jpa and
+                             outbox-jpa (with entities), half, half-jdbc and outbox-jdbc (the broker's store is in the database)
         --rung NAMES         ladder: hand-written, inbox-table, outbox-table, client, relay, kept-batches, conversion,
-                             send-hooks, container, listener-hooks, checkpoints, round-trips, observations
+                             send-hooks, container, listener-hooks, checkpoints, observations
         --seconds N          measured time of each side in each part, in five turns (default 8); a ratio is their median
         --warm-seconds N     warm-up of each side (default 16)
         --rows N             drain: waiting outbox rows (default 1000000)
@@ -78,11 +77,7 @@ public final class TransferBenchmark {
     this.rungNames =
         BenchmarkSetup.chosen(
             setup.options(), "rung", Stream.of(Rung.values()).map(Rung::label).toList());
-    String sides =
-        setup.option(
-            "side",
-            "local,kafka,kafka-batch,outbox,outbox-batch,outbox-shared,half,half-jdbc,outbox-jdbc");
-    this.sideNames = BenchmarkSetup.chosen(Map.of("side", sides), "side", TransferSides.NAMES);
+    this.sideNames = BenchmarkSetup.chosen(setup.options(), "side", TransferSides.NAMES);
   }
 
   /** Fails if a recount finds a lost or repeated transfer. */

@@ -16,7 +16,8 @@ import org.HdrHistogram.Histogram;
 /** Measures one workload on all sides in alternating rounds, and prints the results. */
 final class TransferRounds {
 
-  private static final List<String> BASELINES = List.of("kafka", "kafka-batch", "local");
+  private static final List<String> BASELINES =
+      List.of("kafka", "kafka-batch", "kafka-jpa", "local");
 
   private final List<RunningSide> sides;
   private final TransferCostMeter meter;

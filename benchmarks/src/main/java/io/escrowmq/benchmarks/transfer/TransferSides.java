@@ -39,7 +39,8 @@ final class TransferSides implements AutoCloseable {
           "outbox",
           "outbox-batch",
           "outbox-shared",
-          "outbox-saving",
+          "kafka-jpa",
+          "outbox-jpa",
           "half",
           "half-jdbc",
           "outbox-jdbc");
@@ -48,7 +49,6 @@ final class TransferSides implements AutoCloseable {
   static final String JDBC_SUFFIX = "-jdbc";
 
   private static final String CHECKPOINTS = "escrowmq.client.recovery.checkpoints";
-  private static final String SAVE_ROUND_TRIPS = "escrowmq.client.commit.save-round-trips";
 
   private final BenchmarkSetup setup;
   private final BenchmarkDatabase database;
@@ -132,13 +132,7 @@ final class TransferSides implements AutoCloseable {
       registry.observationConfig().observationHandler(_ -> true);
       beans.add(registry);
     }
-    Map<String, Object> settings =
-        Map.of(
-            CHECKPOINTS,
-            rung.includes(Rung.CHECKPOINTS),
-            SAVE_ROUND_TRIPS,
-            rung.includes(Rung.ROUND_TRIPS));
-    return withStarter(bank, server, beans, settings);
+    return withStarter(bank, server, beans, Map.of(CHECKPOINTS, rung.includes(Rung.CHECKPOINTS)));
   }
 
   private Bank newBank(String name) {
@@ -147,7 +141,7 @@ final class TransferSides implements AutoCloseable {
       pool.setTransactionIsolation("TRANSACTION_READ_COMMITTED"); // MySQL's default shares nothing
     }
     JdbcTrafficCounter traffic = new JdbcTrafficCounter(pool, database.isPostgres());
-    return new Bank(name, new BankLedger(pool), traffic);
+    return new Bank(name, new BankLedger(pool, name.endsWith("-jpa")), traffic);
   }
 
   private HandWrittenTables tables(Bank bank, Rung rung) {
@@ -228,9 +222,6 @@ final class TransferSides implements AutoCloseable {
 
   /** Returns the settings that differ from the defaults. */
   private static Map<String, Object> settingsOf(String name) {
-    if (name.equals("outbox-saving")) {
-      return Map.of(SAVE_ROUND_TRIPS, true);
-    }
     return name.startsWith("outbox")
         ? Map.of()
         : Map.of("escrowmq.client.transactions", name.split("-", -1)[0]);

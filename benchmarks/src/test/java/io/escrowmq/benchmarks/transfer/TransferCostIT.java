@@ -33,7 +33,7 @@ class TransferCostIT {
     assertThat(measure(BenchmarkDatabase.postgres()))
         .containsEntry("local", new Counts(8, 6, 2))
         .containsEntry("outbox", new Counts(19, 10, 3))
-        .containsEntry("outbox-saving", new Counts(18, 8, 3))
+        .containsEntry("outbox-jpa", new Counts(21, 12, 3))
         .containsEntry("half", new Counts(12, 8, 2));
   }
 
@@ -43,7 +43,7 @@ class TransferCostIT {
     assertThat(measure(BenchmarkDatabase.mySql()))
         .containsEntry("local", new Counts(10, 10, 2))
         .containsEntry("outbox", new Counts(21, 21, 4))
-        .containsEntry("outbox-saving", new Counts(18, 18, 4))
+        .containsEntry("outbox-jpa", new Counts(23, 23, 4))
         .containsEntry("half", new Counts(16, 16, 2));
   }
 
@@ -53,7 +53,7 @@ class TransferCostIT {
     try (database;
         TransferCostMeter meter = new TransferCostMeter(database);
         TransferSides sides = new TransferSides(setup, database)) {
-      for (String name : List.of("local", "half", "outbox", "outbox-saving")) {
+      for (String name : List.of("local", "half", "outbox", "outbox-jpa")) {
         RunningSide side = sides.start(name);
         side.traffic().excludeWhile(TransferCostIT::isCheckingIdleConnection);
         awaitFullPool(side);
@@ -83,6 +83,7 @@ class TransferCostIT {
   /** A pool opens its connections in the background, and their handshakes count as traffic. */
   private static void awaitFullPool(RunningSide side) {
     HikariDataSource pool = poolOf(side);
+    side.ledger().number("select 1"); // starts the pool
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> pool.getHikariPoolMXBean().getTotalConnections() == pool.getMaximumPoolSize());
