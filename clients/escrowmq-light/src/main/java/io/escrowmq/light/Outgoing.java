@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Outgoing {
 
-  /** The largest body that a server can be configured to accept, leaving room for the header. */
+  /** The largest body that fits into a frame. Servers refuse much smaller ones. */
   private static final int MAX_BODY_BYTES = 256 << 20;
 
   /** Servers accept this many bytes of properties, including the properties that they add. */
@@ -81,7 +81,7 @@ public final class Outgoing {
    * Creates a message for a topic.
    *
    * @param body not copied, so it must not be modified until the send has completed. Servers accept
-   *     up to 4 MiB by default
+   *     up to 4 MiB
    */
   public static Outgoing to(String topic, byte[] body) {
     if (body.length > MAX_BODY_BYTES) {
@@ -135,9 +135,9 @@ public final class Outgoing {
 
   /**
    * Sets the ordering key. All messages of the topic with this key go to one queue, and are stored
-   * in the order in which they were sent. If a send fails, the sends queued behind it at that time
-   * fail too. Later sends proceed, and a message whose outcome is unknown may appear among them.
-   * Use {@link Listening#ordered} to preserve the order on the consumer side.
+   * in the order in which they were sent. If a send fails, the sends queued behind it fail too, and
+   * {@link EscrowClient#sendAsync} pauses the key. A message whose outcome is unknown may appear
+   * among later ones. Use {@link Listening#ordered} to preserve the order on the consumer side.
    */
   public Outgoing orderedBy(String orderingKey) {
     return with(PropertyCodec.ORDERING_KEY, PropertyCodec.checked("the ordering key", orderingKey));

@@ -36,4 +36,10 @@ public interface EscrowTemplate {
 
   /** Starts building a message with further attributes, such as keys or a tag. */
   OutgoingMessage to(String topic);
+
+  /**
+   * Lets an ordering key continue without the messages whose {@link OutgoingMessage#sendAsync} has
+   * failed. Has no effect on a key that is not paused.
+   */
+  void resumeKey(String topic, String orderingKey);
 }

@@ -27,9 +27,6 @@ import org.slf4j.LoggerFactory;
 /** Sends normal messages and the half messages of transactions. Thread-safe. */
 public final class DriverSender implements AutoCloseable {
 
-  /** The maximum body size that the server accepts, in bytes. */
-  public static final int MAX_BODY_BYTES = 4 * 1024 * 1024;
-
   private static final Logger log = LoggerFactory.getLogger(DriverSender.class);
 
   /** The system flag of a half message. */
@@ -126,7 +123,8 @@ public final class DriverSender implements AutoCloseable {
    * {@link DriverException}.
    */
   public CompletableFuture<String> sendAsync(DriverMessageDraft message) {
-    return translated(message, () -> wire.sendPaced(message.outgoing()).thenApply(Sent::id));
+    return translated(
+        message, () -> connection.client().sendAsync(message.outgoing()).thenApply(Sent::id));
   }
 
   /** Sends messages of one topic asynchronously, as an atomic batch. */
@@ -145,12 +143,16 @@ public final class DriverSender implements AutoCloseable {
     }
   }
 
-  /** Sends a message asynchronously. A failure is only logged. */
+  /** Sends a message asynchronously. A failure is only logged, so its ordering key continues. */
   public void sendOneway(DriverMessageDraft message) {
     CompletableFuture<?> unused =
         sendAsync(message)
             .exceptionally(failure -> {
               log.warn("A one-way send failed; the message may be lost", failure);
+              String key = message.property(PropertyCodec.ORDERING_KEY);
+              if (key != null) {
+                connection.client().resumeKey(message.topic(), key);
+              }
               return "";
             });
   }

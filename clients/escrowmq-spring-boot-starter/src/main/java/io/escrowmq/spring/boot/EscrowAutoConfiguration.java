@@ -27,7 +27,6 @@ import io.escrowmq.spring.internal.streams.TopologyRunner;
 import io.escrowmq.spring.internal.template.DefaultEscrowTemplate;
 import io.escrowmq.spring.internal.template.ReactiveSends;
 import io.escrowmq.spring.internal.transactions.WatchedTransactions;
-import io.escrowmq.spring.internal.waiting.OpenTransactions;
 import io.escrowmq.spring.setup.EscrowBeans;
 import io.escrowmq.streams.Topology;
 import io.micrometer.context.ContextRegistry;
@@ -36,6 +35,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -114,15 +114,10 @@ public class EscrowAutoConfiguration {
       EscrowClientProperties properties,
       ObjectProvider<SslBundles> bundles) {
     String bundle = Objects.requireNonNullElse(properties.ssl().bundle(), "");
-    boolean encrypted = !bundle.isBlank();
-    if (encrypted) {
-      ServerTrust.use(bundle, bundles.getObject().getBundle(bundle));
-    }
+    SSLContext tls =
+        bundle.isBlank() ? null : bundles.getObject().getBundle(bundle).createSslContext();
     try {
-      ServerAddress address =
-          new ServerAddress(servers.servers(), servers.user(), servers.secret(), encrypted);
-      ServerTrust.logCertificateProblems(address);
-      return address;
+      return new ServerAddress(servers.servers(), servers.user(), servers.secret(), tls);
     } catch (IllegalArgumentException e) {
       throw new SetupException(
           "escrowmq.client.servers is '" + servers.servers() + "'",
@@ -152,7 +147,6 @@ public class EscrowAutoConfiguration {
             properties.transactions(),
             commit.timeout(),
             send.compressBatches(),
-            send.maxBodyBytes(),
             environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true),
             Objects.requireNonNullElse(
                 send.withoutTransaction(), WithoutTransaction.defaultValue(target.isPresent())),
@@ -245,10 +239,6 @@ public class EscrowAutoConfiguration {
     return new SendingEventListeners(beans);
   }
 
-  @Bean
-  static OpenTransactions escrowOpenTransactions() {
-    return new OpenTransactions();
-  }
 
   /**
    * Converts payloads with Jackson 3. Not used with Spring Boot 3.5, whose starter configures

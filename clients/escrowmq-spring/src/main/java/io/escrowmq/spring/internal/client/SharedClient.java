@@ -1,12 +1,14 @@
 package io.escrowmq.spring.internal.client;
 
+import io.escrowmq.light.internal.SystemTls;
+
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
-import io.escrowmq.light.internal.SystemTls;
 import io.escrowmq.spring.ServerAddress;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,7 +90,8 @@ public final class SharedClient implements AutoCloseable {
     if (!address.user().isEmpty()) {
       settings.user(address.user(), address.secret());
     }
-    return address.tls() || SystemTls.isEnabled() ? settings.tls(SystemTls.context()) : settings;
+    SSLContext tls = tlsOf(address);
+    return tls == null ? settings : settings.tls(tls);
   }
 
   /** Waits for the requests in flight, and closes the client. */
@@ -106,5 +109,10 @@ public final class SharedClient implements AutoCloseable {
     if (running != null) {
       running.close();
     }
+  }
+
+  /** Returns the context of an address, or that of the official client's system properties. */
+  public static @Nullable SSLContext tlsOf(ServerAddress address) {
+    return address.tls() == null && SystemTls.isEnabled() ? SystemTls.context() : address.tls();
   }
 }

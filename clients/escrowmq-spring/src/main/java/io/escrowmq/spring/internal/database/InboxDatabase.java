@@ -8,7 +8,6 @@ import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.TransactionManagerSelector;
 import io.escrowmq.spring.internal.transactions.WatchedTransactions;
-import io.escrowmq.spring.internal.waiting.OpenTransactions;
 import io.escrowmq.tables.ApplicationTable;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
@@ -97,7 +96,6 @@ public record InboxDatabase(
     if (found == null) {
       found = new JdbcTransactionManager(target);
       new WatchedTransactions().postProcessBeforeInitialization(found, "");
-      new OpenTransactions().postProcessBeforeInitialization(found, "");
     }
     return new OnceInDatabase(database, found);
   }

@@ -68,12 +68,11 @@ public final class OutboxRelays implements AutoCloseable {
     OutboxTable located = OutboxTable.create().inSchema(database.schema().orElse(null));
     this.client = client;
     this.database = database;
-    OutboxTable limited = settings.maxBodyBytes().map(located::withMaxBodyBytes).orElse(located);
     this.selected = settings.transactions() == TransactionMode.OUTBOX;
     this.table =
         selected
-            ? limited.keepingSent(settings.keepSent().orElse(OutboxSettings.DEFAULT_KEEP_SENT))
-            : limited;
+            ? located.keepingSent(settings.keepSent().orElse(OutboxSettings.DEFAULT_KEEP_SENT))
+            : located;
     this.active = settings.relay();
   }
 

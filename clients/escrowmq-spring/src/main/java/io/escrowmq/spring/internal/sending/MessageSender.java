@@ -166,10 +166,7 @@ public final class MessageSender {
   }
 
   private void validate(MessageDraft message) {
-    int maxBytes = settings.maxBodyBytes().orElse(Integer.MAX_VALUE);
-    check(
-        message,
-        () -> MessageValidator.check(message.topic(), message.body().remaining(), maxBytes));
+    check(message, () -> MessageValidator.check(message.topic(), message.body().remaining()));
   }
 
   private static void check(MessageDraft message, Runnable rules) {

@@ -35,6 +35,11 @@ public class DefaultEscrowTemplate implements EscrowTemplate {
     return new DefaultOutgoingMessage(this, topic);
   }
 
+  @Override
+  public void resumeKey(String topic, String orderingKey) {
+    outbox.client().get().resumeKey(topic, orderingKey);
+  }
+
   public PayloadConverter converter() {
     return converter;
   }

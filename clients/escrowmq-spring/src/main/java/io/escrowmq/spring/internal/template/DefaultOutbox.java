@@ -9,7 +9,6 @@ import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.LoginCheck;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
-import io.escrowmq.spring.internal.messages.ExternalizedEvents;
 import io.escrowmq.spring.internal.sending.AfterCommitPath;
 import io.escrowmq.spring.internal.sending.CommitPath;
 import io.escrowmq.spring.internal.sending.MessageSender;
@@ -33,7 +32,6 @@ public final class DefaultOutbox implements Outbox {
   private final Optional<MessagingTables> tables;
   private final OutboxSettings settings;
   private final LoginCheck login;
-  final ExternalizedEvents events = new ExternalizedEvents();
 
   public DefaultOutbox(
       SharedClient client,

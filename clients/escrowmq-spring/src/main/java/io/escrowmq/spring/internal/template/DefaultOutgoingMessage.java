@@ -158,11 +158,7 @@ public final class DefaultOutgoingMessage implements OutgoingMessage {
 
   @Override
   public void send(Object payload) {
-    step(() -> {
-      MessageDraft draft = draftOf(payload);
-      outbox.events.sendOnce(
-          payload, draft, () -> observe(draft, it -> outbox.sender().send(it, false)));
-    });
+    guarded(() -> observe(draftOf(payload), it -> outbox.sender().send(it, false)));
   }
 
   @Override
@@ -193,15 +189,7 @@ public final class DefaultOutgoingMessage implements OutgoingMessage {
   public CompletableFuture<Void> sendAsync(Object payload) {
     CompletableFuture<Void> stored = new CompletableFuture<>();
     CompletableFuture<?> unused =
-        guarded(
-                () -> {
-                  MessageDraft draft = draftOf(payload);
-                  return outbox
-                      .events
-                      .<CompletableFuture<?>>sendOnce(
-                          payload, draft, () -> observeAsync(draft, false))
-                      .orElseGet(() -> CompletableFuture.completedFuture(true));
-                })
+        guarded(() -> observeAsync(draftOf(payload), false))
             .handle((_, failure) ->
                 failure == null ? stored.complete(null) : stored.completeExceptionally(failure));
     return stored;

@@ -139,7 +139,10 @@ public final class WatchedTransactions implements BeanPostProcessor, PriorityOrd
       Object taken = TransactionSynchronizationManager.unbindResourceIfPossible(this);
       if (failure != null) {
         PoolConsumer.afterCompletion(transaction);
-      } else if (TransactionSynchronizationManager.isSynchronizationActive()) {
+        return;
+      }
+      OpenTransactions.add(transaction);
+      if (TransactionSynchronizationManager.isSynchronizationActive()) {
         CurrentTransaction begun =
             new CurrentTransaction(transaction, jta, taken instanceof Set<?> it ? it : Set.of());
         TransactionSynchronizationManager.registerSynchronization(begun);
@@ -176,6 +179,7 @@ public final class WatchedTransactions implements BeanPostProcessor, PriorityOrd
     @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
       CurrentTransaction.release(transaction);
+      OpenTransactions.remove(transaction);
       PoolConsumer.afterCompletion(transaction);
     }
 

@@ -112,7 +112,7 @@ class DeclaredTopicsIT {
         });
     try (Outbox outbox =
             DefaultOutbox.create(
-                new ServerAddress(server.nameServer(), "admin", SECRET, false),
+                new ServerAddress(server.nameServer(), "admin", SECRET),
                 OutboxSettings.defaults("early", TransactionMode.OUTBOX, false),
                 Optional.empty());
         DeclaredTopics unchecked =
