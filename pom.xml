@@ -77,6 +77,7 @@
     <module>clients/escrowmq-inbox</module>
     <module>kits/dev-rocketmq</module>
     <module>clients/escrowmq-light</module>
+    <module>clients/escrowmq-json</module>
     <module>clients/escrowmq-client</module>
     <module>clients/escrowmq-outbox</module>
     <module>clients/escrowmq-saga</module>

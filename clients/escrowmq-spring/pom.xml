@@ -42,6 +42,11 @@
       <artifactId>escrowmq-light</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <dependency>
+      <groupId>io.escrowmq</groupId>
+      <artifactId>escrowmq-json</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <!-- For applications that include the official client: listeners may accept its message types, and the client logs through the application's logger. -->
     <dependency>
       <groupId>org.apache.rocketmq</groupId>

@@ -55,14 +55,6 @@ final class JsonElementTest {
     }
   }
 
-  @Test
-  void aSecondValueIsFound() {
-    assertThat(List.of("{}{}", "{\"a\":1}\n{\"a\":2}", "[1],[2]", "\"a\" ["))
-        .allMatch(JsonElement::hasSeveralValues);
-    assertThat(List.of("", "{} ", "{} // note", "{\"a\":", "1"))
-        .noneMatch(JsonElement::hasSeveralValues);
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {

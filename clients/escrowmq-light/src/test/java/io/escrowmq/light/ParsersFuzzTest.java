@@ -60,7 +60,6 @@ final class ParsersFuzzTest {
         List.of(
             () -> StoredMessage.allOf(ByteBuffer.wrap(bytes)),
             () -> JsonElement.rawMembers(new String(bytes, UTF_8)),
-            () -> JsonElement.hasSeveralValues(new String(bytes, UTF_8)),
             () -> JsonElement.rawItems(new String(bytes, UTF_8)),
             () -> JsonElement.parse(new String(bytes, UTF_8)));
     for (Runnable parser : others) {

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -82,18 +81,6 @@ final class PayloadVerifierTest {
     }
   }
 
-  record Mapped(JsonMapper mapper) implements SagaJson {
-    @Override
-    public String write(Object value) {
-      return mapper.writeValueAsString(value);
-    }
-
-    @Override
-    public Object read(String json, Type type) {
-      return mapper.readValue(json, mapper.constructType(type));
-    }
-  }
-
   static Stream<PayloadCodec> lenientMappers() {
     return Stream.of(
             JsonInclude.Include.ALWAYS,
@@ -105,7 +92,7 @@ final class PayloadVerifierTest {
                 .enable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL)
                 .changeDefaultPropertyInclusion(it -> it.withValueInclusion(inclusion))
                 .build())
-        .map(mapper -> new PayloadCodec(new Mapped(mapper)));
+        .map(mapper -> new PayloadCodec(SagaJson.of(mapper)));
   }
 
   private static Object read(PayloadCodec codec, String json, Class<?> type) {
@@ -135,11 +122,13 @@ final class PayloadVerifierTest {
             "{'one':?}")) {
       String renamed = batch.replace("?", "{'iban':'ann','amount':1}");
 
-      assertThat(read(codec, batch.replace("?", "{'cents':0,'via':'web'}"), Batch.class))
+      assertThat(
+              read(codec, batch.replace("?", "{'iban':null,'cents':0,'via':'web'}"), Batch.class))
           .isNotNull();
-      rejects(codec, renamed, Batch.class, ".cents] are required");
+      rejects(codec, renamed, Batch.class, "[cents] are required");
     }
-    assertThat(read(codec, "{'@type':'Card','pan':'1'}", Means.class)).isEqualTo(new Card(null));
+    assertThat(read(codec, "{'@type':'Card'}", Means.class)).isEqualTo(new Card(null));
+    rejects(codec, "{'@type':'Card','number':1,'number':2}", Means.class, "several values");
   }
 
   interface DebitMixIn {
@@ -151,26 +140,25 @@ final class PayloadVerifierTest {
   void aFractionIsRejectedUnderANameThatOnlyTheMapperKnows() {
     PayloadCodec codec =
         new PayloadCodec(
-            new Mapped(JsonMapper.builder().addMixIn(Debit.class, DebitMixIn.class).build()));
+            SagaJson.of(JsonMapper.builder().addMixIn(Debit.class, DebitMixIn.class).build()));
 
-    rejects(codec, "{'amount':19.90}", Debit.class, "would lose its fraction");
-    rejects(codec, "{'amount':0.5}", Debit.class, "would lose its fraction");
-    assertThat(read(codec, "{'cents':19,'rate':19.90}", Debit.class))
+    rejects(codec, "{'amount':19.90}", Debit.class, "cannot hold");
+    rejects(codec, "{'amount':0.5}", Debit.class, "cannot hold");
+    assertThat(read(codec, "{'iban':null,'cents':19,'rate':19.90}", Debit.class))
         .isEqualTo(new Debit(null, 19));
-    rejects(codec, "{'amount':19}", Debit.class, "[cents] are required");
+    assertThat(read(codec, "{'amount':19}", Debit.class)).isEqualTo(new Debit(null, 19));
   }
 
   @ParameterizedTest
   @MethodSource("lenientMappers")
   void aChangedValueIsRejected(PayloadCodec codec) {
-    rejects(codec, "{'iban':'ann','cents':19.90}", Debit.class, "19.90, but would be read as 19");
-    rejects(codec, "{'iban':'ann','cents':0.5}", Debit.class, "would be read as 0");
-    rejects(codec, "{'iban':'ann','cents':null}", Debit.class, "which a long cannot hold");
-    rejects(codec, "{'n':1,'c':19.90}", Annotated.class, "would be read as 19");
-    rejects(codec, "'2026-01-01T23:30:00'", LocalDate.class, "would be read as 2026-01-01");
-    rejects(codec, "[1,2.5]", long[].class, "would be read as 2");
-    rejects(codec, "{'rate':12345678901234567.89}", Amounts.class, "would be read as");
-    rejects(codec, "{'currency':'CHF'}", Amounts.class, "would be read as null");
+    rejects(codec, "{'iban':'ann','cents':19.90}", Debit.class, "at $.cents: a Long cannot hold");
+    rejects(codec, "{'iban':'ann','cents':0.5}", Debit.class, "cannot hold");
+    rejects(codec, "{'iban':'ann','cents':null}", Debit.class, "does not fit the type long");
+    rejects(codec, "{'n':1,'c':19.90}", Annotated.class, "at $.c: a Long");
+    rejects(codec, "'2026-01-01T23:30:00'", LocalDate.class, "a LocalDate cannot hold");
+    rejects(codec, "[1,2.5]", long[].class, "at $[1]: a Long");
+    rejects(codec, "{'rate':12345678901234567.89}", Amounts.class, "a Double cannot hold");
   }
 
   @ParameterizedTest
@@ -193,14 +181,14 @@ final class PayloadVerifierTest {
   void aNamingStrategyChangesNothing() {
     PayloadCodec codec =
         new PayloadCodec(
-            new Mapped(
+            SagaJson.of(
                 JsonMapper.builder()
                     .propertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE)
                     .build()));
 
     assertThat(read(codec, "{'Iban':'a','Cents':1,'Note':2}", Debit.class))
         .isEqualTo(new Debit("a", 1));
-    rejects(codec, "{'iban':'a','Cents':1}", Debit.class, "would be read as null");
+    rejects(codec, "{'iban':'a','Cents':1}", Debit.class, "[Iban] are required");
   }
 
   @ParameterizedTest

@@ -133,7 +133,7 @@ final class SagaSimulation {
   }
 
   private void start() {
-    server.start(definition.startOf("k", "input", new Jackson())).forEach(this::send);
+    server.start(definition.startOf("k", "input", Jackson.JSON)).forEach(this::send);
   }
 
   private void moveAtMost(int moves) throws Exception {

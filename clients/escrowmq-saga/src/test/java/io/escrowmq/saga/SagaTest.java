@@ -34,7 +34,7 @@ final class SagaTest {
             .together("b", _ -> null)
             .pivot("c", (_, _) -> 1);
 
-    assertThat(saga.startOf("k\"1", "in", new Jackson()))
+    assertThat(saga.startOf("k\"1", "in", Jackson.JSON))
         .isEqualTo(
             """
             {"saga":"s","key":"k\\"1","input":"in","steps":[{"name":"a","command":"in","withinMs":60000},\
@@ -54,7 +54,7 @@ final class SagaTest {
         .hasMessageContaining("after the pivot");
     assertThatThrownBy(() -> EMPTY.step("a b", it -> it)).hasMessageContaining("not a valid name");
     assertThatThrownBy(() -> EMPTY.step("s-ended", it -> it)).hasMessageContaining("reserved name");
-    assertThatThrownBy(() -> decided.startOf("k\n", "x", new Jackson()))
+    assertThatThrownBy(() -> decided.startOf("k\n", "x", Jackson.JSON))
         .hasMessageContaining("control characters");
     Saga<String> wide = EMPTY.step("first", it -> it);
     for (int i = 1; i < 16; i++) {
@@ -63,9 +63,9 @@ final class SagaTest {
     Saga<String> widest = wide;
     assertThatThrownBy(() -> widest.together("more", it -> it))
         .hasMessageContaining("16 in parallel");
-    assertThatThrownBy(() -> widest.startOf("k", "x".repeat(100_000), new Jackson()))
+    assertThatThrownBy(() -> widest.startOf("k", "x".repeat(100_000), Jackson.JSON))
         .hasMessageContaining("1 MiB");
-    assertThatThrownBy(() -> decided.startOf("k", "x".repeat(300_000), new Jackson()))
+    assertThatThrownBy(() -> decided.startOf("k", "x".repeat(300_000), Jackson.JSON))
         .hasMessageContaining("256 KiB");
   }
 

@@ -194,7 +194,7 @@ final class StepParticipantTest {
     database.command = "19.90";
 
     assertThatThrownBy(() -> database.deliver(plain.outside(), "do"))
-        .hasMessageContaining("is 19.90, but would be read as 19");
+        .hasMessageContaining("cannot hold the value");
     assertThat(database.deliver(plain.outside(), "undo")).isEqualTo("'done':null");
     assertThat(database.cents()).isEqualTo(1000);
   }

@@ -20,8 +20,8 @@ import org.springframework.util.MimeTypeUtils;
 
 /**
  * Converts the payloads of sends, listeners, batches and replies. A JSON payload that would be
- * written incompletely, lacks a primitive member, or cannot be read without changing a value,
- * causes a {@link MessageConversionException}. Spring Boot's starter creates this converter; other
+ * written incompletely, does not fit its type, or cannot be read without changing a value, causes a
+ * {@link MessageConversionException}. Spring Boot's starter creates this converter; other
  * applications pass it to the {@link EscrowTemplate}, and its {@link #methodFactory} to the {@link
  * EscrowListeners}. Thread-safe.
  */
@@ -45,7 +45,7 @@ public final class PayloadConverter extends CompositeMessageConverter {
     return new PayloadConverter(
         Stream.concat(
             own.stream().flatMap(PayloadConverter::verified),
-            Stream.of(new RawPayloadConverter(), new VerifyingJsonConverter(json))));
+            Stream.of(new RawPayloadConverter(), VerifyingJsonConverter.ifJson(json))));
   }
 
   /** Adds the verification of JSON to a converter that the application has composed. */

@@ -200,16 +200,23 @@ final class StandardFormats {
 
   /** Decodes bytes that the application has stored, perhaps with an earlier version of a class. */
   static <V> V decoded(Format<V> format, byte[] bytes) {
-    return decodedInput(forState(format), bytes);
+    return decodedInput(withJson(format, JsonFormat::forState), bytes);
+  }
+
+  /** Returns the format for the current input message, whose sender may have described its JSON. */
+  static <V> Format<V> forInput(Format<V> format, ProcessingContext context) {
+    return withJson(format, json -> json.forMessage(context.message().properties()));
   }
 
   @SuppressWarnings("unchecked") // each case returns a format of the type that it has matched
-  private static <V> Format<V> forState(Format<V> format) {
+  private static <V> Format<V> withJson(
+      Format<V> format, Function<JsonFormat<?>, Format<?>> change) {
     return switch (format) {
-      case JsonFormat<V> json -> json.forState();
-      case OfMessages<?> it -> (Format<V>) new OfMessages<>(forState(it.values()));
-      case OfInputs<?> it ->
-          (Format<V>) new OfInputs<>(new OfMessages<>(forState(it.messages().values())));
+      case JsonFormat<V> json -> (Format<V>) change.apply(json);
+      case OfMessages<?> it when it.values() instanceof JsonFormat<?> json ->
+          (Format<V>) new OfMessages<>(change.apply(json));
+      case OfInputs<?> it when it.messages().values() instanceof JsonFormat<?> json ->
+          (Format<V>) new OfInputs<>(new OfMessages<>(change.apply(json)));
       default -> format;
     };
   }

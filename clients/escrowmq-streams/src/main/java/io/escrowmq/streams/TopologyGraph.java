@@ -106,7 +106,8 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
             values,
             (body, context) -> {
               byte[] input = StandardFormats.input(values, body, context);
-              stream.forward(StandardFormats.decodedEvent(values, input), input, context);
+              Format<V> format = StandardFormats.forInput(values, context);
+              stream.forward(StandardFormats.decodedEvent(format, input), input, context);
             },
             false,
             values instanceof ReadAheadFormat<?> it
@@ -161,6 +162,9 @@ final class TopologyGraph implements Topology, StoreHints.Provider {
         (sent, context) -> {
           byte[] body = TableMessages.isTombstone(context.message()) ? new byte[0] : sent;
           byte[] row = StandardFormats.input(values, body, context);
+          if (body.length > 0 && StandardFormats.bodyOf(values) instanceof JsonFormat<?> json) {
+            json.checkDescribed(body, context.message().properties());
+          }
           context.repartition(step.name(), key.apply(row, context), body.length == 0 ? body : row);
         };
     read(topic, new InputTopic(node, values, source, true, null));

@@ -6,6 +6,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.escrowmq.json.Origin;
 import java.nio.charset.Charset;
 import java.time.Instant;
 import java.util.List;
@@ -36,7 +39,8 @@ class JsonFormatTest {
 
   @JsonSerialize(using = CentsSerializer.class)
   static final class Serialized extends Balance {
-    Serialized(long cents) {
+    @JsonCreator
+    Serialized(@JsonProperty("amount") long cents) {
       super(cents);
     }
   }
@@ -51,7 +55,7 @@ class JsonFormatTest {
   @Test
   void aValueWithOnlyAComputedPropertyIsRefused() {
     assertThatThrownBy(() -> Format.json(Balance.class).encode(new Balance(100)))
-        .hasMessageContaining("would arrive empty");
+        .hasMessageContaining("does not write the fields [cents]");
     assertThatThrownBy(() -> Format.jsonList(Balance.class).encode(List.of(new Balance(100))))
         .hasMessageContaining("[cents]");
   }
@@ -161,7 +165,63 @@ class JsonFormatTest {
     byte[] stored = "{\"cents\":500}".getBytes(UTF_8);
 
     assertThatThrownBy(() -> StandardFormats.decoded(Format.json(Limit.class), stored))
-        .hasMessageContaining("long field limitCents");
+        .hasMessageContaining("[limitCents] are required");
+  }
+
+  record Transfer(String to, long cents) {}
+
+  record Renamed(String payee, long cents) {}
+
+  @Test
+  void aRenamedTextOfStoredStateIsNotReadAsNull() {
+    byte[] stored = Format.json(Renamed.class).encode(new Renamed("bob", 1));
+
+    assertThatThrownBy(() -> StandardFormats.decoded(Format.json(Transfer.class), stored))
+        .hasMessageContaining("[to] are required");
+  }
+
+  /** Is written as a sender writes it that has renamed the member. */
+  @JsonSerialize(using = RenamingSerializer.class)
+  static final class Drifting {
+    public String to;
+  }
+
+  static final class RenamingSerializer extends ValueSerializer<Drifting> {
+    @Override
+    public void serialize(Drifting value, JsonGenerator json, SerializationContext context) {
+      json.writeStartObject().writeStringProperty("payee", "bob").writeEndObject();
+    }
+  }
+
+  @Test
+  void aMemberThatTheStarterHasRenamedReachesNoStreamOrTable() {
+    Topology topology = Topology.of("transfers");
+    topology.stream("events", Format.json(Drifting.class)).to("out");
+    topology.table("rows", Format.text(), Format.json(Drifting.class));
+    TestStreams test = TestStreams.of(topology, Instant.EPOCH, OnPoison.DEAD_LETTER);
+    StreamMessage<Drifting> foreign = StreamMessage.of(new Drifting());
+    String header = Origin.checksum(Format.json(Drifting.class).encode(new Drifting()));
+
+    test.send("events", "bob", foreign);
+    assertThat(test.deadLetters()).isEmpty();
+    test.send("events", "bob", foreign.withProperty(Origin.HEADER, header));
+    test.send("rows", "bob", foreign.withProperty(Origin.HEADER, header));
+
+    assertThat(test.deadLetters()).hasSize(2).allMatch(it -> it.contains("[to] are required"));
+  }
+
+  static class Payment {
+    public long cents;
+  }
+
+  static final class ForeignPayment extends Payment {
+    public String currency = "EUR";
+  }
+
+  @Test
+  void aSubclassOfTheDeclaredClassIsRefused() {
+    assertThatThrownBy(() -> Format.json(Payment.class).encode(new ForeignPayment()))
+        .hasMessageContaining("would not arrive with its class");
   }
 
   @Test

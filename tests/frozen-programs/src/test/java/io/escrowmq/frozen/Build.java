@@ -24,6 +24,7 @@ record Build(Path tree) {
           "clients/escrowmq-spring-boot-starter",
           "clients/escrowmq-spring",
           "clients/escrowmq-light",
+          "clients/escrowmq-json",
           "clients/escrowmq-inbox",
           "clients/escrowmq-outbox",
           "clients/escrowmq-saga",

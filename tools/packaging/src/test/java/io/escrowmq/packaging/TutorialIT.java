@@ -33,27 +33,18 @@ final class TutorialIT {
 
   /** The modules of the starter and its dependencies, by artifact id. */
   private static final Map<String, String> LIBRARIES =
-      Map.of(
-          "escrowmq-spring-boot-starter",
-          "clients/escrowmq-spring-boot-starter",
-          "escrowmq-spring",
-          "clients/escrowmq-spring",
-          "escrowmq-light",
-          "clients/escrowmq-light",
-          "escrowmq-inbox",
-          "clients/escrowmq-inbox",
-          "escrowmq-outbox",
-          "clients/escrowmq-outbox",
-          "escrowmq-saga",
-          "clients/escrowmq-saga",
-          "escrowmq-streams",
-          "clients/escrowmq-streams",
-          "escrowmq-stream-coordinator",
-          "lib/stream-coordinator",
-          "escrowmq-codec",
-          "lib/codec",
-          "json-reader",
-          "lib/json-reader");
+      Map.ofEntries(
+          Map.entry("escrowmq-spring-boot-starter", "clients/escrowmq-spring-boot-starter"),
+          Map.entry("escrowmq-spring", "clients/escrowmq-spring"),
+          Map.entry("escrowmq-light", "clients/escrowmq-light"),
+          Map.entry("escrowmq-json", "clients/escrowmq-json"),
+          Map.entry("escrowmq-inbox", "clients/escrowmq-inbox"),
+          Map.entry("escrowmq-outbox", "clients/escrowmq-outbox"),
+          Map.entry("escrowmq-saga", "clients/escrowmq-saga"),
+          Map.entry("escrowmq-streams", "clients/escrowmq-streams"),
+          Map.entry("escrowmq-stream-coordinator", "lib/stream-coordinator"),
+          Map.entry("escrowmq-codec", "lib/codec"),
+          Map.entry("json-reader", "lib/json-reader"));
 
   @TempDir private Path folder;
   @TempDir private Path scratch;

@@ -157,19 +157,6 @@ public record JsonElement(String text, Map<String, JsonElement> members, List<Js
         });
   }
 
-  /** Whether the text begins with a JSON value, and continues with an object or an array. */
-  public static boolean hasSeveralValues(String text) {
-    try (JsonParser parser = parserOf(text)) {
-      if (parser.nextToken() == null) {
-        return false;
-      }
-      String rest = text.substring(skipValue(parser)).stripLeading();
-      return !rest.isEmpty() && "{[,".indexOf(rest.charAt(0)) >= 0;
-    } catch (JacksonException _) {
-      return false;
-    }
-  }
-
   /** Encodes a text as a JSON string. */
   public static String quote(String text) {
     StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');

@@ -6,8 +6,6 @@ import io.escrowmq.saga.SagaJson;
 import io.escrowmq.spring.boot.ApplicationHealth;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
 import io.escrowmq.spring.boot.JsonPayloads;
-import java.io.IOException;
-import java.lang.reflect.Type;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
@@ -44,19 +42,7 @@ public class Boot3AutoConfiguration {
     @Lazy
     @ConditionalOnMissingBean
     SagaJson escrowSagaJson(ObjectProvider<ObjectMapper> json) {
-      return new Jackson2Json(json.getIfAvailable(ObjectMapper::new));
-    }
-
-    private record Jackson2Json(ObjectMapper mapper) implements SagaJson {
-      @Override
-      public String write(Object value) throws IOException {
-        return mapper.writeValueAsString(value);
-      }
-
-      @Override
-      public Object read(String json, Type type) throws IOException {
-        return mapper.readValue(json, mapper.constructType(type));
-      }
+      return SagaJson.of(json.getIfAvailable(ObjectMapper::new));
     }
   }
 

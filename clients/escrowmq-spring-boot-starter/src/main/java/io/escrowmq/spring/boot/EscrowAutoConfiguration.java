@@ -24,7 +24,6 @@ import io.escrowmq.streams.Topology;
 import io.micrometer.context.ContextRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.observation.ObservationRegistry;
-import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -275,19 +274,7 @@ public class EscrowAutoConfiguration {
     @Lazy
     @ConditionalOnMissingBean
     SagaJson escrowSagaJson(ObjectProvider<JsonMapper> json) {
-      return new Jackson3Json(json.getIfAvailable(JsonMapper::new));
-    }
-
-    private record Jackson3Json(JsonMapper mapper) implements SagaJson {
-      @Override
-      public String write(Object value) {
-        return mapper.writeValueAsString(value);
-      }
-
-      @Override
-      public Object read(String json, Type type) {
-        return mapper.readValue(json, mapper.constructType(type));
-      }
+      return SagaJson.of(json.getIfAvailable(JsonMapper::new));
     }
   }
 

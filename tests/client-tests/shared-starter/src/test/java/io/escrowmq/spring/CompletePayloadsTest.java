@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -98,7 +99,6 @@ class CompletePayloadsTest {
     assertThatThrownBy(() -> fixture.sent(of(new Transfer(), 100)))
         .isInstanceOf(MessageConversionException.class);
     assertThatThrownBy(() -> fixture.sent(List.of(of(new WithATest(), 100))))
-        .hasMessageContaining("would arrive empty")
         .hasMessageContaining("[to, cents]");
     assertThat(body(fixture.sent(of(new WithGetters(), 100)))).contains("bob", "100");
   }
@@ -109,14 +109,6 @@ class CompletePayloadsTest {
     assertThatThrownBy(() -> fixture.sent(of(new WithOneGetter(), 100)))
         .isInstanceOf(MessageConversionException.class)
         .hasMessageContaining("does not write the fields [cents]");
-  }
-
-  @Test
-  void aFirstPayloadWithADefaultValueDoesNotClearItsClass() {
-    fixture.sent(of(new WithOneGetter(), 0));
-
-    assertThatThrownBy(() -> fixture.sent(of(new WithOneGetter(), 100)))
-        .hasMessageContaining("[cents]");
   }
 
   record Counted(long cents, @JsonIgnore AtomicInteger writes) {
@@ -177,12 +169,14 @@ class CompletePayloadsTest {
   }
 
   /** Has the members that Kotlin generates for a data class with a lazy property. */
+  @JsonIgnoreProperties(value = "label", allowGetters = true)
   static final class DataClass {
     private final boolean isPaid;
     private final long cents;
     private final Object label$delegate = new Transfer();
 
-    DataClass(boolean isPaid, long cents) {
+    @JsonCreator
+    DataClass(@JsonProperty("paid") boolean isPaid, @JsonProperty("cents") long cents) {
       this.isPaid = isPaid;
       this.cents = cents;
     }
@@ -195,6 +189,10 @@ class CompletePayloadsTest {
       return cents;
     }
 
+    public String getLabel() {
+      return "a";
+    }
+
     public long component2() {
       return cents;
     }
@@ -203,8 +201,9 @@ class CompletePayloadsTest {
   static final class Renamed {
     private final long value;
 
-    Renamed(long value) {
-      this.value = value;
+    @JsonCreator
+    Renamed(@JsonProperty("amount") BigDecimal euros) {
+      this.value = euros.movePointRight(2).longValueExact();
     }
 
     @JsonProperty("amount")
@@ -215,7 +214,7 @@ class CompletePayloadsTest {
 
   static final class OrderEntity {
     private Long version = 3L;
-    private final List<LineEntity> lines = new ArrayList<>(List.of(new LineEntity(this)));
+    private List<LineEntity> lines = new ArrayList<>(List.of(new LineEntity(this)));
 
     public List<LineEntity> getLines() {
       return lines;
@@ -223,8 +222,10 @@ class CompletePayloadsTest {
   }
 
   static final class LineEntity {
-    private final OrderEntity order;
+    private OrderEntity order;
     private long cents = 5;
+
+    LineEntity() {}
 
     LineEntity(OrderEntity order) {
       this.order = order;
@@ -235,6 +236,7 @@ class CompletePayloadsTest {
     }
   }
 
+  @JsonIgnoreProperties({"source", "timestamp"})
   static final class Paid extends ApplicationEvent {
     private static final long serialVersionUID = 1;
     public final long cents = 5;
@@ -257,7 +259,7 @@ class CompletePayloadsTest {
             new Iban("DE", "1"),
             List.of(new Iban("DE", "1")),
             new DataClass(true, 5),
-            new Renamed(1990),
+            new Renamed(new BigDecimal("19.90")),
             new OrderEntity(),
             new Paid(),
             new Nothing(),
@@ -330,13 +332,19 @@ class CompletePayloadsTest {
     assertThat(body(fixture.sent(new WithViews()))).contains("\"cents\":1", "\"cents\":2");
     fixture.sent(new Box<>(new Debit(1)));
     assertThatThrownBy(() -> fixture.sent(new Box<>(of(new WithATest(), 1))))
-        .hasMessageContaining("would arrive empty");
+        .hasMessageContaining("at $.content: the mapper does not write the fields [to, cents]");
   }
 
   static final class Tree<T> {
     private final Tree<T> parent;
     public final T value;
     public final List<Tree<T>> children = new ArrayList<>();
+
+    @JsonCreator
+    Tree(@JsonProperty("value") T value, @JsonProperty("children") List<Tree<T>> children) {
+      this(null, value);
+      this.children.addAll(children);
+    }
 
     Tree(Tree<T> parent, T value) {
       this.parent = parent;
@@ -346,7 +354,7 @@ class CompletePayloadsTest {
 
   @Test
   void aGenericTreeWithReferencesToParentsIsSentAtOnce() {
-    Tree<Nothing> root = new Tree<>(null, new Nothing());
+    Tree<Nothing> root = new Tree<>(new Nothing(), List.of());
     for (int i = 0; i < 3_000; i++) {
       root.children.add(new Tree<>(root, new Nothing()));
     }

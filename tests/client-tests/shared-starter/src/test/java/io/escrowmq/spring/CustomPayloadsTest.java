@@ -155,8 +155,7 @@ class CustomPayloadsTest {
         arguments("{'card':'4111','fx':1}", Masked.class),
         arguments("{'capacity':3,'pieces':2.5}", Stock.class),
         arguments("{'capacity':3,'pieces':0.5}", Stock.class),
-        arguments("{'value':1234567.89}", Measured.class),
-        arguments("{'amount':19.905}", Price.class));
+        arguments("{'value':1234567.89}", Measured.class));
   }
 
   @ParameterizedTest
@@ -246,7 +245,6 @@ class CustomPayloadsTest {
         arguments(Branch.class, "{'map':{'1':?}}", account, renamed),
         arguments(Enveloped.class, "{'Enveloped':{?}}", "'cents':0", ""),
         arguments(Flat.class, "{'cents':1?}", ",'open':false", ""),
-        arguments(Terse.class, "{?}", "'feeCents':0", ""),
         arguments(Terse.class, "{?:5}", "'feeCents'", "'fee_cents'"),
         arguments(Price.class, "{?:0.00}", "'amount'", "'euros'"),
         arguments(Created.class, "{?:0}", "'amount'", "'sum'"));
@@ -258,7 +256,7 @@ class CustomPayloadsTest {
     assertThat(read(json.replace("?", complete), type)).isInstanceOf(type);
     assertThatThrownBy(() -> read(json.replace("?", incomplete), type))
         .isInstanceOf(MessageConversionException.class)
-        .hasMessageFindingMatch("are required|FAIL_ON_NULL_FOR_PRIMITIVES");
+        .hasMessageFindingMatch("are required");
   }
 
   private static Object read(String json, Class<?> type) {

@@ -95,9 +95,9 @@ class PayloadConverterTest {
         .isEqualTo(List.of(transfer));
     assertThatThrownBy(() -> fixture.call(bean, method, fixture.json("{'to':'ann','cents':19.90}")))
         .isInstanceOf(MessageConversionException.class)
-        .hasMessageContaining("cents is 19.90, but would be read as 19");
+        .hasMessageContaining("at $.cents: a Long cannot hold the value");
     assertThatThrownBy(() -> fixture.call(bean, method, fixture.json("{'payee':'ann','cents':1}")))
-        .hasMessageContaining("Missing required creator property 'to'");
+        .hasMessageContaining("at $.to: the value is absent");
   }
 
   @Test

@@ -44,8 +44,8 @@ final class StrictStepsIT {
     Map<String, Object> wrong =
         Map.of(
             "[cents] are required", Map.of("iban", "a", "amount", 5),
-            "would be read as 19", Map.of("iban", "a", "cents", new BigDecimal("19.90")),
-            "which a long cannot hold", new Unpriced("a", null));
+            "cannot hold the value", Map.of("iban", "a", "cents", new BigDecimal("19.90")),
+            "does not fit the type long", new Unpriced("a", null));
 
     sagas.start(sale, "right", Map.of("iban", "a", "cents", 5, "note", "x"));
     wrong.forEach((cause, command) -> sagas.start(sale, cause.replace(' ', '-'), command));

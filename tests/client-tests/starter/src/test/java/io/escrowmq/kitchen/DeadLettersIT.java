@@ -138,7 +138,7 @@ class DeadLettersIT {
             assertThat(it.exceptionClass()).contains(MessageConversionException.class.getName()))
         .extracting(it -> it.exceptionMessage().orElseThrow())
         .anyMatch(it -> it.contains("no @EscrowHandler method for the type 'Refunded'"))
-        .anyMatch(it -> it.contains("19.90, but would be read as 19"));
+        .anyMatch(it -> it.contains("at $.cents: a Long cannot hold") && !it.contains("19.90"));
   }
 
   @Test

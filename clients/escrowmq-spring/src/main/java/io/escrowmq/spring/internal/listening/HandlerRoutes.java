@@ -2,6 +2,7 @@ package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.messages.ExpectedArguments;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.TypeArguments;

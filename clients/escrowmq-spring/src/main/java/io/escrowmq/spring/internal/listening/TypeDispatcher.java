@@ -6,8 +6,9 @@ import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.internal.listening.ExpectedArguments.Fit;
 import io.escrowmq.spring.internal.listening.HandlerRoutes.Route;
+import io.escrowmq.spring.internal.messages.ClassNameMatcher;
+import io.escrowmq.spring.internal.messages.ExpectedArguments.Fit;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.PayloadType;
 import io.escrowmq.spring.internal.messages.TypeArguments;
@@ -221,7 +222,8 @@ final class TypeDispatcher implements ListenerMethod {
       return route.handler().call(messages);
     }
     Message<byte[]> received = MessageArguments.withHeaders(message);
-    Object payload = template.get().payload(received, PayloadType.of(route.subtype().getType()));
+    var parameter = route.handler().method().getMethodParameters()[0];
+    Object payload = template.get().payload(received, new PayloadType(parameter, route.subtype()));
     return route.handler().call(message, new GenericMessage<>(payload, received.getHeaders()));
   }
 

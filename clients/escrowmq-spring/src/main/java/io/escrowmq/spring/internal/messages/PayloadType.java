@@ -64,6 +64,9 @@ public final class PayloadType extends MethodParameter {
    * Returns the type of the payload that a parameter takes, alone or in a message or an optional.
    */
   public static PayloadType of(MethodParameter parameter) {
+    if (parameter instanceof PayloadType known) {
+      return known;
+    }
     ResolvableType type = ResolvableType.forMethodParameter(parameter);
     boolean wrapped =
         type.toClass() == Optional.class || Message.class.isAssignableFrom(type.toClass());

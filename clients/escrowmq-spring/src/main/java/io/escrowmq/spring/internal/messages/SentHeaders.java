@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
@@ -43,13 +42,6 @@ public record SentHeaders(@Nullable String tag, List<String> keys, Map<String, S
     boolean plain =
         headers.get(MessageHeaders.CONTENT_TYPE) instanceof MimeType known
             && known.isPresentIn(PLAIN_TYPES);
-    if (plain
-        && headers.size() == 3
-        && headers.get(MessageHeaders.ID) instanceof UUID
-        && headers.get(MessageHeaders.TIMESTAMP) instanceof Long) {
-      // The headers of Spring's own converters, of which none is sent.
-      return new SentHeaders(null, List.of(), new LinkedHashMap<>());
-    }
     SentHeaders all = of(converted);
     if (plain) {
       all.properties().remove(MessageHeaders.CONTENT_TYPE);

@@ -43,7 +43,7 @@ public record SentPayload(ByteBuffer body, SentHeaders headers, Map<String, Stri
           "no message converter can serialize a " + payload.getClass().getName());
     }
     SentHeaders headers = SentHeaders.ofConverter(converted);
-    Map<String, String> ofPayload = TypeHeaders.of(payload, bytes);
+    Map<String, String> ofPayload = TypeHeaders.of(payload, bytes, headers.properties());
     TypeHeaders.apply(ofPayload, headers.properties());
     return withTypeOf(ByteBuffer.wrap(bytes.clone()), headers, ofPayload);
   }

@@ -3,7 +3,8 @@ package io.escrowmq.spring.internal.messages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import io.escrowmq.light.internal.payload.PayloadParts;
+import io.escrowmq.json.Origin;
+import io.escrowmq.json.PayloadParts;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
@@ -66,7 +66,7 @@ public final class TypeArguments {
     }
     Map<String, Set<Class<?>>> found = new LinkedHashMap<>();
     addArguments("", payload, 1, found);
-    StringBuilder header = new StringBuilder(checksum(body));
+    StringBuilder header = new StringBuilder(Origin.checksum(body));
     found.forEach((path, classes) ->
         classes.stream()
             .map(
@@ -78,7 +78,7 @@ public final class TypeArguments {
 
   /** Returns the entries of a header; empty if the header does not belong to the body. */
   public static String entriesOf(String header, byte[] body) {
-    String prefix = checksum(body) + " ";
+    String prefix = Origin.checksum(body) + " ";
     return header.startsWith(prefix) ? header.substring(prefix.length()) : "";
   }
 
@@ -147,12 +147,6 @@ public final class TypeArguments {
     }
     Type passed = ResolvableType.forClass(owner).as(declaring).getGeneric(index).getType();
     return List.of(owner.getTypeParameters()).indexOf(passed);
-  }
-
-  private static String checksum(byte[] body) {
-    CRC32 crc = new CRC32();
-    crc.update(body);
-    return Long.toHexString(crc.getValue());
   }
 
   private static Stream<String> namesOf(Class<?> type) {

@@ -3,10 +3,10 @@ package io.escrowmq.spring.internal.messages;
 import static io.escrowmq.spring.internal.messages.PayloadType.CLASS_HEADER;
 import static io.escrowmq.spring.internal.messages.PayloadType.HEADER;
 
+import io.escrowmq.json.Origin;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The headers that name the type of a payload. The library sends the type name together with a
@@ -14,7 +14,8 @@ import java.util.Optional;
  * from another message, whereas a type name on its own is the application's choice.
  */
 public final class TypeHeaders {
-  static final List<String> NAMES = List.of(HEADER, CLASS_HEADER, TypeArguments.HEADER);
+  static final List<String> NAMES =
+      List.of(HEADER, CLASS_HEADER, TypeArguments.HEADER, Origin.HEADER);
 
   /** Starts a class header that only repeats a declared name. No receiver takes it for a class. */
   private static final String DECLARED = "@";
@@ -33,16 +34,17 @@ public final class TypeHeaders {
 
   private TypeHeaders() {}
 
-  /** Returns the headers of a payload; none for arrays and the classes of the JDK. */
-  static Map<String, String> of(Object payload, byte[] body) {
-    Map<String, String> ofClass = OF_CLASS.get(payload.getClass());
-    Optional<String> arguments =
-        ofClass.isEmpty() ? Optional.empty() : TypeArguments.headerOf(payload, body);
-    if (arguments.isEmpty()) {
-      return ofClass;
+  /**
+   * Returns the headers of a payload; none for arrays and the classes of the JDK.
+   *
+   * @param converted the headers from the converter
+   */
+  static Map<String, String> of(Object payload, byte[] body, Map<String, String> converted) {
+    Map<String, String> headers = new HashMap<>(OF_CLASS.get(payload.getClass()));
+    if (!headers.isEmpty()) {
+      TypeArguments.headerOf(payload, body).ifPresent(it -> headers.put(TypeArguments.HEADER, it));
+      headers.compute(Origin.HEADER, (name, none) -> converted.get(name));
     }
-    Map<String, String> headers = new HashMap<>(ofClass);
-    headers.put(TypeArguments.HEADER, arguments.get());
     return headers;
   }
 

@@ -1,59 +1,91 @@
 package io.escrowmq.spring.internal.messages;
 
-import static io.escrowmq.light.internal.payload.PayloadVerifier.Strictness.OWN_TYPE;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.springframework.util.ReflectionUtils.findMethod;
+import static org.springframework.util.ReflectionUtils.invokeMethod;
 
-import io.escrowmq.light.internal.JsonElement;
-import io.escrowmq.light.internal.payload.JsonLibrary;
-import io.escrowmq.light.internal.payload.PayloadVerifier;
-import io.escrowmq.light.internal.payload.PayloadWriter;
-import io.escrowmq.light.internal.payload.RequiredPrimitives;
-import java.util.List;
+import io.escrowmq.json.CheckedJson;
+import io.escrowmq.json.Origin;
+import io.escrowmq.json.PayloadException;
+import java.lang.reflect.Method;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.springframework.core.MethodParameter;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
-import org.springframework.messaging.converter.CompositeMessageConverter;
+import org.springframework.messaging.converter.AbstractJsonMessageConverter;
+import org.springframework.messaging.converter.AbstractMessageConverter;
 import org.springframework.messaging.converter.MessageConversionException;
 import org.springframework.messaging.converter.MessageConverter;
 import org.springframework.messaging.converter.SmartMessageConverter;
 import org.springframework.messaging.support.GenericMessage;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Wraps a JSON converter, and rejects a payload that the converter would not write completely, or
- * has changed while reading it. A value that was read is written again, and compared with the body.
- * A payload that lacks the member of a primitive field is rejected too. Thread-safe.
+ * Converts the messages that one of Spring's two Jackson converters accepts, with that converter's
+ * mapper and the checks of {@link CheckedJson}. Thread-safe.
  */
-public record VerifyingJsonConverter(SmartMessageConverter json, PayloadWriter writer)
-    implements SmartMessageConverter {
+public final class VerifyingJsonConverter implements SmartMessageConverter {
+  private final AbstractMessageConverter converter;
+  private final Supplier<CheckedJson> json;
+  private final Method canRead;
+  private final Method canWrite;
+  private final Method view;
+  private final TypeCheck types;
 
-  private static final Logger log = LoggerFactory.getLogger(VerifyingJsonConverter.class);
-
-  /** Spring's JSON converters, by name because each needs an optional library. */
-  private static final Set<String> JSON_CONVERTERS =
-      Set.of(
-          "JacksonJsonMessageConverter",
-          "MappingJackson2MessageConverter",
-          "AbstractJsonMessageConverter");
-
-  public VerifyingJsonConverter(MessageConverter json) {
-    this(new CompositeMessageConverter(List.of(json)), new PayloadWriter());
+  private VerifyingJsonConverter(AbstractMessageConverter converter, Supplier<Object> mapper) {
+    this.converter = converter;
+    this.json = SingletonSupplier.of(() -> CheckedJson.of(mapper.get()))::obtain;
+    this.canRead = method(converter, "canConvertFrom", Message.class, Class.class);
+    this.canWrite = method(converter, "canConvertTo", Object.class, MessageHeaders.class);
+    this.view = method(converter, "getSerializationView", Object.class);
+    this.types = new TypeCheck(type -> json.get().hasTypeId(type));
   }
 
-  /** Wraps the converter if it is one of Spring's JSON converters. */
+  /**
+   * Wraps a Jackson converter, and returns any other converter unchanged.
+   *
+   * @throws IllegalArgumentException if the converter reads JSON leniently with other code
+   */
   public static MessageConverter ifJson(MessageConverter converter) {
-    for (Class<?> type = converter.getClass(); type != null; type = type.getSuperclass()) {
-      if (JSON_CONVERTERS.contains(type.getSimpleName())) {
-        return new VerifyingJsonConverter(converter);
+    String getter =
+        findMethod(converter.getClass(), "getJsonMapper") == null
+            ? "getObjectMapper"
+            : "getJsonMapper";
+    if (converter instanceof AbstractMessageConverter jackson
+        && findMethod(converter.getClass(), getter) != null) {
+      Method mapper = method(converter, getter);
+      if (isSprings(
+              method(converter, "convertFromInternal", Message.class, Class.class, Object.class))
+          && isSprings(
+              method(
+                  converter, "convertToInternal", Object.class, MessageHeaders.class, Object.class))
+          && !("" + invokeMethod(mapper, converter)).contains(".jackson.dataformat.")) {
+        return new VerifyingJsonConverter(
+            jackson, () -> requireNonNull(invokeMethod(mapper, converter)));
       }
+    } else if (!(converter instanceof AbstractJsonMessageConverter)) {
+      return converter;
     }
+    CheckedJson.requireStrict(
+        converter,
+        (text, type) -> converter.fromMessage(new GenericMessage<>(text.getBytes(UTF_8)), type),
+        "Use Spring's Jackson converter, without overriding its conversions");
     return converter;
+  }
+
+  private static boolean isSprings(Method method) {
+    return method.getDeclaringClass().getPackage().equals(MessageConverter.class.getPackage());
+  }
+
+  /** The converters have these methods in common, but neither publicly nor in a common type. */
+  private static Method method(Object converter, String name, Class<?>... parameters) {
+    Method method = requireNonNull(findMethod(converter.getClass(), name, parameters), name);
+    method.setAccessible(true);
+    return method;
   }
 
   @Override
@@ -63,113 +95,47 @@ public record VerifyingJsonConverter(SmartMessageConverter json, PayloadWriter w
 
   @Override
   public @Nullable Object fromMessage(Message<?> message, Class<?> type, @Nullable Object hint) {
-    Object value = json.fromMessage(message, type, hint);
-    if (value == null
-        || value instanceof byte[]
-        || !(message.getPayload() instanceof byte[] body)) {
-      return value;
+    Object payload = message.getPayload();
+    if (type.isInstance(payload)
+        || !Boolean.TRUE.equals(invokeMethod(canRead, converter, message, type))) {
+      return converter.fromMessage(message, type, hint);
     }
-    String text = new String(body, UTF_8);
-    String rewritten = write(value);
-
-    UnaryOperator<String> roundTrip =
-        other ->
-            "" + write(json.fromMessage(new GenericMessage<>(other.getBytes(UTF_8)), type, hint));
-    Function<String, Optional<String>> check =
-        standard ->
-            PayloadVerifier.firstLoss(OWN_TYPE, standard, value, rewritten, roundTrip)
-                .or(() -> RequiredPrimitives.missing(standard, value, rewritten));
-    Optional<String> loss = checkAsStandardJson(message, text, treeType(value, rewritten), check);
-    if (loss.isPresent()) {
-      throw new MessageConversionException(
-          "the payload is not a valid " + type.getName() + ": " + loss.get());
-    }
-    return value;
-  }
-
-  private Optional<String> checkAsStandardJson(
-      Message<?> message, String text, Class<?> tree, Function<String, Optional<String>> check) {
-    if (!text.startsWith("\uFEFF") && !text.startsWith("/") && text.indexOf(0) < 0) {
-      try {
-        return check.apply(text);
-      } catch (IllegalArgumentException e) {
-        if (JsonElement.hasSeveralValues(text)) {
-          return Optional.of("only the first of several JSON values would be read. Send an array");
-        }
-        log.debug("A payload is not standard JSON", e);
-      }
-    }
-    // The mapper has accepted another encoding or an extension such as comments, so it must
-    // translate the text to standard JSON first.
-    return Optional.ofNullable(write(json.fromMessage(message, tree))).flatMap(check);
-  }
-
-  /**
-   * Returns a type that holds any JSON of the value's shape. For Object, converters return the
-   * bytes.
-   */
-  private static Class<?> treeType(Object value, @Nullable String rewritten) {
-    if (rewritten == null || rewritten.startsWith("{")) {
-      return Map.class;
-    }
-    return rewritten.startsWith("[") ? List.class : value.getClass();
-  }
-
-  private @Nullable String write(@Nullable Object value) {
+    byte[] body = payload instanceof byte[] bytes ? bytes : payload.toString().getBytes(UTF_8);
+    PayloadType wanted =
+        hint instanceof MethodParameter it ? PayloadType.of(it) : PayloadType.of(type);
+    Origin origin = Origin.of(message.getHeaders().get(Origin.HEADER, String.class), body);
+    types.check(message.getHeaders(), body, origin, wanted);
     try {
-      Message<?> written = value == null ? null : withTypeIds(value, SentPayload.NO_HEADERS);
-      return written != null && written.getPayload() instanceof byte[] bytes
-          ? new String(bytes, UTF_8).strip()
-          : null;
-    } catch (RuntimeException e) { // any exception of the application's mapper or getters
-      log.debug("A payload cannot be written, so only its fields are verified", e);
-      return null;
+      Class<?> active = (Class<?>) invokeMethod(view, converter, hint);
+      return json.get().read(body, wanted.getGenericParameterType(), origin, active);
+    } catch (PayloadException e) {
+      throw new MessageConversionException(
+          "the payload is not a valid " + type.getName() + ": " + e.getMessage(), e);
     }
   }
 
   @Override
   public @Nullable Message<?> toMessage(Object payload, @Nullable MessageHeaders headers) {
-    Message<?> message = withTypeIds(payload, headers);
-    if (message != null) {
-      try {
-        writer.check(payload, Object.class, new Library(json));
-      } catch (IllegalArgumentException e) {
-        throw new MessageConversionException(String.valueOf(e.getMessage()), e);
-      }
+    if (!Boolean.TRUE.equals(invokeMethod(canWrite, converter, payload, headers))) {
+      return null;
     }
-    return message;
-  }
-
-  private @Nullable Message<?> withTypeIds(Object payload, @Nullable MessageHeaders headers) {
-    Message<?> message = json.toMessage(payload, headers);
-    if (message == null || !(message.getPayload() instanceof byte[] body)) {
-      return message;
+    try {
+      CheckedJson.Written written = json.get().write(payload);
+      Map<String, Object> all = new HashMap<>(headers == null ? Map.of() : headers);
+      converter.getSupportedMimeTypes().stream()
+          .findFirst()
+          .ifPresent(type -> all.putIfAbsent(MessageHeaders.CONTENT_TYPE, type));
+      all.compute(Origin.HEADER, (name, copied) -> written.header());
+      return new GenericMessage<>(written.body(), all);
+    } catch (PayloadException e) {
+      throw new MessageConversionException(
+          "a " + payload.getClass().getName() + " cannot be sent: " + e.getMessage(), e);
     }
-    return writer
-        .withTypeIds(payload, () -> new String(body, UTF_8), new Library(json))
-        .<Message<?>>map(text -> new GenericMessage<>(text.getBytes(UTF_8), message.getHeaders()))
-        .orElse(message);
   }
 
   @Override
   public @Nullable Message<?> toMessage(
       Object payload, @Nullable MessageHeaders headers, @Nullable Object hint) {
-    return hint == null ? toMessage(payload, headers) : json.toMessage(payload, headers, hint);
-  }
-
-  private record Library(MessageConverter json) implements JsonLibrary {
-    @Override
-    public String write(Object value) {
-      Message<?> message = json.toMessage(value, SentPayload.NO_HEADERS);
-      if (message == null || !(message.getPayload() instanceof byte[] body)) {
-        throw new MessageConversionException("the converter does not write a " + value.getClass());
-      }
-      return new String(body, UTF_8);
-    }
-
-    @Override
-    public @Nullable Object read(String text, Class<?> type) {
-      return json.fromMessage(new GenericMessage<>(text.getBytes(UTF_8)), type);
-    }
+    return hint == null ? toMessage(payload, headers) : converter.toMessage(payload, headers, hint);
   }
 }

@@ -1,9 +1,7 @@
-package io.escrowmq.spring.internal.listening;
+package io.escrowmq.spring.internal.messages;
 
 import static io.escrowmq.spring.internal.messages.TypeHeaders.simpleName;
 
-import io.escrowmq.spring.internal.messages.PayloadType;
-import io.escrowmq.spring.internal.messages.TypeArguments;
 import io.escrowmq.spring.internal.messages.TypeArguments.Argument;
 import java.util.Collection;
 import java.util.HashMap;
@@ -22,10 +20,10 @@ import org.springframework.core.ResolvableType;
  * @param classes by their paths, as in {@link TypeArguments}
  * @param inferred the paths at which a sender can infer the class
  */
-record ExpectedArguments(Map<String, Class<?>> classes, Set<String> inferred) {
+public record ExpectedArguments(Map<String, Class<?>> classes, Set<String> inferred) {
 
   /** How a message's type arguments relate to the expected ones, best first. */
-  enum Fit {
+  public enum Fit {
     SAME_CLASSES,
     SAME_NAMES,
     UNKNOWN,
@@ -34,7 +32,7 @@ record ExpectedArguments(Map<String, Class<?>> classes, Set<String> inferred) {
     OTHER
   }
 
-  static ExpectedArguments of(ResolvableType payload) {
+  public static ExpectedArguments of(ResolvableType payload) {
     ExpectedArguments expected = new ExpectedArguments(new HashMap<>(), new HashSet<>());
     if (TypeArguments.isNamed(payload.toClass())) {
       expected.addArguments("", payload, true, 1);
@@ -77,7 +75,7 @@ record ExpectedArguments(Map<String, Class<?>> classes, Set<String> inferred) {
   }
 
   /** Whether a sender's header can tell these arguments from the others. */
-  boolean differFrom(ExpectedArguments other) {
+  public boolean differFrom(ExpectedArguments other) {
     return inferred.stream()
         .anyMatch(path ->
             other.inferred.stream()
@@ -99,7 +97,7 @@ record ExpectedArguments(Map<String, Class<?>> classes, Set<String> inferred) {
     return ofElement.startsWith(ofObject + "." + TypeArguments.ELEMENTS);
   }
 
-  Fit fit(List<Argument> sent, ClassNameMatcher matcher) {
+  public Fit fit(List<Argument> sent, ClassNameMatcher matcher) {
     return classes.entrySet().stream()
         .map(it -> fit(it.getKey(), it.getValue(), sent, matcher))
         .max(Fit::compareTo)

@@ -1,4 +1,4 @@
-package io.escrowmq.spring.internal.listening;
+package io.escrowmq.spring.internal.messages;
 
 import static io.escrowmq.spring.internal.messages.TypeHeaders.simpleName;
 
@@ -9,10 +9,10 @@ import org.springframework.util.ClassUtils;
  * Compares a class of a listener with a sender's class of the same simple name, by their binary
  * names. No class is loaded.
  */
-record ClassNameMatcher(Class<?> listener) {
+public record ClassNameMatcher(Class<?> listener) {
 
   /** Whether one package of this application has both classes. */
-  boolean isOtherType(String own, String sent) {
+  public boolean isOtherType(String own, String sent) {
     return !own.equals(sent)
         && !isNestedInListener(own)
         && ClassUtils.getPackageName(own).equals(ClassUtils.getPackageName(sent))
@@ -20,7 +20,7 @@ record ClassNameMatcher(Class<?> listener) {
   }
 
   /** Whether nothing suggests that a class is more than this service's copy of the sender's. */
-  boolean isCopy(String own, String sent) {
+  public boolean isCopy(String own, String sent) {
     String outer = simpleName(own, 1);
     boolean sameOuter = outer.isEmpty() || List.of("", outer).contains(simpleName(sent, 1));
     return isNestedInListener(own) || (sameOuter && !isOnClassPath(sent));
@@ -30,7 +30,7 @@ record ClassNameMatcher(Class<?> listener) {
     return className.equals(listener.getName() + "$" + simpleName(className, 0));
   }
 
-  private boolean isOnClassPath(String className) {
+  boolean isOnClassPath(String className) {
     return listener.getResource("/" + className.replace('.', '/') + ".class") != null;
   }
 }
