@@ -120,9 +120,15 @@ public class Bank {
   }
 
   /** Reads fewer members than the sender writes, and the sender omits nulls. It never ran under its former name. */
+  @Component
   @EscrowListener(topic = "transfers-120", group = "credits-120", formerGroups = "credit-120", ordered = true)
-  void credit(Credit credit) {
-    book(credit.to(), credit.cents());
+  static class Credits {
+    @Autowired Bank bank;
+
+    @EscrowHandler(isDefault = true)
+    void credit(Credit credit) {
+      bank.book(credit.to(), credit.cents());
+    }
   }
 
   @EscrowListener(topic = "routed-120", group = "routed-120")

@@ -28,6 +28,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
@@ -221,6 +222,9 @@ final class Jackson2Library implements JsonLibrary {
           .forEach(it -> path.append(stepOf(it.getFrom(), it.getFieldName(), it.getIndex())));
     }
     Class<?> type = failure instanceof MismatchedInputException e ? e.getTargetType() : null;
+    if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
+      type = e.getType().getRawClass();
+    }
     return PayloadException.of(failure, path, type);
   }
 

@@ -44,6 +44,7 @@ import tools.jackson.databind.deser.CreatorProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.jsontype.TypeSerializer;
@@ -218,6 +219,9 @@ final class Jackson3Library implements JsonLibrary {
           .forEach(it -> path.append(stepOf(it.from(), it.getPropertyName(), it.getIndex())));
     }
     Class<?> type = failure instanceof MismatchedInputException e ? e.getTargetType() : null;
+    if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
+      type = e.getType().getRawClass();
+    }
     return PayloadException.of(failure, path, type);
   }
 

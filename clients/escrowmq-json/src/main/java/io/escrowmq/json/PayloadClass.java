@@ -100,6 +100,7 @@ final class PayloadClass {
         Modifier.isPublic(field.getModifiers())
             || Stream.of(type.getMethods())
                 .filter(it -> it.getParameterCount() == 0 && it.getName().startsWith("get"))
+                .filter(it -> !it.getName().equals("getSize")) // Kotlin's name of size()
                 .anyMatch(it -> it.getName().equalsIgnoreCase("get" + field.getName()));
     return isContainer(field.getDeclaringClass())
         && field.trySetAccessible()

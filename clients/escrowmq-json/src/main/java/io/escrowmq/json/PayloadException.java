@@ -29,12 +29,12 @@ public final class PayloadException extends IllegalArgumentException {
     String reason = "the conversion has failed with a " + root.getClass().getName();
     if (root instanceof PayloadException) {
       reason = "" + root.getMessage();
+    } else if (type != null && kind.equals("InvalidDefinitionException")) {
+      reason = "the mapper has no getters, creator, type id or module for a " + type.getTypeName();
     } else if (type != null) {
       reason =
           "the value is absent, null or does not fit the type %s (%s)"
               .formatted(type.getTypeName(), kind);
-    } else if (kind.equals("InvalidDefinitionException")) {
-      reason = "the class has no creator, type id or module with which the mapper can convert it";
     }
     PayloadException replacement = new PayloadException("at $%.1000s: %s", path, reason);
     replacement.setStackTrace(root.getStackTrace());

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.stream.IntStream;
@@ -47,9 +48,10 @@ final class StateComparison {
         || (fillCaches(copy) && isSame(value, PayloadParts.read(field, copy)));
   }
 
-  /** A cached hash code or text is restored when it is first used. */
-  private static boolean fillCaches(Object copy) {
+  /** A cached hash code, text or property is restored when it is first used. */
+  private boolean fillCaches(Object copy) {
     try {
+      json.emit(copy, Object.class, _ -> {});
       int _ = copy.hashCode();
       String _ = copy.toString();
       return true;
@@ -100,6 +102,8 @@ final class StateComparison {
       case OffsetDateTime _, ZonedDateTime _ -> // a mapper reads them in its own zone
           read instanceof TemporalAccessor time
               && Instant.from((TemporalAccessor) sent).equals(Instant.from(time));
+      case AtomicReference<?> it ->
+          read instanceof AtomicReference<?> other && isSame(it.get(), other.get());
       case Lock _, ReadWriteLock _ -> true;
       default ->
           sent.getClass() == read.getClass()

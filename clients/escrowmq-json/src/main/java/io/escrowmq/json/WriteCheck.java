@@ -67,6 +67,10 @@ final class WriteCheck implements Consumer<Object> {
               .filter(it -> !new StateComparison(json).isRestored(it, value, copy))
               .toList();
     } catch (PayloadException e) {
+      if (lost.stream().allMatch(type::isWritten)) {
+        throw e;
+      }
+      lost = lost.stream().filter(it -> !type.isWritten(it)).toList();
       unreadable = ". Also, " + e.getMessage();
     }
     if (!lost.isEmpty()) {

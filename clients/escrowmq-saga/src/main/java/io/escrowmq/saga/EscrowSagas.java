@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * or the client is closed. Thread-safe.
  *
  * <pre>{@code
- * EscrowSagas sagas = new EscrowSagas(client, json);
+ * EscrowSagas sagas = new EscrowSagas(client, SagaJson.of(mapper));
  * sagas.serve(Step.of("book-hotel", RoomOrder.class, Room.class, hotels::book).undo(hotels::giveBack), database);
  * sagas.start(travel, "t-1", trip);
  * }</pre>

@@ -129,8 +129,8 @@ final class StreamOperatorsTest {
   @Test
   void aMissingPrimitiveIsExplainedInTermsOfTheApplication() {
     assertThatThrownBy(() -> Format.json(Balance.class).decode(TEXT.encode("{\"account\":\"a\"}")))
-        .hasMessageContaining("long field cents")
-        .hasMessageContaining("Long instead of long")
+        .hasMessageContaining("[cents] are required")
+        .hasMessageContaining("not as a primitive")
         .hasMessageNotContaining("FAIL_ON");
   }
 

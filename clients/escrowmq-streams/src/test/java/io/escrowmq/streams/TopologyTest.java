@@ -109,7 +109,7 @@ final class TopologyTest {
     WithoutGetters value = new WithoutGetters();
     assertThat(value.cents()).isPositive();
     assertThatThrownBy(() -> Format.json(WithoutGetters.class).encode(value))
-        .hasMessageContaining("no properties discovered");
+        .hasMessageContaining("no getters");
     assertThat(Format.json(Nothing.class).encode(new Nothing())).asString(UTF_8).isEqualTo("{}");
   }
 

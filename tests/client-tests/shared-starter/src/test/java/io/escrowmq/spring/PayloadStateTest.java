@@ -7,6 +7,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -224,6 +226,17 @@ class PayloadStateTest {
     }
   }
 
+  /** The output of Lombok for a lazy getter. */
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  static final class Lazy {
+    public long cents = 1;
+    private final AtomicReference<Object> text = new AtomicReference<>();
+
+    public String getText() {
+      return (String) text.updateAndGet(known -> known == null ? cents + " cents" : known);
+    }
+  }
+
   static final class Order {
     @JsonManagedReference public List<Line> lines = new ArrayList<>();
     private boolean isDirty;
@@ -257,6 +270,7 @@ class PayloadStateTest {
     order.lines.getFirst().order = order;
     return Stream.of(
         new Partial(),
+        new Lazy(),
         new Login("ann", 0),
         new Flagged(1, false),
         new Flagged(0, true),
@@ -271,7 +285,7 @@ class PayloadStateTest {
   void aClassReadsWhatItSends(Object payload) {
     assertThat(fixture.read(fixture.sent(payload), payload.getClass()))
         .usingRecursiveComparison()
-        .ignoringFieldsMatchingRegexes("hash", ".*isDirty")
+        .ignoringFieldsMatchingRegexes("hash", "text", ".*isDirty")
         .isEqualTo(payload);
   }
 
