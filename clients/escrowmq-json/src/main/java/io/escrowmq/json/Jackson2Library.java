@@ -21,6 +21,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.PropertyName;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.BasicDeserializerFactory;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
@@ -45,7 +46,6 @@ import java.io.OutputStream;
 import java.io.Writer;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,28 +87,12 @@ final class Jackson2Library implements JsonLibrary {
     JavaType javaType = mapper.constructType(type);
     BeanDescription bean = config.introspect(javaType);
     JsonSerializer<?> serializer = context.findValueSerializer(javaType, null);
-    Map<String, String> javaNames = new HashMap<>();
-    bean.findProperties().forEach(it -> javaNames.put(it.getName(), it.getInternalName()));
     List<Output> outputs = new ArrayList<>();
     serializer
         .properties()
-        .forEachRemaining(property -> {
-          if (property instanceof BeanPropertyWriter it) {
-            Include include = it.findPropertyInclusion(config, type).getValueInclusion();
-            if (include == Include.USE_DEFAULTS) {
-              include =
-                  bean.findPropertyInclusion(config.getDefaultPropertyInclusion(type))
-                      .getValueInclusion();
-            }
-            boolean primitive = it.getType().isPrimitive();
-            outputs.add(
-                new Output(
-                    it.getName(),
-                    javaNames.getOrDefault(it.getName(), it.getName()),
-                    contentOf(it.getType()),
-                    !primitive && it.willSuppressNulls(),
-                    include == Include.NON_DEFAULT || include == Include.CUSTOM,
-                    it.isUnwrapping()));
+        .forEachRemaining(it -> {
+          if (it instanceof BeanPropertyWriter property) {
+            outputs.add(outputOf(property, bean, config));
           }
         });
     var ignorals = config.getDefaultPropertyIgnorals(type, bean.getClassInfo());
@@ -131,6 +115,27 @@ final class Jackson2Library implements JsonLibrary {
         outputs,
         excluded,
         inclusions == null ? null : inclusions.getIncluded());
+  }
+
+  private static Output outputOf(
+      BeanPropertyWriter property, BeanDescription bean, SerializationConfig config) {
+    String name = property.getName();
+    Include include =
+        bean.findPropertyInclusion(config.getDefaultPropertyInclusion(bean.getBeanClass()))
+            .withOverrides(
+                config.getAnnotationIntrospector().findPropertyInclusion(property.getMember()))
+            .getValueInclusion();
+    return new Output(
+        name,
+        bean.findProperties().stream()
+            .filter(it -> it.getName().equals(name))
+            .map(it -> it.getInternalName())
+            .findFirst()
+            .orElse(name),
+        contentOf(property.getType()),
+        !property.getType().isPrimitive() && property.willSuppressNulls(),
+        include == Include.NON_DEFAULT || include == Include.CUSTOM,
+        property.isUnwrapping());
   }
 
   private static boolean isExcluded(AnnotatedMember member, SerializerProvider context) {

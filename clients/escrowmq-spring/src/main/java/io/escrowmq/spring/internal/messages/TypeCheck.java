@@ -56,16 +56,22 @@ final class TypeCheck {
     }
   }
 
-  private boolean fits(Names names) {
-    Class<?> own = names.wanted().getParameterType();
-    if (!TypeArguments.isNamed(own)
+  /** Whether the class holds any type, or else the body or a dispatcher chooses the class. */
+  private boolean takesAnyName(PayloadType wanted) {
+    Class<?> own = wanted.getParameterType();
+    return !TypeArguments.isNamed(own)
         || Modifier.isAbstract(own.getModifiers())
         || hasTypeId.test(own)
         || MergedAnnotations.from(
-                names.wanted().getExecutable(), MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
-            .isPresent("io.escrowmq.spring.EscrowHandler")) {
-      return true; // the class holds any type, or the body or a dispatcher has chosen it
+                wanted.getExecutable(), MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+            .isPresent("io.escrowmq.spring.EscrowHandler");
+  }
+
+  private boolean fits(Names names) {
+    if (takesAnyName(names.wanted())) {
+      return true;
     }
+    Class<?> own = names.wanted().getParameterType();
     Class<?> listener = names.wanted().getContainingClass();
     ClassNameMatcher classes =
         new ClassNameMatcher(listener.getClassLoader() == null ? own : listener);
