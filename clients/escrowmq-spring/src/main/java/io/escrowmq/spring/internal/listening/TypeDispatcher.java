@@ -5,8 +5,9 @@ import static io.escrowmq.spring.internal.messages.TypeHeaders.simpleName;
 import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.SetupException;
-import io.escrowmq.spring.internal.listening.ExpectedArguments.Fit;
 import io.escrowmq.spring.internal.listening.HandlerRoutes.Route;
+import io.escrowmq.spring.internal.messages.ClassNameMatcher;
+import io.escrowmq.spring.internal.messages.ExpectedArguments.Fit;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.PayloadType;
@@ -221,7 +222,8 @@ final class TypeDispatcher implements ListenerMethod {
       return route.handler().call(messages);
     }
     Message<byte[]> received = MessageArguments.withHeaders(message);
-    Object payload = converter.get().read(received, PayloadType.of(route.subtype().getType()));
+    var parameter = route.handler().method().getMethodParameters()[0];
+    Object payload = converter.get().read(received, new PayloadType(parameter, route.subtype()));
     return route.handler().call(message, new GenericMessage<>(payload, received.getHeaders()));
   }
 

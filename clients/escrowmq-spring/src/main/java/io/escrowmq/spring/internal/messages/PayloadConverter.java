@@ -16,8 +16,8 @@ import org.springframework.util.MimeTypeUtils;
 
 /**
  * Converts the payloads of sends, listeners, batches and replies. A JSON payload that would be
- * written incompletely, lacks a primitive member, or cannot be read without changing a value,
- * causes a {@link MessageConversionException}. Thread-safe.
+ * written incompletely, does not fit its type, or cannot be read without changing a value, causes a
+ * {@link MessageConversionException}. Thread-safe.
  */
 public final class PayloadConverter extends CompositeMessageConverter {
 
@@ -39,7 +39,7 @@ public final class PayloadConverter extends CompositeMessageConverter {
     return new PayloadConverter(
         Stream.concat(
             own.stream().flatMap(PayloadConverter::verified),
-            Stream.of(new RawPayloadConverter(), new VerifyingJsonConverter(json))));
+            Stream.of(new RawPayloadConverter(), VerifyingJsonConverter.ifJson(json))));
   }
 
   /** Adds the verification of JSON to a converter that the application has composed. */
