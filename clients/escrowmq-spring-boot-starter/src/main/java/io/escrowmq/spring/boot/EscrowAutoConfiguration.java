@@ -238,7 +238,6 @@ public class EscrowAutoConfiguration {
     return new SendingEventListeners(beans);
   }
 
-
   /**
    * Converts payloads with Jackson 3. Not used with Spring Boot 3.5, whose starter configures
    * Jackson 2.

@@ -1,11 +1,10 @@
 package io.escrowmq.spring.boot;
 
-import io.escrowmq.spring.internal.client.SharedClient;
-
 import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowStreams;
 import io.escrowmq.spring.ServerAddress;
+import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.sagas.SagaServices;
 import java.io.IOException;
 import java.net.InetSocketAddress;

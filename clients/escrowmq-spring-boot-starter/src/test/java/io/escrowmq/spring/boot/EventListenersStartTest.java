@@ -1,5 +1,7 @@
 package io.escrowmq.spring.boot;
 
+import java.util.UUID;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spring.EscrowTemplate;

@@ -1,5 +1,7 @@
 package io.escrowmq.programs;
 
+import org.jooq.impl.DSL;
+
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.EscrowTemplate;

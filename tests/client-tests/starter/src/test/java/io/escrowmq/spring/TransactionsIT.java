@@ -1,5 +1,7 @@
 package io.escrowmq.spring;
 
+import io.escrowmq.tables.internal.JournalTable;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -140,7 +142,7 @@ class TransactionsIT {
   void connectingAheadLeavesNothingBehind() throws Exception {
     outbox.connect();
 
-    assertThat(io.escrowmq.journal.Journal.create().isEmpty(source)).isTrue();
+    assertThat(database.access().hasRow(JournalTable.NAME, JournalTable.IS_TRANSACTION)).isFalse();
     assertThat(server.get("/api/v1/topics")).contains("events").doesNotContain("rehearsal");
     assertThat(server.get("/api/v1/transactions")).startsWith("{").doesNotContain("rehearsal");
     transaction.executeWithoutResult(status -> messages.send("events", "after connecting"));

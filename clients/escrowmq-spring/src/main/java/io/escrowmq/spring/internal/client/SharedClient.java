@@ -1,9 +1,8 @@
 package io.escrowmq.spring.internal.client;
 
-import io.escrowmq.light.internal.SystemTls;
-
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.SystemTls;
 import io.escrowmq.spring.ServerAddress;
 import java.time.Duration;
 import java.util.concurrent.locks.Lock;

@@ -27,14 +27,12 @@ public final class FailedSendVeto extends SavepointAwareCallback {
     try {
       return call.get();
     } catch (Exception | Error e) { // any exception of a converter or an interceptor
-      CurrentTransaction transaction =
-          CurrentTransaction.find().filter(CurrentTransaction::isOpen).orElse(null);
-      if (transaction != null
+      if (CurrentTransaction.phase(null) == CurrentTransaction.Phase.OPEN
           && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
         String text = "the transaction must not commit, because one of its sends has failed: ";
         FailedSendVeto veto = new FailedSendVeto(refusal.apply(text + e.getMessage(), e));
         TransactionSynchronizationManager.registerSynchronization(veto);
-        transaction.veto(veto::enforce);
+        CurrentTransaction.find().ifPresent(it -> it.veto(veto::enforce));
       }
       throw e;
     }
@@ -48,6 +46,12 @@ public final class FailedSendVeto extends SavepointAwareCallback {
           return call;
         },
         refusal);
+  }
+
+  /** Fails early, and also under a transaction manager that is not watched. */
+  @Override
+  public void beforeCommit(boolean readOnly) {
+    enforce();
   }
 
   private void enforce() {

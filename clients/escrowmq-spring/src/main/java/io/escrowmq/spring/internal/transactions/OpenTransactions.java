@@ -1,8 +1,8 @@
 package io.escrowmq.spring.internal.transactions;
 
-import org.springframework.transaction.TransactionExecution;
 import java.util.ArrayList;
 import java.util.List;
+import org.springframework.transaction.TransactionExecution;
 
 /** The transactions of each thread, because Spring does not report suspended ones. */
 public final class OpenTransactions {

@@ -1,7 +1,6 @@
 package io.escrowmq.spring.internal.waiting;
 
 import io.escrowmq.spring.internal.transactions.OpenTransactions;
-
 import jakarta.persistence.PersistenceException;
 import java.util.stream.Stream;
 import org.hibernate.engine.spi.SessionImplementor;

@@ -13,7 +13,7 @@ import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.TransactionMode;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
-import io.escrowmq.spring.internal.outbox.OutboxPath;
+import io.escrowmq.spring.internal.outbox.OutboxRelays;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.DatabaseLogin;
@@ -123,7 +123,7 @@ class JournalsTest {
 
       OutboxSettings settings = OutboxSettings.defaults("bank", TransactionMode.OUTBOX, true);
       try (SharedClient client = Drafts.unconnected();
-          OutboxPath outbox = new OutboxPath(client, settings, application)) {
+          OutboxRelays outbox = new OutboxRelays(client, settings, application)) {
         outbox.refresh();
         assertThat(outbox.relays()).hasSize(2);
       }

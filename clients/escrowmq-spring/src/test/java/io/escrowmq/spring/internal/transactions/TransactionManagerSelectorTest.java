@@ -73,7 +73,7 @@ class TransactionManagerSelectorTest {
     assertThat(select(Map.of("kafka", ofKafka), ofKafka))
         .isInstanceOfSatisfying(
             DataSourceTransactionManager.class,
-            made -> assertThat(made.getDataSource()).isSameAs(bank));
+            made -> assertThat(DatabaseAccess.target(made.getDataSource())).isSameAs(bank));
   }
 
   @Test
