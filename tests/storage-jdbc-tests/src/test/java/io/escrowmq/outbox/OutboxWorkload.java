@@ -118,6 +118,7 @@ public final class OutboxWorkload implements Workload {
 
     void besideKeptBatches() throws Exception {
       relay.machine.resign();
+      run.execute("alter table unused rename to escrow_outbox_sent");
       relay =
           new SteppedRelay(
               database.pool(Callable::call), TABLE.keepingSent(Duration.ofDays(1)), brokers);
@@ -147,6 +148,8 @@ public final class OutboxWorkload implements Workload {
       insert(rows, "plain", "n");
       insert(rows + 1, "keyed", "0");
       run.tablesFilled();
+      // The first steps measure a relay that keeps nothing.
+      run.execute("alter table escrow_outbox_sent rename to unused");
       run.measureEachCall("reject", () -> relay.run(3_500));
       assertThat(operator.count().blockedRows()).isEqualTo(rows);
     }

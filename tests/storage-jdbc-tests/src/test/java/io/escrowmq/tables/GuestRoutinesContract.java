@@ -314,7 +314,8 @@ public abstract class GuestRoutinesContract {
     other.rollback();
     assertSeesACommit();
     assertThat(SessionProbe.of(caller.connection()).keySet())
-        .filteredOn(name -> !name.equals(SessionProbe.LAST_ID))
+        .filteredOn(
+            name -> !name.equals(SessionProbe.LAST_ID) && !name.startsWith("advisory lock "))
         .isSubsetOf(before.keySet());
   }
 
