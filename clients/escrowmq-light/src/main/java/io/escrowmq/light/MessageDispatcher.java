@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.AsyncFailureLog;
 import io.escrowmq.light.internal.CallbackPool;
 import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.InboundFrame;
@@ -41,7 +42,7 @@ final class MessageDispatcher {
   private final Map<String, SendAccumulator<PendingSend>> accumulators = new ConcurrentHashMap<>();
   private final Map<Transaction, CompletableFuture<?>> decisions = new ConcurrentHashMap<>();
   private final CallbackPool callbacks;
-  private final SendFailureReporter reporter;
+  private final AsyncFailureLog asyncFailures;
 
   /** Read-locked from the release of a send's capacity until its callback is submitted. */
   private final ReadWriteLock finishing = new StampedLock().asReadWriteLock();
@@ -56,7 +57,7 @@ final class MessageDispatcher {
     this.compress = compress;
     this.capacity = new Semaphore(limit.slots());
     this.router = new SendRouter(transport.clock());
-    this.reporter = new SendFailureReporter(transport);
+    this.asyncFailures = new AsyncFailureLog(transport.clock());
     this.callbacks =
         new CallbackPool(
             DaemonThreads.factory("callback"),
@@ -193,8 +194,15 @@ final class MessageDispatcher {
       accumulators.remove(topic, one);
     }
     ClientException failure = new ClientException(kind, send.message() + " was not sent: " + why);
-    reporter.report(send, failure);
+    report(send, failure);
     send.outcome().completeExceptionally(failure);
+  }
+
+  private void report(PendingSend send, ClientException failure) {
+    transport.emit(events -> events.sendFailed(send.message().topic(), failure.kind()));
+    if (send.isAsync()) {
+      asyncFailures.add(failure);
+    }
   }
 
   private SendAccumulator<PendingSend> accumulatorOf(String topic) {
@@ -217,8 +225,8 @@ final class MessageDispatcher {
     switch (accumulator.add(send, previous)) {
       case QUEUED -> {}
       case READY -> dispatchReady(accumulator, writer);
-      case PREDECESSOR_FAILED -> fail(List.of(send), SendFailureReporter::predecessorFailed);
-      case PAUSED -> fail(List.of(send), SendFailureReporter::keyPaused);
+      case PREDECESSOR_FAILED -> fail(List.of(send), PendingSend::predecessorFailed);
+      case PAUSED -> fail(List.of(send), PendingSend::keyPaused);
       case RETIRED -> {
         accumulators.remove(topic, accumulator);
         enqueue(send, previous, writer);
@@ -282,7 +290,7 @@ final class MessageDispatcher {
     for (PendingSend send : sends) {
       ClientException failure = send.withEarlierDoubt(failures.apply(send));
       each.add(send.exceptionFor(failure));
-      reporter.report(send, failure);
+      report(send, failure);
     }
     finish(sends, (future, index) -> future.completeExceptionally(each.get(index)));
   }
@@ -468,7 +476,7 @@ final class MessageDispatcher {
       List<PendingSend> successors = accumulator.onFailed(group, sends);
       fail(sends, _ -> failure);
       if (!successors.isEmpty()) {
-        fail(successors, SendFailureReporter::predecessorFailed);
+        fail(successors, PendingSend::predecessorFailed);
       }
       dispatchReady(accumulator, null);
     }

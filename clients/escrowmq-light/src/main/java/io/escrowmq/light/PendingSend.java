@@ -1,6 +1,7 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.PropertyCodec;
+import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueuedSend;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -84,6 +85,23 @@ final class PendingSend extends QueuedSend {
             "an earlier attempt may have stored message %s; the retry failed: %s"
                 .formatted(id(), failure.getMessage()),
             failure);
+  }
+
+  ClientException predecessorFailed() {
+    return new ClientException(
+        ClientException.Kind.UNAVAILABLE,
+        message + " was not sent, because an earlier message with the same ordering key failed");
+  }
+
+  ClientException keyPaused() {
+    return new ClientException(
+        ClientException.Kind.REFUSED,
+        ProtocolCodes.MESSAGE_ILLEGAL,
+        ("%s was not sent, because its ordering key is paused since an asynchronous send failed."
+                + " Send the key's first failed message again, or call resumeKey to continue"
+                + " without that message")
+            .formatted(message),
+        null);
   }
 
   /** Returns the exception with which the future reports a failure. */
