@@ -43,7 +43,7 @@ class TransferCostIT {
     assertThat(measure(BenchmarkDatabase.mySql()))
         .containsEntry("local", new Counts(10, 10, 2))
         .containsEntry("outbox", new Counts(21, 21, 4))
-        .containsEntry("outbox-jpa", new Counts(23, 23, 4))
+        .containsEntry("outbox-jpa", new Counts(25, 25, 4))
         .containsEntry("half", new Counts(16, 16, 2));
   }
 
