@@ -1,7 +1,5 @@
 package io.escrowmq.spring.boot;
 
-import java.util.UUID;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.spring.EscrowTemplate;
@@ -9,6 +7,7 @@ import io.escrowmq.spring.SetupException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,7 +1,5 @@
 package io.escrowmq.programs;
 
-import org.jooq.impl.DSL;
-
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.EscrowTemplate;
@@ -24,6 +22,7 @@ import org.apache.ibatis.session.ExecutorType;
 import org.apache.ibatis.session.defaults.DefaultSqlSessionFactory;
 import org.jooq.DSLContext;
 import org.jooq.SQLDialect;
+import org.jooq.impl.DSL;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.slf4j.Logger;

@@ -113,7 +113,6 @@ class CallbackSendsIT {
         TransactionTemplate outer =
             new TransactionTemplate(bank.transaction.getTransactionManager());
         outer.setReadOnly(end.equals("read-only"));
-        pool.setMaximumPoolSize(outer.isReadOnly() ? 2 : 1);
         outer.executeWithoutResult(status -> {
           bank.sql.execute("select 1");
           afterCommit(callback);

@@ -374,7 +374,7 @@ class CommittedRowsIT {
     try (SendingApplication bank =
         new SendingApplication(running, TransactionMode.HALF, database)) {
       bank.commit(() -> {
-        bank.to(bank.name).orderingKey("").send("slow");
+        EscrowBeans.template(bank.outbox, new ByteArrayMessageConverter()).send(bank.name, "slow");
         SendingApplication.until(() -> bank.hasTransaction("rolled-back"));
       });
 

@@ -1,7 +1,5 @@
 package io.escrowmq.spring;
 
-import io.escrowmq.tables.internal.JournalTable;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +13,7 @@ import io.escrowmq.spring.internal.half.HalfMessagePath;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.spring.setup.EscrowBeans;
+import io.escrowmq.tables.internal.JournalTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

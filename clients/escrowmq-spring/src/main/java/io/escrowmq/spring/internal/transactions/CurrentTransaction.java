@@ -4,12 +4,13 @@ import io.escrowmq.tables.internal.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.Predicate;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
  * The state of the current thread's transaction, as {@link WatchedTransactions} reports it. Spring
@@ -38,8 +40,9 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
   private final TransactionExecution execution;
   private final @Nullable PlatformTransactionManager jta;
 
-  /** The thread-bound resources that this transaction commits. */
-  private final Set<Object> resources = Collections.newSetFromMap(new IdentityHashMap<>(2));
+  /** The thread-bound resources that this transaction commits, by their keys. */
+  private final Map<Object, Object> resources =
+      new HashMap<>(TransactionSynchronizationManager.getResourceMap());
 
   private final Queue<Runnable> lastSteps = new ArrayDeque<>(2);
   private @Nullable Connection connection;
@@ -81,13 +84,12 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
       TransactionExecution execution, @Nullable PlatformTransactionManager jta, Set<?> foreign) {
     this.execution = execution;
     this.jta = jta;
-    resources.addAll(TransactionSynchronizationManager.getResourceMap().values());
-    resources.removeIf(foreign::contains);
+    resources.values().removeIf(foreign::contains);
   }
 
   /** Attaches this transaction to its connection. */
   void watch() throws SQLException {
-    for (Object resource : resources) {
+    for (Object resource : resources.values()) {
       if (resource instanceof ConnectionHolder holder && holder.getConnectionHandle() != null) {
         Connection bound = holder.getConnection();
         connection = bound;
@@ -98,7 +100,7 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
         if (proxy != null) {
           proxy.attach(watched);
         } else {
-          unwatchedJpa = JpaTransaction.among(resources).orElse(null);
+          unwatchedJpa = JpaTransaction.among(resources.values()).orElse(null);
           if (!isLazy(bound)) {
             watched.onExposure();
           }
@@ -127,7 +129,7 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
     }
     // A @Transactional method in a callback joins the completed transaction, and never commits.
     return find()
-        .or(() -> completing(it -> bound == null || it.resources.contains(bound)))
+        .or(() -> completing(it -> bound == null || it.resources.containsValue(bound)))
         .map(CurrentTransaction::ownPhase)
         .orElse(Phase.OPEN);
   }
@@ -156,9 +158,15 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
     return Optional.empty();
   }
 
-  /** Returns the connection of a completed read-write transaction that has bound the resource. */
-  static Optional<Connection> completedConnection(@Nullable Object bound) {
-    return completing(it -> it.resources.contains(bound)).map(it -> it.connection);
+  /** Returns the connection of a completed transaction of this thread, even a suspended one. */
+  static Optional<Connection> completedConnection(DataSource source) {
+    Object key = TransactionSynchronizationUtils.unwrapResourceIfNecessary(source);
+    return completing(it -> it.resources.containsKey(key))
+        .map(it ->
+            it.resources.get(key) instanceof ConnectionHolder holder
+                    && holder.getConnectionHandle() != null
+                ? holder.getConnection()
+                : null);
   }
 
   /** Returns the current transaction; empty if there is none, or if its manager is not watched. */
@@ -184,7 +192,7 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
 
   /** Returns whether the transaction commits the given thread-bound resource. */
   boolean commits(@Nullable Object resource) {
-    return isGlobal() || (resource != null && resources.contains(resource));
+    return isGlobal() || (resource != null && resources.containsValue(resource));
   }
 
   /** Returns whether this is a JTA transaction. */
@@ -268,7 +276,7 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
     for (Runnable step = lastSteps.poll(); step != null; step = lastSteps.poll()) {
       step.run();
     }
-    if (resources.stream()
+    if (resources.values().stream()
         .anyMatch(it -> it instanceof ConnectionHolder holder && holder.isRollbackOnly())) {
       throw new IllegalStateException(
           "the transaction was marked as rollback-only during its commit, and is rolled back");

@@ -139,7 +139,7 @@ public final class DatabaseAccess {
     });
   }
 
-  private static boolean refusesWrites(Connection connection) throws SQLException {
+  static boolean refusesWrites(Connection connection) throws SQLException {
     Dialect dialect = Dialect.of(connection);
     return connection.isReadOnly()
         || ((dialect == Dialect.POSTGRESQL || dialect == Dialect.MYSQL)

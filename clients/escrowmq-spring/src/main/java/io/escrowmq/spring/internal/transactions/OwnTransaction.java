@@ -20,32 +20,35 @@ final class OwnTransaction {
    * to the right tenant and may be the pool's last one.
    */
   static <T> T run(DataSource source, Action<T> write) throws SQLException {
-    Optional<Connection> completed =
-        CurrentTransaction.completedConnection(
-            TransactionSynchronizationManager.getResource(source));
-    if (completed.isPresent() && isUsable(completed.get())) {
-      return WorkTransaction.run(completed.get(), write::apply);
-    }
     boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
     // A routing data source may select a replica by this flag.
     TransactionSynchronizationManager.setCurrentTransactionReadOnly(false);
     try {
-      return WorkTransaction.run(source, write::apply, () -> {});
+      Optional<Connection> completed = CurrentTransaction.completedConnection(source);
+      return completed.isPresent() && prepare(completed.get())
+          ? WorkTransaction.run(completed.get(), write::apply)
+          : WorkTransaction.run(source, write::apply, () -> {});
     } finally {
       TransactionSynchronizationManager.setCurrentTransactionReadOnly(readOnly);
     }
   }
 
-  private static boolean isUsable(Connection connection) throws SQLException {
+  /** Returns false if the connection is broken, or leads to a replica. */
+  private static boolean prepare(Connection connection) throws SQLException {
     if (connection.isClosed() || !connection.isValid(VALID_SECONDS)) {
       return false;
     }
-    // An earlier callback may have aborted the connection's next transaction.
+    boolean readOnly = connection.isReadOnly();
+    // An earlier callback may have begun the connection's next transaction, or aborted it.
     if (!connection.getAutoCommit()
-        && Dialect.of(connection) == Dialect.POSTGRESQL
-        && TransactionProof.abortionOf(connection).isPresent()) {
+        && (readOnly
+            || (Dialect.of(connection) == Dialect.POSTGRESQL
+                && TransactionProof.abortionOf(connection).isPresent()))) {
       connection.rollback();
     }
-    return true;
+    if (readOnly) {
+      connection.setReadOnly(false); // Spring does the same after the callbacks
+    }
+    return !readOnly || !DatabaseAccess.refusesWrites(connection);
   }
 }

@@ -202,7 +202,8 @@ final class PostgresCommitIT {
 
     assertThat(app.received()).isEmpty();
     assertThat(app.failures).singleElement().asString().contains("a part of the listener's work");
-    assertThat(running.server().get("/api/v1/groups/commit_driver")).contains("\"deadLetters\":1");
+    assertThat(running.server().get("/api/v1/dead-letters/commit_driver"))
+        .contains("a part of the listener");
   }
 
   @Test
