@@ -96,12 +96,6 @@ public final class MessageSender {
 
   private MessageDraft awaitable(MessageDraft request) {
     requireNoReactiveTransaction(request);
-    if (phase() == Phase.OPEN) {
-      throw new IllegalStateException(
-          request
-              + " waits for a reply within a transaction, but the request is not delivered until the"
-              + " transaction commits: send it outside the transaction");
-    }
     validate(request);
     return request;
   }

@@ -131,10 +131,6 @@ final class MessagingTables implements CommitPath {
     return missingTable;
   }
 
-  boolean failsAllSends() {
-    return refusal(false).isPresent();
-  }
-
   boolean hasSent() {
     return joined;
   }
