@@ -9,7 +9,7 @@ import io.escrowmq.light.Outgoing;
 import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.outbox.RelayRun;
 import io.escrowmq.spring.BusinessDatabase;
-import io.escrowmq.spring.internal.sending.FirstHalfMessage;
+import io.escrowmq.spring.internal.half.FirstHalfMessage;
 import io.escrowmq.spring.setup.EscrowBeans;
 import io.escrowmq.storage.jdbc.database.ConnectionPool;
 import io.escrowmq.storage.jdbc.database.JdbcOptions;

@@ -1,4 +1,4 @@
-package io.escrowmq.spring.internal.sending;
+package io.escrowmq.spring.internal.half;
 
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.TableSchema;
