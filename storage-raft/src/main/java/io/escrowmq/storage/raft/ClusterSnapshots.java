@@ -18,7 +18,7 @@ import java.util.function.IntSupplier;
 
 /**
  * Takes a snapshot of all shards, in the order of their numbers: from this member's replicas, which
- * need not lead, and with a shard map from other members' replicas.
+ * need not lead, or else from other members' replicas.
  */
 record ClusterSnapshots(
     StorageSettings settings,
@@ -46,12 +46,8 @@ record ClusterSnapshots(
         Optional<Set<Path>> linked = writeLocal(shard, directory.resolve(name));
         if (linked.isPresent()) {
           immutable.addAll(linked.get());
-        } else if (hasMap()) {
-          fetcher.begin(new ReplicaClient(shard, peers), name);
         } else {
-          throw StorageException.retriable(
-              "shard-" + shard + " has no complete replica on this server",
-              "Wait until './mq cluster status' reports no problems, or use another server.");
+          fetcher.begin(new ReplicaClient(shard, peers), name);
         }
       }
       immutable.addAll(fetcher.fetch(downloads, progress));
@@ -69,15 +65,11 @@ record ClusterSnapshots(
     try {
       return Optional.of(replica.get().snapshot(store));
     } catch (IOException | StorageException e) {
-      if (!hasMap() || local.find(shard).isPresent()) {
+      if (local.find(shard).isPresent()) {
         throw e;
       }
       FolderTree.delete(store);
       return Optional.empty();
     }
-  }
-
-  private boolean hasMap() {
-    return peers.list().current().map().isPresent();
   }
 }

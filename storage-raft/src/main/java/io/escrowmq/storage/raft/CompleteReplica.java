@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.storage.commitlog.replica.ReplicaStore;
-import io.escrowmq.storage.raft.placement.ShardPlacement;
 import io.escrowmq.storage.raft.remote.LocalReplica;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,15 +34,13 @@ record CompleteReplica(int shard, ShardMember member, ReplicaStore store) implem
    * after it was found damaged.
    */
   private static boolean isFollowing(ShardGroup group, ShardMember open, Endpoint self) {
-    Optional<ShardPlacement> known = group.settings().placement();
-    if (known.isEmpty()) {
-      return true;
-    }
-    ShardPlacement placement = known.get();
-    ShardPlacement next =
-        placement.stage() == ShardPlacement.Stage.SWITCHING ? placement.afterMove() : placement;
+    boolean isStandby = group.settings().list().isStandby(self);
     return open.end() > 0
-        && (next.replicas().contains(self.toString()) || group.settings().list().isStandby(self));
+        && group
+            .settings()
+            .placement()
+            .filter(it -> isStandby || it.voters().contains(self.toString()))
+            .isPresent();
   }
 
   @Override

@@ -48,7 +48,7 @@ record GroupSettings(
     return witness.isPresent();
   }
 
-  /** Returns the shard's entry in the map; empty if there is no map. */
+  /** Returns the shard's entry in the map; empty if the map lacks the shard. */
   Optional<ShardPlacement> placement() {
     return list.current().placement(shard);
   }
@@ -107,8 +107,7 @@ record GroupSettings(
 
   /** Returns the preferred leader, which is always a member with a store. */
   PeerId preferred() {
-    List<Endpoint> stores = stores();
-    return peer(stores.get(placement().isPresent() ? 0 : shard % stores.size()));
+    return peer(stores().getFirst());
   }
 
   Configuration configuration() {

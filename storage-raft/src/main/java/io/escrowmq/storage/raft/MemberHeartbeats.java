@@ -170,14 +170,14 @@ final class MemberHeartbeats implements ServerRegister, AutoCloseable {
 
   /**
    * Returns true unless this member and the members heard from within {@code HEARTBEAT_TIMEOUT}
-   * form a majority: of all members or, with a map, of the replicas of any shard.
+   * form a majority of the replicas of any shard.
    */
   @Override
   public boolean isCutOff() {
     long now = clock.nanos();
     MemberList.VersionedList current = list.current();
-    int shards = current.map().map(map -> map.shards().size()).orElse(1);
-    return IntStream.range(0, shards).noneMatch(shard -> hasMajority(current.replicas(shard), now));
+    return IntStream.range(0, current.shards(1))
+        .noneMatch(shard -> hasMajority(current.replicas(shard), now));
   }
 
   private boolean hasMajority(List<Endpoint> all, long now) {

@@ -81,7 +81,7 @@ final class MemberListCommitter {
     }
     requireValid(expected, numbered);
     gate.check(expected, numbered);
-    if (expected.map().isEmpty() && numbered.map().isPresent()) {
+    if (expected.recordedMap().isEmpty() && numbered.recordedMap().isPresent()) {
       gate.enable(expected, clusterId);
     }
     try {
@@ -112,13 +112,9 @@ final class MemberListCommitter {
     } catch (IOException e) {
       throw new IllegalArgumentException("the list cannot be committed: " + next.text(), e);
     }
-    if (shards(next) < shards(expected)) {
+    if (next.shards(0) < expected.shards(0)) {
       throw new IllegalArgumentException("a shard map never loses shards: " + next.text());
     }
-  }
-
-  private static int shards(VersionedList list) {
-    return list.map().map(map -> map.shards().size()).orElse(0);
   }
 
   private LeaderProposer leading() {

@@ -76,7 +76,7 @@ final class MembershipManager implements StoreMembers {
       return Optional.of(
           new Outsider(String.valueOf(superseded.getMessage()), superseded.remedy()));
     }
-    if (list.current().map().isPresent()) {
+    if (list.current().recordedMap().isPresent()) {
       return list.replicatesTo(probe.self()) ? Optional.empty() : Optional.of(unlisted());
     }
     if (list.current().isProvisional()) {
@@ -138,14 +138,14 @@ final class MembershipManager implements StoreMembers {
     Endpoint added = MemberProbe.address(member);
     MemberList.VersionedList before = list.current();
     committer.requireLeader();
-    boolean leaving = before.map().filter(it -> it.leaving().contains(member)).isPresent();
+    boolean leaving = before.recordedMap().filter(it -> it.leaving().contains(member)).isPresent();
     if (before.all().contains(added) && !leaving) {
       throw StorageException.refused(
           member + " is already a member", "'./mq cluster status' shows whether it has caught up.");
     }
 
     new StandbyFile(directory).requireNotFormer(added.toString());
-    if (before.map().isPresent()) {
+    if (before.recordedMap().isPresent()) {
       addToMap(before, added);
       return;
     }
@@ -211,7 +211,7 @@ final class MembershipManager implements StoreMembers {
       committer.commit(before, before.withStandbys(standbys));
       return;
     }
-    if (before.map().isPresent()) {
+    if (before.recordedMap().isPresent()) {
       var _ = placement.start(new PlacementChange.RemoveMembers(List.of(member)));
       return;
     }

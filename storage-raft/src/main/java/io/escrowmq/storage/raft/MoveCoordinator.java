@@ -115,7 +115,7 @@ final class MoveCoordinator implements AutoCloseable {
 
   private void runRound() {
     VersionedList before = list.current();
-    ShardMap map = before.map().orElse(null);
+    ShardMap map = before.recordedMap().orElse(null);
     if (map == null || !hasWork(map) || !committer.leads()) {
       samples.clear();
       firstLedNanos.clear();

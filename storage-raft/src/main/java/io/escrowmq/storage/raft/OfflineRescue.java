@@ -84,7 +84,7 @@ final class OfflineRescue {
       }
       replicas.add(inspect(shard));
     }
-    int shards = newest.map().map(map -> map.shards().size()).orElse(present.getLast() + 1);
+    int shards = newest.shards(present.getLast() + 1);
     List<Integer> absent =
         IntStream.range(0, shards).filter(shard -> !present.contains(shard)).boxed().toList();
     requireScope(absent);
@@ -126,10 +126,9 @@ final class OfflineRescue {
     if (isWholeCluster() && !absent.isEmpty()) {
       throw noReplica(absent);
     }
-    if (!isWholeCluster() && newest.map().isEmpty()) {
+    if (!isWholeCluster() && newest.recordedMap().isEmpty()) {
       throw StorageException.refused(
-          "this cluster has no shard map, so all shards have the same members and lose their"
-              + " majority together",
+          "every member of this cluster stores every shard, so all shards lose their majority together",
           "Omit --shard.");
     }
   }
@@ -137,7 +136,7 @@ final class OfflineRescue {
   private StorageException noReplica(List<Integer> shards) {
     return StorageException.refused(
         "this member has no replica of the shards " + shards + ", which are never created empty",
-        newest.map().isEmpty()
+        newest.recordedMap().isEmpty()
             ? OTHER_DATA
             : "Rescue each shard that has lost its majority with --shard, on a member that has a"
                 + " replica of it. If a shard has no replica left, restore a backup.");

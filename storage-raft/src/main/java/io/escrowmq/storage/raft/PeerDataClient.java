@@ -54,8 +54,8 @@ record PeerDataClient(
    */
   List<Endpoint> leaderLast(@Nullable PeerId leader) {
     List<Endpoint> others = new ArrayList<>(settings.stores());
-    if (leader != null
-        && (others.remove(leader.getEndpoint()) || settings.placement().isPresent())) {
+    if (leader != null && !settings.list().witness().equals(Optional.of(leader.getEndpoint()))) {
+      others.remove(leader.getEndpoint());
       others.addLast(leader.getEndpoint());
     }
     others.remove(transport.self());

@@ -179,8 +179,9 @@ final class PlacementManager implements StorePlacement {
     List<Long> bytes = PlacementReporter.shardBytes(base, survey.states());
     ShardMap map = change.apply(new PlacementPlanner(base, addresses, unreachable, bytes));
 
-    boolean changes = !members.equals(before.members()) || !map.equals(before.map().orElse(old));
-    if (changes && before.map().isEmpty()) {
+    boolean changes =
+        !members.equals(before.members()) || !map.equals(before.recordedMap().orElse(old));
+    if (changes && before.recordedMap().isEmpty()) {
       new VoterCheck(list, survey.states()).requireNoPendingChange("");
     }
     MapDifference difference = new MapDifference(old, map);

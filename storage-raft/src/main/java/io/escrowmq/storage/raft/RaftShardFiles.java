@@ -66,7 +66,7 @@ final class RaftShardFiles implements ShardFiles {
     return stores;
   }
 
-  /** Only a directory with a shard map can lack shards. */
+  /** Only a directory with a recorded shard map can lack shards. */
   @Override
   public List<Integer> absent(StorageSettings settings) {
     Path members = settings.directory().resolve("members");
@@ -74,10 +74,7 @@ final class RaftShardFiles implements ShardFiles {
     try {
       int shards =
           Files.exists(members)
-              ? MemberList.VersionedList.parse(Files.readString(members).strip())
-                  .map()
-                  .map(map -> map.shards().size())
-                  .orElse(0)
+              ? MemberList.VersionedList.parse(Files.readString(members).strip()).shards(0)
               : 0;
       for (int shard = 0; shard < shards; shard++) {
         if (!Files.isDirectory(store(settings, shard).directory())
@@ -234,11 +231,7 @@ final class RaftShardFiles implements ShardFiles {
           "Start its server as a member of the new cluster.");
     }
     int mapped =
-        MemberList.open(List.of(), settings.directory().resolve("members"))
-            .current()
-            .map()
-            .map(map -> map.shards().size())
-            .orElse(0);
+        MemberList.open(List.of(), settings.directory().resolve("members")).current().shards(0);
     if (shardsWith(STORE, settings).size() < state.shards() || state.shards() < mapped) {
       throw notReplicated();
     }

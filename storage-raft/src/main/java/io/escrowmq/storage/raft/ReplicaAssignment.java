@@ -4,7 +4,7 @@ import io.escrowmq.spi.storage.StorageSettings;
 import io.escrowmq.storage.raft.members.MemberCall;
 import io.escrowmq.storage.raft.members.MemberCall.History;
 import io.escrowmq.storage.raft.members.MemberList;
-import io.escrowmq.storage.raft.placement.ShardPlacement;
+import io.escrowmq.storage.raft.members.ReplicaRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
@@ -15,11 +15,8 @@ record ReplicaAssignment(RaftOptions options, StorageSettings settings, MemberLi
   /** Whether the cluster expects this server to store a shard. */
   boolean stores(int shard) {
     MemberList.VersionedList now = list.current();
-    if (now.map().isEmpty()) {
-      return !now.isProvisional();
-    }
-    return options.standby()
-        || now.placement(shard).filter(it -> it.isStoredBy(options.self().toString())).isPresent();
+    return !now.isProvisional()
+        && (options.standby() || ReplicaRole.of(options.self(), shard, now) != ReplicaRole.NONE);
   }
 
   /**
@@ -28,7 +25,7 @@ record ReplicaAssignment(RaftOptions options, StorageSettings settings, MemberLi
    */
   boolean needsGroup(int shard) {
     return stores(shard)
-        || (list.current().map().isPresent()
+        || (!list.current().isProvisional()
             && Files.exists(RaftCluster.directory(settings, shard)));
   }
 
@@ -40,12 +37,7 @@ record ReplicaAssignment(RaftOptions options, StorageSettings settings, MemberLi
     if (history.isPresent()) {
       return history.get().encode();
     }
-    throw new IOException(
-        "this server has no replica of shard "
-            + shard
-            + (list.current().map().isPresent()
-                ? ""
-                : "; check that cluster.shards is the same on all servers"));
+    throw new IOException("this server has no replica of shard " + shard);
   }
 
   /**
@@ -60,7 +52,7 @@ record ReplicaAssignment(RaftOptions options, StorageSettings settings, MemberLi
     return list.current()
         .placement(shard)
         .filter(_ -> !needsGroup(shard))
-        .map(it -> it.state() == ShardPlacement.State.ACTIVE && list.replicatesTo(options.self()))
+        .map(_ -> list.current().hasServed(shard) && list.replicatesTo(options.self()))
         .map(served -> new History(served, served, false));
   }
 

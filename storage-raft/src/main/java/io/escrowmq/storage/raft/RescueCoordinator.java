@@ -131,7 +131,7 @@ final class RescueCoordinator implements AutoCloseable {
    * Publishes a rescue of shard 0 or of the whole cluster. Called when the port is open, before the
    * groups start. Throws if this server must not start.
    *
-   * @param shards the number of shards, unless the list has a map
+   * @param shards the number of shards, unless the list records a map
    */
   void publish(int shards) {
     List<RescueMark> marks =
@@ -183,9 +183,7 @@ final class RescueCoordinator implements AutoCloseable {
     }
     VersionedList rescued;
     if (mark.wholeCluster()) {
-      for (int shard = 0;
-          shard < lost.map().map(it -> it.shards().size()).orElse(shards);
-          shard++) {
+      for (int shard = 0; shard < lost.shards(shards); shard++) {
         requireRescued(shard, lost);
         majorityCheck().requireLost(shard, lost, others);
       }
@@ -224,7 +222,7 @@ final class RescueCoordinator implements AutoCloseable {
 
   private void requireClaimable(int shard, VersionedList current, List<MemberState> others)
       throws IOException {
-    if (current.placement(shard).isEmpty() || !current.members().contains(transport.self())) {
+    if (shard >= current.shards(0) || !current.members().contains(transport.self())) {
       throw StorageException.refused(
           "shard %s was rescued on %s, which is not among the members %s of the shard map"
               .formatted(shard, transport.self(), current.names()),
@@ -273,7 +271,7 @@ final class RescueCoordinator implements AutoCloseable {
 
   private List<Integer> pendingShards() {
     VersionedList current = list.current();
-    return IntStream.range(1, current.map().map(map -> map.shards().size()).orElse(0))
+    return IntStream.range(1, current.shards(0))
         .filter(shard -> isPending(shard, current))
         .boxed()
         .toList();
@@ -425,7 +423,7 @@ final class RescueCoordinator implements AutoCloseable {
   private synchronized void keepFormerList() {
     VersionedList former = lastList;
     lastList = list.current();
-    if (former.map().isPresent() && former.generation(0) != lastList.generation(0)) {
+    if (former.recordedMap().isPresent() && former.generation(0) != lastList.generation(0)) {
       try {
         AtomicFileWriter.write(file(FORMER_LIST), former.text());
       } catch (IOException e) {

@@ -216,7 +216,7 @@ final class ShardGroup implements AutoCloseable {
 
   private GroupStatus status() {
     MemberList.VersionedList list = settings.list().current();
-    long version = list.map().isPresent() ? list.version() : GroupStatus.NONE;
+    long version = list.recordedMap().isPresent() ? list.version() : GroupStatus.NONE;
     long end = phase.equals(Phase.CLOSED) ? GroupStatus.NONE : end();
     ShardMember open = member().orElse(null);
     if (open == null || leadership().isEmpty()) {

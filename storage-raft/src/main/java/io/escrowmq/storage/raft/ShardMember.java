@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.RaftServerService;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.Disk;
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.TimeSource;
@@ -19,6 +20,7 @@ import io.escrowmq.storage.raft.library.SyncLatencyTracker;
 import io.escrowmq.storage.raft.members.LeaderFitnessReport;
 import io.escrowmq.storage.raft.members.MemberState;
 import io.escrowmq.storage.raft.members.MemberTransport;
+import io.escrowmq.storage.raft.members.ReplicaRole;
 import io.escrowmq.storage.raft.placement.ShardPlacement;
 import java.io.IOException;
 import java.util.Optional;
@@ -228,8 +230,8 @@ final class ShardMember implements OpenMember {
    * the lease either.
    */
   private boolean leadsWithoutReplica() {
-    String self = node.getNodeId().getPeerId().getEndpoint().toString();
-    return settings.placement().filter(placement -> !placement.isStoredBy(self)).isPresent()
+    Endpoint self = node.getNodeId().getPeerId().getEndpoint();
+    return ReplicaRole.of(self, settings.shard(), settings.list().current()) == ReplicaRole.NONE
         && voterManager.current().size() > 1;
   }
 

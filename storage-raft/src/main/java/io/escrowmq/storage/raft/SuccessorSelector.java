@@ -83,10 +83,10 @@ final class SuccessorSelector {
     return group
         .settings()
         .placement()
-        .map(it ->
+        .filter(it ->
             it.voters().contains(name)
                 && it.running().filter(move -> move.from().equals(name)).isEmpty())
-        .orElseGet(() -> group.settings().members().contains(member.getEndpoint()));
+        .isPresent();
   }
 
   /** Whether this member rejects messages or has a slow disk, and another member is fitter. */

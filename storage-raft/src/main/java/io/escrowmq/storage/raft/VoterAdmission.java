@@ -32,8 +32,9 @@ import org.slf4j.LoggerFactory;
  * entries that it acknowledged and votes that it cast, so it must not vote as if it were new. A
  * group is therefore bootstrapped only if all members report that they have no data. If the group
  * already exists, the leader removes the empty member from the voters, and adds the member again
- * once it has caught up. With a shard map, only a new shard is bootstrapped, and a member that the
- * map does not want as a voter closes its node once the leader confirms that it has no vote.
+ * once it has caught up. A shard that the map records as served is never bootstrapped, and a member
+ * that the map does not want as a voter closes its node once the leader confirms that it has no
+ * vote.
  */
 final class VoterAdmission {
 
@@ -81,7 +82,7 @@ final class VoterAdmission {
 
   private ReplicaRole role(VersionedList list) {
     return settings.standby()
-        ? ReplicaRole.UNMAPPED
+        ? ReplicaRole.EVERY_SHARD
         : ReplicaRole.of(transport.self(), settings.shard(), list);
   }
 
@@ -147,7 +148,7 @@ final class VoterAdmission {
 
   private Optional<MemberStatus> firstStatus() {
     return switch (role()) {
-      case UNMAPPED ->
+      case EVERY_SHARD ->
           settings.members().equals(List.of(transport.self())) ? bootstrap() : queryOtherMembers();
       case VOTER -> queryOtherMembers();
       case TARGET -> rejoin();
@@ -207,7 +208,7 @@ final class VoterAdmission {
   boolean maintain(boolean leads, boolean knowsLeader) throws IOException {
     VersionedList list = settings.list().current();
     return switch (role(list)) {
-      case UNMAPPED -> {
+      case EVERY_SHARD -> {
         if (joining) {
           requestVoterStatus();
         }
@@ -359,10 +360,7 @@ final class VoterAdmission {
       waitsFor = "members that must be reachable to bootstrap the group: " + unreachable;
       return Optional.empty();
     }
-    if (!ready && settings.placement().isPresent()) {
-      return confirmNewShard(others);
-    }
-    return bootstrapWith(others);
+    return ready ? bootstrapWith(others) : confirmNewShard(others);
   }
 
   /**
@@ -374,7 +372,8 @@ final class VoterAdmission {
     List<Endpoint> rest = new ArrayList<>(list.members());
     rest.removeAll(settings.members());
     List<String> unreachable = new ArrayList<>();
-    if (isActive(list) || histories(rest, unreachable).stream().anyMatch(History::entries)) {
+    if (list.hasServed(settings.shard())
+        || histories(rest, unreachable).stream().anyMatch(History::entries)) {
       return rejoin();
     }
     if (!unreachable.isEmpty()
@@ -386,12 +385,6 @@ final class VoterAdmission {
       return Optional.empty();
     }
     return bootstrapWith(replicas);
-  }
-
-  private boolean isActive(VersionedList list) {
-    return list.placement(settings.shard())
-        .filter(placement -> placement.state() == ShardPlacement.State.ACTIVE)
-        .isPresent();
   }
 
   private Optional<MemberStatus> bootstrapWith(List<History> others) {
@@ -426,7 +419,7 @@ final class VoterAdmission {
    * before this member was ready, or this server is not a listed voter, as with a standby.
    */
   private boolean mustJoin(boolean othersHaveEntries) {
-    boolean exists = othersHaveEntries || isActive(settings.list().current());
+    boolean exists = othersHaveEntries || settings.list().current().hasServed(settings.shard());
     return (exists && !ready) || !settings.list().includes(transport.self());
   }
 

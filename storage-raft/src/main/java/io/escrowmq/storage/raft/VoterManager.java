@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the voters of a shard's Raft group. The leader keeps them in line with the shard map, or
- * with the {@code MemberList} if there is no map: it adds a wanted member that is ready to
- * replicate and asks to join, and removes voters that are no longer wanted. Thread-safe.
+ * Manages the voters of a shard's Raft group. The leader keeps them in line with the shard map: it
+ * adds a wanted member that is ready to replicate and asks to join, and removes voters that are no
+ * longer wanted. Thread-safe.
  */
 final class VoterManager {
 
@@ -115,7 +115,7 @@ final class VoterManager {
     if (settings
         .list()
         .current()
-        .map()
+        .recordedMap()
         .filter(it -> it.clusterId() != call.clusterId())
         .isPresent()) {
       throw new IOException(call.peer() + " lacks the shard map of this cluster");
@@ -148,24 +148,16 @@ final class VoterManager {
     if (present && !call.empty()) {
       return JoinResponse.VOTER;
     }
-    boolean mapped = settings.list().current().map().isPresent();
+
     boolean listed = settings.list().includes(peer.getEndpoint());
     if (present) {
       await(done -> node.removePeer(peer, done));
-    } else if (call.empty() ? mapped : !listed) {
+    } else if (call.empty() || !listed) {
       requireCommitted(); // the caller may still be an old voter of a pending change
-    } else if (!call.empty()) {
-      startAdding(peer, mapped);
-    }
-    return listed ? JoinResponse.NO_VOTE : JoinResponse.NO_MEMBER;
-  }
-
-  private void startAdding(PeerId peer, boolean mapped) {
-    if (!mapped) {
-      change("give " + peer + " a vote", done -> node.addPeer(peer, done));
     } else if (!isBackingOff() && withVoter(peer).isPresent()) {
       change("give " + peer + " a vote", done -> checkpointAndAdd(peer, done));
     }
+    return listed ? JoinResponse.NO_VOTE : JoinResponse.NO_MEMBER;
   }
 
   /**
@@ -287,24 +279,15 @@ final class VoterManager {
     if (!unlisted.isEmpty()) {
       change("stop replicating to " + unlisted, done -> node.removeLearners(unlisted, done));
     }
-    surplusVoters()
+    planner()
+        .flatMap(VoterPlanner::surplusVoter)
+        .map(PeerId::parsePeer)
         .filter(this::canCommitRemoval)
-        .findFirst()
         .ifPresent(peer -> change("remove the vote of " + peer, done -> removeVote(peer, done)));
   }
 
   private boolean isBackingOff() {
     return clock.nanos() - failedNanos < RETRY_BACKOFF.toNanos();
-  }
-
-  /** Never returns the leader, which transfers its leadership first. */
-  private Stream<PeerId> surplusVoters() {
-    if (settings.list().current().map().isPresent()) {
-      return planner().flatMap(VoterPlanner::surplusVoter).map(PeerId::parsePeer).stream();
-    }
-    return current().stream()
-        .filter(peer -> !settings.list().includes(peer.getEndpoint()))
-        .filter(peer -> !peer.equals(node.getNodeId().getPeerId()));
   }
 
   private void removeVote(PeerId peer, Closure done) {

@@ -66,7 +66,7 @@ public final class ClusterIdentity {
 
   /** Returns the id in the map, or else the recorded id, or {@link ShardMap#NO_CLUSTER}. */
   public long id() {
-    return list.get().map().map(ShardMap::clusterId).orElse(recorded);
+    return list.get().recordedMap().map(ShardMap::clusterId).orElse(recorded);
   }
 
   /** Returns the id for the next map. A repeated attempt at a first map keeps the recorded id. */
@@ -91,8 +91,8 @@ public final class ClusterIdentity {
   public boolean isForeign(Endpoint self, MemberState other) {
     VersionedList own = list.get();
     boolean hasIds =
-        own.map().isPresent()
-            || (other.members().map().isPresent() && hasCurrentReplicas(other.members()));
+        own.recordedMap().isPresent()
+            || (other.members().recordedMap().isPresent() && hasCurrentReplicas(other.members()));
     return hasIds ? other.clusterId() != id() : !sharesServers(self, own, other);
   }
 

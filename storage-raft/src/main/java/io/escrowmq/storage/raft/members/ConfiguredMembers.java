@@ -40,7 +40,7 @@ public final class ConfiguredMembers {
    */
   private final Path initialFile;
 
-  private volatile int shardsWithoutMap;
+  private volatile int impliedShards;
   private long comparedVersion;
 
   /**
@@ -54,12 +54,12 @@ public final class ConfiguredMembers {
     this.self = self;
     this.list = list;
     this.initialFile = directory.resolve("initial-members");
-    this.shardsWithoutMap = shards;
+    this.impliedShards = shards;
   }
 
   /** Returns the cluster's number of shards. Does not block. */
   public int shards() {
-    return list.current().map().map(map -> map.shards().size()).orElse(shardsWithoutMap);
+    return list.current().shards(impliedShards);
   }
 
   /** Whether this server has neither an agreed list nor data, so that any cluster may take it. */
@@ -76,7 +76,7 @@ public final class ConfiguredMembers {
   public void onHeartbeat(MemberState other) {
     VersionedList theirs = other.members();
     if (list.current().isProvisional() && (theirs.version() > 0 || isAmongConfigured(theirs))) {
-      shardsWithoutMap = other.shards().size();
+      impliedShards = other.shards().size();
       list.replaceProvisional(theirs);
     }
   }
@@ -127,7 +127,7 @@ public final class ConfiguredMembers {
 
   /**
    * Records a list that was never committed, or logs a warning if the configured members differ
-   * from the committed list. Each version of the list is compared only once. With a shard map,
+   * from the committed list. Each version of the list is compared only once. With a recorded map,
    * servers come and go without a restart of the others, so differing settings are normal.
    */
   public synchronized void compare() {
@@ -135,7 +135,7 @@ public final class ConfiguredMembers {
     if (now.version() == 0 && !now.isProvisional()) {
       recordInitial(now);
     }
-    if (now.version() == comparedVersion || now.map().isPresent()) {
+    if (now.version() == comparedVersion || now.recordedMap().isPresent()) {
       return;
     }
     comparedVersion = now.version();

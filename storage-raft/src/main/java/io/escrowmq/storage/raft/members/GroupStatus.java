@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A member's current view of one Raft group, which drives the steps of a move.
  *
- * @param mapVersion the version of the member's list, or {@link #NONE} if that list has no map
+ * @param mapVersion the version of the member's list, or {@link #NONE} if that list records no map
  * @param end the end of the member's commitlog, or {@link #NONE} if no store is open
  * @param lastIndex the index of the last entry in the member's Raft log; 0 if that log is closed
  * @param voters the voters if a majority has just confirmed the member as leader; otherwise empty

@@ -14,13 +14,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,11 +92,17 @@ public final class MemberList {
 
   /**
    * A version of the member list, valid until there is a newer one. Version 0 is the list in the
-   * member's settings. Standbys replicate the store, but are not among the voting members. Without
-   * a map, every member stores every shard.
+   * member's settings. Standbys replicate the store, but are not among the voting members.
+   *
+   * <p>Every list has a shard map, which {@link #placement} and {@link #map} return. Unless the
+   * list records one, it implies one: every member stores every shard. An implied map has neither a
+   * cluster id nor a number of shards, and changes with the list, without moves.
    */
   public record VersionedList(
-      long version, List<Endpoint> members, List<Endpoint> standbys, Optional<ShardMap> map) {
+      long version,
+      List<Endpoint> members,
+      List<Endpoint> standbys,
+      Optional<ShardMap> recordedMap) {
 
     private static final int MAGIC = 'E' << 24 | 'M' << 16 | 'L' << 8 | 1;
     private static final int MAGIC_WITH_MAP = 'E' << 24 | 'M' << 16 | 'L' << 8 | 2;
@@ -135,24 +144,25 @@ public final class MemberList {
       return all().stream().anyMatch(listed -> listed.toString().equals(server));
     }
 
-    /** Whether both lists have a map, and the maps are of different clusters. */
+    /** Whether both lists record a map, and the maps are of different clusters. */
     public boolean hasOtherClusterId(VersionedList other) {
-      return map.isPresent()
-          && other.map.isPresent()
-          && map.get().clusterId() != other.map.get().clusterId();
+      return recordedMap.isPresent()
+          && other.recordedMap.isPresent()
+          && recordedMap.get().clusterId() != other.recordedMap.get().clusterId();
     }
 
-    /** Returns this list with the id in its map, if it has a map. */
+    /** Returns this list with the id in its map, if it records a map. */
     public VersionedList withClusterId(long id) {
-      return new VersionedList(version, members, standbys, map.map(it -> it.withClusterId(id)));
+      return new VersionedList(
+          version, members, standbys, recordedMap.map(it -> it.withClusterId(id)));
     }
 
     public VersionedList withMembers(List<Endpoint> next) {
-      return new VersionedList(version + 1, next, standbys, map);
+      return new VersionedList(version + 1, next, standbys, recordedMap);
     }
 
     public VersionedList withStandbys(List<Endpoint> next) {
-      return new VersionedList(version + 1, members, next, map);
+      return new VersionedList(version + 1, members, next, recordedMap);
     }
 
     public VersionedList withMap(ShardMap next) {
@@ -160,7 +170,7 @@ public final class MemberList {
     }
 
     public VersionedList withVersion(long next) {
-      return new VersionedList(next, members, standbys, map);
+      return new VersionedList(next, members, standbys, recordedMap);
     }
 
     /** Returns the version of the list with which a rescue starts a generation of shard 0. */
@@ -168,22 +178,17 @@ public final class MemberList {
       return (long) generation << Integer.SIZE;
     }
 
-    /**
-     * Returns a shard's generation, which each rescue raises. The upper half of the version is the
-     * generation of shard 0, and without a map that of all shards.
-     */
+    /** Returns a shard's generation, which each rescue raises. */
     public int generation(int shard) {
-      return map.isEmpty()
-          ? (int) (version >>> Integer.SIZE)
-          : placement(shard).map(ShardPlacement::generation).orElse(0);
+      return placement(shard).map(ShardPlacement::generation).orElse(0);
     }
 
     /** Returns this list with no shard in an older generation than in {@code before}. */
     public VersionedList withGenerationsOf(VersionedList before) {
       VersionedList next = this;
-      for (int shard = 0; placement(shard).isPresent(); shard++) {
+      for (int shard = 0; shard < shards(0); shard++) {
         if (generation(shard) < before.generation(shard)) {
-          ShardMap raised = next.map().orElseThrow();
+          ShardMap raised = next.recordedMap().orElseThrow();
           next =
               next.withMap(
                   raised.with(shard, raised.shard(shard).withGeneration(before.generation(shard))));
@@ -192,16 +197,45 @@ public final class MemberList {
       return next.withVersion(version);
     }
 
-    /** Returns a shard's placement; empty if there is no map, or the map lacks the shard. */
-    public Optional<ShardPlacement> placement(int shard) {
-      return map.filter(it -> shard >= 0 && shard < it.shards().size()).map(it -> it.shard(shard));
+    /** Returns the number of shards: that of the recorded map, or else {@code configured}. */
+    public int shards(int configured) {
+      return recordedMap.map(it -> it.shards().size()).orElse(configured);
     }
 
-    /** Returns a shard's voters: its replicas in the map, or all members if there is no map. */
+    /** Returns the shard map. An implied map gets the {@code configured} number of shards. */
+    public ShardMap map(int configured) {
+      return recordedMap.orElseGet(() ->
+          new ShardMap(
+              Map.of(), Set.of(), IntStream.range(0, configured).mapToObj(this::implied).toList()));
+    }
+
+    /** Returns a shard's placement; empty if the recorded map lacks the shard. */
+    public Optional<ShardPlacement> placement(int shard) {
+      return recordedMap.isEmpty()
+          ? Optional.of(implied(shard))
+          : recordedMap
+              .filter(it -> shard >= 0 && shard < it.shards().size())
+              .map(it -> it.shard(shard));
+    }
+
+    /** The members take turns as preferred leaders, and all shards have shard 0's generation. */
+    private ShardPlacement implied(int shard) {
+      List<String> replicas = new ArrayList<>(addresses());
+      Collections.rotate(replicas, -shard);
+      return ShardPlacement.active(replicas).withGeneration((int) (version >>> Integer.SIZE));
+    }
+
+    /**
+     * Whether the map records that a shard has had a leader. With an implied map, only the members'
+     * files can tell.
+     */
+    public boolean hasServed(int shard) {
+      return recordedMap.isPresent()
+          && placement(shard).filter(it -> it.state() == ShardPlacement.State.ACTIVE).isPresent();
+    }
+
+    /** Returns a shard's voters. */
     public List<Endpoint> replicas(int shard) {
-      if (map.isEmpty()) {
-        return members;
-      }
       return placement(shard).stream()
           .flatMap(placement -> placement.replicas().stream())
           .flatMap(replica -> Stream.ofNullable(MemberAddresses.endpoint(replica)))
@@ -220,7 +254,7 @@ public final class MemberList {
 
     /** Formats the list as its {@link #firstLine}, followed by the lines of the map. */
     public String text() {
-      return firstLine() + map.map(it -> "\n" + ShardMapCodec.encode(it)).orElse("");
+      return firstLine() + recordedMap.map(it -> "\n" + ShardMapCodec.encode(it)).orElse("");
     }
 
     /** Formats the list without its map, as {@code version host:port,host:port/standby}. */
@@ -272,7 +306,7 @@ public final class MemberList {
      */
     public ByteBuffer entry() {
       byte[] text = text().getBytes(StandardCharsets.UTF_8);
-      int magic = map.isPresent() ? MAGIC_WITH_MAP : MAGIC;
+      int magic = recordedMap.isPresent() ? MAGIC_WITH_MAP : MAGIC;
       return ByteBuffer.allocate(Integer.BYTES + text.length).putInt(magic).put(text).flip();
     }
 
@@ -332,7 +366,7 @@ public final class MemberList {
 
   /** Durably records the id that the first map will have. */
   synchronized void prepareMap(long clusterId) throws IOException {
-    if (current.map().isPresent() && identity.id() != clusterId) {
+    if (current.recordedMap().isPresent() && identity.id() != clusterId) {
       throw new IOException("this server has the shard map of another cluster");
     }
 
@@ -358,10 +392,13 @@ public final class MemberList {
     return current.members().stream().filter(member -> !member.toString().equals(known)).toList();
   }
 
-  /** Returns a shard's voters that have a store. */
+  /** Returns a shard's voters that have a store, with the preferred leader first. */
   public List<Endpoint> stores(int shard) {
     String known = witness;
-    return current.replicas(shard).stream().filter(it -> !it.toString().equals(known)).toList();
+    // The witness gets no turn as a preferred leader.
+    return current.withMembers(stores()).replicas(shard).stream()
+        .filter(it -> !it.toString().equals(known))
+        .toList();
   }
 
   /** Returns the witness, if a member has reported itself as one. */
@@ -424,10 +461,10 @@ public final class MemberList {
     if (next.version() <= current.version() || next.hasOtherClusterId(current)) {
       return false;
     }
-    if (!next.all().equals(current.all()) || next.map().isEmpty()) {
+    if (!next.all().equals(current.all()) || next.recordedMap().isEmpty()) {
       log.info("the members of the store are {}", next.names());
     }
-    next.map().ifPresent(this::recordId);
+    next.recordedMap().ifPresent(this::recordId);
     file.ifPresent(path -> persist(path, next.text()));
     current = next;
     return true;

@@ -78,7 +78,7 @@ public record MemberProbe(MemberTransport transport) {
     if (state.members().version() > members.version() || hasOtherMap(state, own)) {
       throw hasData(added);
     }
-    if (members.map().isEmpty() && state.shards().size() != shards) {
+    if (members.recordedMap().isEmpty() && state.shards().size() != shards) {
       throw StorageException.refused(
           added + " has " + state.shards().size() + " shards, the store has " + shards,
           "Set escrowmq.cluster.shards=" + shards + " there and start it again.");
@@ -89,7 +89,7 @@ public record MemberProbe(MemberTransport transport) {
   }
 
   private static boolean hasOtherMap(MemberState state, MemberState own) {
-    return state.members().map().isPresent() && state.clusterId() != own.clusterId();
+    return state.members().recordedMap().isPresent() && state.clusterId() != own.clusterId();
   }
 
   private static StorageException hasData(Endpoint added) {

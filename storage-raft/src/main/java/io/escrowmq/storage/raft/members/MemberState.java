@@ -167,7 +167,7 @@ public record MemberState(
     out.int8(LOG_FORMAT).int8(LOG_FORMAT).int8(LOG_FORMAT);
     out.int64(clusterId).modifiedUtf8(zone);
     shards.forEach(shard -> out.int64(shard.sizeBytes()));
-    out.bytes32(members.map().map(ShardMapCodec::encode).orElse("").getBytes(UTF_8));
+    out.bytes32(members.recordedMap().map(ShardMapCodec::encode).orElse("").getBytes(UTF_8));
     return out.toArray();
   }
 

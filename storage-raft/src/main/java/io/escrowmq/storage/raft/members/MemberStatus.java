@@ -10,7 +10,9 @@ public enum MemberStatus {
   VOTER,
   /** The member is new or was removed by the leader, and has not been added yet. */
   JOINING,
-  /** The member has been removed from a group without a shard map, and keeps its files. */
+  /**
+   * The member has been removed in the role {@link ReplicaRole#EVERY_SHARD}, and keeps its files.
+   */
   REMOVED,
   /**
    * The leader has confirmed that the member has no vote, and the member's node is closed. The

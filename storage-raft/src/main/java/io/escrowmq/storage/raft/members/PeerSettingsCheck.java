@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 /**
  * Detects a member of an unsupported release, and two misconfigurations: another server claims this
  * member's address, so that both would vote as this member; or another server has a different shard
- * count or member list. A shard map overrides both settings.
+ * count or member list. A recorded shard map overrides both settings.
  */
 public record PeerSettingsCheck(
     MemberTransport transport, MemberList list, Supplier<MemberState> own) {
@@ -50,7 +50,8 @@ public record PeerSettingsCheck(
             .mapToInt(state -> state.shards().size())
             .min()
             .orElse(here);
-    boolean hasMap = responses.stream().anyMatch(it -> it.state().members().map().isPresent());
+    boolean hasMap =
+        responses.stream().anyMatch(it -> it.state().members().recordedMap().isPresent());
     if (there > here && !hasMap && countsShardsBySettings(list.current())) {
       return there;
     }
@@ -66,7 +67,7 @@ public record PeerSettingsCheck(
   }
 
   private static boolean countsShardsBySettings(MemberList.VersionedList list) {
-    return list.map().isEmpty() && !list.isProvisional();
+    return list.recordedMap().isEmpty() && !list.isProvisional();
   }
 
   private List<PeerResponse> queryMembers() {

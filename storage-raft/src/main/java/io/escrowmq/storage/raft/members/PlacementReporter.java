@@ -36,13 +36,12 @@ public final class PlacementReporter {
   }
 
   /**
-   * Returns the list's map, or the map that describes a list without one. A reachable member has
-   * the zone that it reports, which may have changed since the map was committed.
+   * Returns the list's map. A reachable member has the zone that it reports, which may have changed
+   * since the map was committed.
    */
   public static ShardMap effectiveMap(VersionedList list, List<MemberState> states) {
     List<String> members = list.addresses();
-    int shards = states.getFirst().shards().size();
-    ShardMap map = list.map().orElseGet(() -> ShardMap.everywhere(members, Map.of(), shards));
+    ShardMap map = list.map(states.getFirst().shards().size());
     Map<String, String> zones = new HashMap<>(map.zones());
     states.forEach(state -> zones.put(state.member(), state.zone()));
     zones.keySet().retainAll(members);
@@ -76,7 +75,7 @@ public final class PlacementReporter {
     }
     boolean anyRuns = map.shards().stream().anyMatch(it -> it.running().isPresent());
     return new PlacementReport(
-        list.map().isPresent(),
+        list.recordedMap().isPresent(),
         list.version(),
         list.addresses().stream().map(member -> member(map, member, states)).toList(),
         IntStream.range(0, bytes.size())

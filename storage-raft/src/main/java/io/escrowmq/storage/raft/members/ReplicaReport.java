@@ -80,7 +80,7 @@ public record ReplicaReport(
     boolean isStandby = list.standbys().stream().anyMatch(it -> it.toString().equals(member));
     Role withoutVote = isStandby ? Role.STANDBY : Role.JOINING;
     boolean isReplica =
-        list.placement(shard).map(it -> it.replicas().contains(member)).orElse(true);
+        list.placement(shard).filter(it -> it.replicas().contains(member)).isPresent();
     if (leader.isPresent() && leader.get().member().equals(member)) {
       return new Replica(member, server, Role.LEADER, true, 0, 0, isWitness);
     }

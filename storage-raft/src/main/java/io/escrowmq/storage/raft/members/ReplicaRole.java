@@ -6,8 +6,12 @@ import io.escrowmq.storage.raft.placement.ShardPlacement;
 
 /** The part that the shard map gives a server in one shard. */
 public enum ReplicaRole {
-  /** There is no map, or the server is a standby, which stores every shard. */
-  UNMAPPED,
+  /**
+   * The server stores every shard while it is listed, and keeps its files afterwards: it is a
+   * standby, or the map is implied. An implied map has no cluster id, so it may be another
+   * cluster's, and must not make a server delete a replica.
+   */
+  EVERY_SHARD,
   /** The server is a replica, or the target of a move that is switching. */
   VOTER,
   /** The server is the target of a move that is copying. */
@@ -19,8 +23,8 @@ public enum ReplicaRole {
 
   /** Returns the role of a server that is not a standby. */
   public static ReplicaRole of(Endpoint server, int shard, VersionedList list) {
-    if (list.map().isEmpty()) {
-      return UNMAPPED;
+    if (list.recordedMap().isEmpty()) {
+      return EVERY_SHARD;
     }
     String name = server.toString();
     ShardPlacement placement = list.placement(shard).orElse(null);

@@ -23,7 +23,7 @@ public record ShardMapGate(MemberList list, MemberTransport transport, Supplier<
 
   /** Throws if a server cannot use the map of {@code next}. Changes nothing. */
   public void check(VersionedList before, VersionedList next) {
-    if (next.map().isEmpty()) {
+    if (next.recordedMap().isEmpty()) {
       return;
     }
     list.witness().ifPresent(ShardMapGate::refuseWitness);
@@ -32,7 +32,8 @@ public record ShardMapGate(MemberList list, MemberTransport transport, Supplier<
       if (state.isWitness()) {
         refuseWitness(server);
       }
-      if (state.members().map().isPresent() && list.identity().isForeign(transport.self(), state)) {
+      if (state.members().recordedMap().isPresent()
+          && list.identity().isForeign(transport.self(), state)) {
         Warning refusal = ClusterIdentity.refusal(server.toString());
         throw StorageException.refused(refusal.text(), refusal.remedy());
       }
@@ -72,7 +73,7 @@ public record ShardMapGate(MemberList list, MemberTransport transport, Supplier<
   private List<Endpoint> newToMap(VersionedList before, VersionedList next) {
     return Stream.concat(before.all().stream(), next.all().stream())
         .distinct()
-        .filter(server -> before.map().isEmpty() || !before.all().contains(server))
+        .filter(server -> before.recordedMap().isEmpty() || !before.all().contains(server))
         .filter(server -> !server.equals(transport.self()))
         .toList();
   }

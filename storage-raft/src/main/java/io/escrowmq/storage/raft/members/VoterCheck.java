@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checks the voters of a cluster without a shard map, in which every member votes in every shard.
+ * Checks the voters of a cluster with an implied shard map, in which every member votes in every
+ * shard.
  *
  * @param states the last heartbeat of each member, this member's own first
  */

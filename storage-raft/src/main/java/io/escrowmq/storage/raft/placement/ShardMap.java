@@ -1,7 +1,6 @@
 package io.escrowmq.storage.raft.placement;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,8 +9,8 @@ import java.util.Set;
  * The location of every shard's replicas. The map is part of the member list and has its version.
  * Members are named as {@code host:port}.
  *
- * @param clusterId the random number that the cluster got with its first map, or {@link
- *     #NO_CLUSTER} in the plan of a first map
+ * @param clusterId the random number that the cluster got with its first recorded map, or {@link
+ *     #NO_CLUSTER} in a map that is not recorded
  * @param zones the zone of each member that has one
  * @param leaving the members that are removed from the list when no shard involves them
  * @param shards the placement of each shard, by shard number
@@ -28,23 +27,9 @@ public record ShardMap(
     shards = List.copyOf(shards);
   }
 
-  /** Creates the plan of a first map. */
+  /** Creates a map that is not recorded. */
   public ShardMap(Map<String, String> zones, Set<String> leaving, List<ShardPlacement> shards) {
     this(NO_CLUSTER, zones, leaving, shards);
-  }
-
-  /**
-   * Returns the map of a cluster in which every member stores every shard. The preferred leaders
-   * are those of a cluster without a map.
-   */
-  public static ShardMap everywhere(List<String> members, Map<String, String> zones, int shards) {
-    List<ShardPlacement> placements = new ArrayList<>();
-    for (int shard = 0; shard < shards; shard++) {
-      List<String> replicas = new ArrayList<>(members);
-      Collections.rotate(replicas, -shard);
-      placements.add(ShardPlacement.active(replicas));
-    }
-    return new ShardMap(zones, Set.of(), placements);
   }
 
   public ShardPlacement shard(int shard) {

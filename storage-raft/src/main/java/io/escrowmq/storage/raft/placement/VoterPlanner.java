@@ -25,7 +25,9 @@ public record VoterPlanner(ShardPlacement placement, List<String> voters, String
     }
     List<String> next = new ArrayList<>(voters);
     next.add(member);
-    if (voters.size() < wanted.size() || voters.size() == 1) {
+    // A removed leader may need this member as its successor.
+    boolean displacesNobody = placement.running().isEmpty() && unwanted().isEmpty();
+    if (voters.size() < wanted.size() || voters.size() == 1 || displacesNobody) {
       return Optional.of(next);
     }
     return unwanted().stream()

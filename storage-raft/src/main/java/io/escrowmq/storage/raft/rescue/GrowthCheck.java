@@ -18,7 +18,7 @@ public record GrowthCheck(MemberTransport transport) {
 
   /** Throws if a member has, or may have, a map with more shards than {@code list}. Blocks. */
   public void requireAllShardsKnown(VersionedList list) {
-    if (list.map().isEmpty() || list.generation(0) == 0) {
+    if (list.recordedMap().isEmpty() || list.generation(0) == 0) {
       return;
     }
     for (Endpoint member : list.members()) {
@@ -26,21 +26,17 @@ public record GrowthCheck(MemberTransport transport) {
       VersionedList current = listOf(member, false);
       int known =
           Math.max(
-              current.generation(0) == list.generation(0) ? 0 : shards(current),
-              shards(listOf(member, true)));
-      if (known > shards(list)) {
+              current.generation(0) == list.generation(0) ? 0 : current.shards(0),
+              listOf(member, true).shards(0));
+      if (known > list.shards(0)) {
         throw StorageException.refused(
             "%s had %s shards before the rescue, and the shard map has only %s"
-                .formatted(member, known, shards(list)),
+                .formatted(member, known, list.shards(0)),
             "Wait until the survivor of shard 0 has recovered them. A rescue of the whole cluster"
                 + " gives them up: stop that server, move its folders of those shards and its file"
                 + " raft/members.former away, and start it.");
       }
     }
-  }
-
-  private static int shards(VersionedList list) {
-    return list.map().map(map -> map.shards().size()).orElse(0);
   }
 
   private VersionedList listOf(Endpoint member, boolean former) {

@@ -25,7 +25,7 @@ public final class RescuedLists {
   /** Returns the list in which the survivor is the only member, and has every shard. */
   public static VersionedList ofCluster(VersionedList lost, Endpoint survivor) {
     Optional<ShardMap> map =
-        lost.map()
+        lost.recordedMap()
             .map(old ->
                 new ShardMap(
                     old.clusterId(),
@@ -46,7 +46,7 @@ public final class RescuedLists {
    * the list is newer than any list that the lost group has committed.
    */
   public static VersionedList ofShard(VersionedList before, int shard, Endpoint survivor) {
-    ShardMap map = before.map().orElseThrow();
+    ShardMap map = before.recordedMap().orElseThrow();
     ShardPlacement placement = rescued(map.shard(shard), before, survivor);
     Set<String> leaving =
         map.leaving().stream()
@@ -91,9 +91,9 @@ public final class RescuedLists {
    */
   public static VersionedList merge(
       VersionedList current, VersionedList known, VersionedList newer) {
-    ShardMap base = known.map().orElseThrow();
-    ShardMap theirs = newer.map().orElseThrow();
-    ShardMap merged = current.map().orElseThrow();
+    ShardMap base = known.recordedMap().orElseThrow();
+    ShardMap theirs = newer.recordedMap().orElseThrow();
+    ShardMap merged = current.recordedMap().orElseThrow();
     for (int shard = 1; shard < theirs.shards().size(); shard++) {
       if (shard == merged.shards().size()
           || (shard < base.shards().size() && merged.shard(shard).equals(base.shard(shard)))) {

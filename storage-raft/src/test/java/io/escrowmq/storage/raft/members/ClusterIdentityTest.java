@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import io.escrowmq.storage.raft.TestMaps;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
-import io.escrowmq.storage.raft.placement.ShardMap;
 import io.escrowmq.storage.raft.rescue.RescuedLists;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ final class ClusterIdentityTest {
 
   private static VersionedList mapped(long id) {
     return CONFIGURED
-        .withMap(ShardMap.everywhere(CONFIGURED.addresses(), Map.of(), 1))
+        .withMap(TestMaps.everywhere(CONFIGURED.addresses(), Map.of(), 1))
         .withClusterId(id);
   }
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.util.Endpoint;
 import io.escrowmq.spi.storage.ServerRegister.ServerState;
+import io.escrowmq.storage.raft.TestMaps;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
-import io.escrowmq.storage.raft.placement.ShardMap;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +51,7 @@ final class ConfiguredMembersTest {
     assertThat(list.current()).isEqualTo(new VersionedList(0, THREE));
     assertThat(configured.shards()).isEqualTo(2);
 
-    list.offer(list.current().withMap(ShardMap.everywhere(List.of("a:1"), Map.of(), 5)));
+    list.offer(list.current().withMap(TestMaps.everywhere(List.of("a:1"), Map.of(), 5)));
     assertThat(configured.shards()).isEqualTo(5);
   }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The step from a member list without a shard map to the first map. */
+/** The step from a member list with an implied shard map to the first recorded map. */
 final class ShardMapMigrationTest {
 
   private static final String OLD_LIST = "4 a:1,b:1,c:1,s:1/standby";
@@ -56,11 +56,33 @@ final class ShardMapMigrationTest {
   @Test
   void filesAndEntriesKeepTheirBytesWithoutAMap() throws IOException {
     MemberList list = openOldFiles();
-    assertThat(list.current().map()).isEmpty();
+    assertThat(list.current().recordedMap()).isEmpty();
     assertThat(ISO_8859_1.decode(list.current().entry()).toString()).isEqualTo("EML\1" + OLD_LIST);
 
     list.offer(list.current().withStandbys(List.of()));
     assertThat(folder.resolve("members")).hasContent("5 a:1,b:1,c:1");
+  }
+
+  @Test
+  void aListWithoutARecordedMapHasEveryShardOnEveryMember() throws IOException {
+    VersionedList list = openOldFiles().current();
+    assertThat(list.map(2).shards())
+        .containsExactly(
+            ShardPlacement.active(List.of("a:1", "b:1", "c:1")),
+            ShardPlacement.active(List.of("b:1", "c:1", "a:1")));
+    assertThat(list.placement(1)).contains(list.map(2).shard(1));
+    assertThat(list.hasServed(0)).as("a new cluster must be able to start").isFalse();
+    assertThat(list.withMap(list.map(2)).hasServed(0)).isTrue();
+  }
+
+  /** Members of 1.2.0 prefer these leaders, and would otherwise pass shards back and forth. */
+  @Test
+  void theMembersWithAStoreTakeTurnsAsPreferredLeaders() throws IOException {
+    MemberList list = openOldFiles();
+    list.recordWitnessFlag("a:1", true);
+    assertThat(List.of(0, 1, 2, 3))
+        .map(shard -> list.stores(shard).getFirst().toString())
+        .containsExactly("b:1", "c:1", "b:1", "c:1");
   }
 
   @Test

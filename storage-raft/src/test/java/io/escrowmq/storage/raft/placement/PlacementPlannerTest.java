@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spi.storage.StorageException;
 import io.escrowmq.spi.storage.testkit.Seeds;
+import io.escrowmq.storage.raft.TestMaps;
 import io.escrowmq.storage.raft.placement.ShardPlacement.Stage;
 import io.escrowmq.storage.raft.placement.ShardPlacement.State;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ final class PlacementPlannerTest {
   @Test
   void sixMembersEachStoreHalfOfTheShardsAndLeadASixth() {
     for (Map<String, String> zones : List.of(zones(SIX), Map.<String, String>of())) {
-      ShardMap three = ShardMap.everywhere(THREE, zones, 12);
+      ShardMap three = TestMaps.everywhere(THREE, zones, 12);
 
       ShardMap planned = planner(three, SIX).rebalance(SAME);
 
@@ -43,7 +44,7 @@ final class PlacementPlannerTest {
 
   @Test
   void growingAndRebalancingEndEvenInEitherOrder() {
-    ShardMap start = ShardMap.everywhere(THREE, zones(SIX), 3);
+    ShardMap start = TestMaps.everywhere(THREE, zones(SIX), 3);
 
     ShardMap grownLast = planner(planner(start, SIX).rebalance(SAME), SIX).grow(12);
     ShardMap grownFirst = planner(planner(start, THREE).grow(12), SIX).rebalance(SAME);
@@ -57,7 +58,7 @@ final class PlacementPlannerTest {
 
   @Test
   void theLargeShardsAreDividedAmongTheMembers() {
-    ShardMap map = ShardMap.everywhere(THREE, zones(SIX), 4);
+    ShardMap map = TestMaps.everywhere(THREE, zones(SIX), 4);
 
     ShardMap after =
         finished(
@@ -101,7 +102,7 @@ final class PlacementPlannerTest {
 
   @Test
   void impossibleNumbersAreRefused() {
-    ShardMap map = ShardMap.everywhere(THREE, Map.of(), 3);
+    ShardMap map = TestMaps.everywhere(THREE, Map.of(), 3);
     PlacementPlanner planner = planner(map, THREE);
 
     assertThatThrownBy(() -> planner.rebalance(OptionalInt.of(2))).hasMessageContaining("even");
@@ -117,7 +118,7 @@ final class PlacementPlannerTest {
 
   @Test
   void singleReplicasAreRaisedToThree() {
-    ShardMap rescued = ShardMap.everywhere(List.of("a1"), zones(THREE), 2);
+    ShardMap rescued = TestMaps.everywhere(List.of("a1"), zones(THREE), 2);
 
     assertThat(finished(planner(rescued, THREE).rebalance(SAME)).shards())
         .allSatisfy(it -> assertThat(it.replicas()).containsExactlyInAnyOrderElementsOf(THREE));
@@ -141,7 +142,7 @@ final class PlacementPlannerTest {
 
   @Test
   void removingTheTargetOfACopyCancelsTheCopy() {
-    ShardMap planned = planner(ShardMap.everywhere(THREE, zones(SIX), 1), SIX).move(0, "a1", "a2");
+    ShardMap planned = planner(TestMaps.everywhere(THREE, zones(SIX), 1), SIX).move(0, "a1", "a2");
     ShardMap copying = planned.with(0, planned.shard(0).withStage(Stage.COPYING));
 
     assertThat(planner(copying, SIX, "a2").remove(List.of("a2")).shard(0).involves("a2")).isFalse();

@@ -32,6 +32,8 @@ final class VoterPlannerTest {
           ABC, AD, SWITCHING, BC,  A, -
           # A change that the map has taken back is reversed.
           ABC, AD, COPYING,   BCD, A, BCA
+          # A leader that is off the list admits the member that may be its only successor.
+          BW,  --, WAITING,   AW,  B, AWB
           """)
   void aMemberAsksForAVote(
       String replicas, String move, Stage stage, String voters, String asking, String expected) {

@@ -45,6 +45,13 @@ final class FakeMembers {
     setGeneration(0);
   }
 
+  /** Continues with a list that records no map, as after the rescue of a whole cluster. */
+  void rescueWithoutRecordedMap() {
+    list.offer(
+        new MemberList.VersionedList(
+            MemberList.VersionedList.firstVersionOf(101), List.of(b.address)));
+  }
+
   void setGeneration(int generation) {
     var placement =
         new ShardPlacement(

@@ -70,6 +70,15 @@ final class ShardTablesTest {
   }
 
   @Test
+  void aRescueOfAClusterWithoutARecordedMapMayTakeAReaderBack() {
+    members.b.put("cursor", 1);
+    assertThat(tables.get("t", CURSOR)).isPresent();
+    members.b.rows.clear();
+    members.rescueWithoutRecordedMap();
+    assertThat(tables.get("t", CURSOR)).isEmpty();
+  }
+
+  @Test
   void followsAReplicaThatArrivesAndLeaves() {
     members.b.put("cursor", 1);
     assertThat(tables.get("t", CURSOR)).isPresent();

@@ -3,6 +3,7 @@ package io.escrowmq.storage.raft.rescue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.util.Endpoint;
+import io.escrowmq.storage.raft.TestMaps;
 import io.escrowmq.storage.raft.members.MemberList.VersionedList;
 import io.escrowmq.storage.raft.placement.ReplicaMove;
 import io.escrowmq.storage.raft.placement.ShardMap;
@@ -19,7 +20,7 @@ final class RescuedListsTest {
   private static final Endpoint D = new Endpoint("d", 1);
   private static final VersionedList PLAIN = new VersionedList(7, List.of(C, A, B), List.of(D));
   private static final ShardMap MAP =
-      ShardMap.everywhere(List.of("a:1", "b:1", "c:1"), Map.of("a:1", "x", "b:1", "y"), 3);
+      TestMaps.everywhere(List.of("a:1", "b:1", "c:1"), Map.of("a:1", "x", "b:1", "y"), 3);
   private static final VersionedList MAPPED = PLAIN.withStandbys(List.of()).withMap(MAP);
 
   @Test
@@ -42,7 +43,7 @@ final class RescuedListsTest {
     ShardPlacement moving = MAP.shard(1).withMoves(List.of(new ReplicaMove("a:1", "")));
     VersionedList rescued = RescuedLists.ofShard(MAPPED.withMap(MAP.with(1, moving)), 1, C);
 
-    assertThat(rescued.map())
+    assertThat(rescued.recordedMap())
         .contains(MAP.with(1, ShardPlacement.active(List.of("c:1")).withGeneration(103)));
   }
 
@@ -70,7 +71,8 @@ final class RescuedListsTest {
     VersionedList merged = RescuedLists.merge(current, MAPPED, newer);
 
     assertThat(merged.members()).containsExactly(C, A, B, D);
-    assertThat(merged.map()).contains(current.map().orElseThrow().with(1, moved).with(3, moved));
+    assertThat(merged.recordedMap())
+        .contains(current.recordedMap().orElseThrow().with(1, moved).with(3, moved));
     assertThat(VersionedList.parse(merged.text())).isEqualTo(merged);
   }
 }

@@ -64,7 +64,7 @@ final class MovingCluster implements AutoCloseable {
     first.forEach(member -> servers.start(member, first, options));
     servers.write();
     members.subList(3, 5).forEach(this::start);
-    ShardMap map = ShardMap.everywhere(names(first), Map.of(), shard + 1);
+    ShardMap map = TestMaps.everywhere(names(first), Map.of(), shard + 1);
     var _ = servers.commit(list -> list.withMembers(members).withMap(map));
     servers.write(shard, 16 * seconds, BYTES_PER_SECOND / 16);
   }
@@ -104,7 +104,7 @@ final class MovingCluster implements AutoCloseable {
   void change(UnaryOperator<ShardPlacement> change) {
     var _ =
         servers.commit(list -> {
-          ShardMap map = list.map().orElseThrow();
+          ShardMap map = list.recordedMap().orElseThrow();
           return list.withMap(map.with(shard, change.apply(map.shard(shard))));
         });
   }

@@ -119,7 +119,7 @@ final class ReplicaMoveIT {
       var removal = new PlacementChange.RemoveMembers(List.of(lost.toString()));
       var _ = servers.server(cluster.leader()).placement().start(removal);
       cluster.await("four members", () -> servers.list().members().size() == 4);
-      assertThat(servers.list().map().orElseThrow().leaving()).isEmpty();
+      assertThat(servers.list().recordedMap().orElseThrow().leaving()).isEmpty();
       List<Endpoint> replicas = cluster.replicas();
       assertThat(replicas).hasSize(3).doesNotContain(lost);
       cluster.recount(replicas);
@@ -307,7 +307,8 @@ final class ReplicaMoveIT {
       TestServers servers = cluster.servers;
       List<Endpoint> replicas = cluster.members.subList(3, 5);
       ShardPlacement created = ShardPlacement.created(MovingCluster.names(replicas));
-      var _ = servers.commit(list -> list.withMap(list.map().orElseThrow().with(1, created)));
+      var _ =
+          servers.commit(list -> list.withMap(list.recordedMap().orElseThrow().with(1, created)));
       servers.write();
       long servedEpoch = servers.epoch(1);
       RaftCluster serving = servers.server(servers.awaitServing(1));
@@ -316,7 +317,7 @@ final class ReplicaMoveIT {
 
       // Without shard 0, nothing activates the shard again.
       VersionedList active = servers.list();
-      VersionedList stillNew = active.withMap(active.map().orElseThrow().with(1, created));
+      VersionedList stillNew = active.withMap(active.recordedMap().orElseThrow().with(1, created));
       replicas.forEach(replica -> servers.server(replica).list().offer(stillNew));
       serving.groups().get(1).orElseThrow().transferLeadership(servedEpoch, Optional.empty());
       RaftCluster leader =

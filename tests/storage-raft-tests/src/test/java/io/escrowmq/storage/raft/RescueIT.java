@@ -129,7 +129,7 @@ final class RescueIT {
               () -> new RaftShardFiles().read(settings(servers, a), StorageContext.system(), 0))
           .as("the preview has applied nothing")
           .hasMessageContaining("whether all its entries were committed");
-      assertThatThrownBy(() -> rescue(servers, a, 0)).hasMessageContaining("no shard map");
+      assertThatThrownBy(() -> rescue(servers, a, 0)).hasMessageContaining("every shard");
       interruptAndRepeat(servers, shard.resolve("rescue"));
 
       servers.start(a, three);
@@ -251,11 +251,18 @@ final class RescueIT {
           servers,
           "active shards",
           () ->
-              servers.server(survivor).list().current().map().orElseThrow().shards().stream()
+              servers
+                  .server(survivor)
+                  .list()
+                  .current()
+                  .recordedMap()
+                  .orElseThrow()
+                  .shards()
+                  .stream()
                   .allMatch(shard -> shard.state() == ShardPlacement.State.ACTIVE));
       servers.stop(survivor);
       ShardPlacement third = ShardPlacement.created(others.stream().map(Object::toString).toList());
-      servers.commit(list -> list.withMap(list.map().orElseThrow().with(2, third)));
+      servers.commit(list -> list.withMap(list.recordedMap().orElseThrow().with(2, third)));
       servers.write();
       six.forEach(servers::stop);
 
@@ -350,7 +357,7 @@ final class RescueIT {
 
       List<String> both = List.of(a.toString(), b.toString());
       VersionedList mapped =
-          servers.commit(list -> list.withMap(ShardMap.everywhere(both, Map.of(), 1)));
+          servers.commit(list -> list.withMap(TestMaps.everywhere(both, Map.of(), 1)));
       assertThat(mapped.generation(0)).isEqualTo(first);
       servers.write();
       awaitVoter(servers, 0, b);
@@ -372,7 +379,7 @@ final class RescueIT {
       three.forEach(servers::stop);
       rescue(servers, a);
       servers.start(a, three);
-      ShardMap map = ShardMap.everywhere(List.of(a.toString()), Map.of(), 1);
+      ShardMap map = TestMaps.everywhere(List.of(a.toString()), Map.of(), 1);
       VersionedList mapped = servers.commit(list -> list.withMap(map));
 
       for (Endpoint old : List.of(b, c)) {
@@ -480,7 +487,7 @@ final class RescueIT {
       awaitVoter(servers, 0, survivor);
       unaware.forEach(servers::stop);
       ShardPlacement third = ShardPlacement.created(aware.stream().map(Object::toString).toList());
-      servers.commit(list -> list.withMap(list.map().orElseThrow().with(2, third)));
+      servers.commit(list -> list.withMap(list.recordedMap().orElseThrow().with(2, third)));
       await(servers, "a third shard", () -> aware.contains(servers.awaitServing(2)));
       servers.write(2, 1, 1000);
       aware.forEach(servers::stop);

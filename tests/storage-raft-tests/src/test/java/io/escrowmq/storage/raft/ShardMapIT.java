@@ -55,7 +55,7 @@ final class ShardMapIT {
   }
 
   private ShardMap everywhere(int shards) {
-    return ShardMap.everywhere(names(old), Map.of(), shards);
+    return TestMaps.everywhere(names(old), Map.of(), shards);
   }
 
   @Test
@@ -64,7 +64,7 @@ final class ShardMapIT {
       servers.startInZones(six);
       servers.write();
 
-      ShardMap map = servers.list().map().orElseThrow();
+      ShardMap map = servers.list().recordedMap().orElseThrow();
       for (int shard = 0; shard < 2; shard++) {
         List<String> replicas = map.shard(shard).replicas();
         assertThat(replicas).map(map::zone).containsExactlyInAnyOrder("z0", "z1", "z2");
@@ -116,7 +116,7 @@ final class ShardMapIT {
       old.forEach(member -> servers.start(member, six));
       awaitList(servers, six, old);
       servers.write();
-      assertThat(servers.list().map()).isEmpty();
+      assertThat(servers.list().recordedMap()).isEmpty();
       assertThat(added).noneMatch(member -> servers.hasFiles(member, 0));
 
       ShardMap grown = everywhere(1).with(1, ShardPlacement.created(names(added)));
@@ -189,7 +189,7 @@ final class ShardMapIT {
       added.forEach(member -> second.start(member, added));
       second.write();
       Endpoint other = second.awaitServing(0);
-      ShardMap map = ShardMap.everywhere(List.of(mapped.toString()), Map.of(), 1);
+      ShardMap map = TestMaps.everywhere(List.of(mapped.toString()), Map.of(), 1);
       VersionedList _ = first.commit(list -> list.withMap(map));
 
       var mistake = new PlacementChange.Rebalance(OptionalInt.empty(), List.of(other.toString()));
@@ -222,7 +222,7 @@ final class ShardMapIT {
       first.start(kept, List.of(kept));
       first.write();
       first.start(reused, old);
-      ShardMap map = ShardMap.everywhere(List.of(kept.toString()), Map.of(), 1);
+      ShardMap map = TestMaps.everywhere(List.of(kept.toString()), Map.of(), 1);
       VersionedList _ = first.commit(list -> list.withMembers(both).withMap(map));
       VersionedList ofFirst = first.commit(list -> list);
       both.forEach(first::stop);
@@ -231,7 +231,7 @@ final class ShardMapIT {
       second.write();
       VersionedList ofSecond =
           second.commit(
-              list -> list.withMap(ShardMap.everywhere(List.of(reused.toString()), Map.of(), 1)));
+              list -> list.withMap(TestMaps.everywhere(List.of(reused.toString()), Map.of(), 1)));
       assertThat(ofSecond.version()).isLessThan(ofFirst.version());
 
       RaftCluster restarted = first.start(kept, List.of(kept));
@@ -259,7 +259,7 @@ final class ShardMapIT {
   void aFormerMemberDoesNotBringItsMapIntoARebuiltCluster() throws IOException {
     Endpoint member = six.get(0);
     Endpoint former = six.get(1);
-    ShardMap map = ShardMap.everywhere(List.of(member.toString()), Map.of(), 1).withClusterId(7);
+    ShardMap map = TestMaps.everywhere(List.of(member.toString()), Map.of(), 1).withClusterId(7);
     try (TestServers servers = new TestServers(folder, 2)) {
       RaftCluster server = servers.start(member, List.of(member));
       servers.write();
@@ -298,7 +298,7 @@ final class ShardMapIT {
       servers.startInZones(six);
       servers.write();
 
-      ShardMap map = servers.list().map().orElseThrow();
+      ShardMap map = servers.list().recordedMap().orElseThrow();
       for (int shard = 0; shard < 2; shard++) {
         assertThat(servers.messages(shard)).isEqualTo(2);
         assertThat(map.shard(shard).replicas())

@@ -104,7 +104,7 @@ final class TestServers implements AutoCloseable {
 
   /** The number of shards, which rises when the map gets more. */
   int shardCount() {
-    return list().map().map(map -> map.shards().size()).orElse(shards);
+    return list().shards(shards);
   }
 
   /** Commits a change of the list or its map, and repeats it if the list changed meanwhile. */
