@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.catalog.CatalogDraft;
+import io.escrowmq.broker.catalog.CatalogProbe;
 import io.escrowmq.broker.catalog.CatalogResult;
 import io.escrowmq.broker.catalog.ClusterCatalog;
 import io.escrowmq.broker.encryption.KeyRing;
@@ -188,7 +189,7 @@ final class ClusterCatalogTest {
     storage.meanwhile(() -> {});
     storage.failWith(null);
     storage.goOn();
-    assertThat(cluster.catalog().hasApplied(1, created)).isTrue();
+    assertThat(CatalogProbe.appliedVersion(storage.tables())).isEqualTo(created.version());
 
     groups.createOrUpdate(GroupConfig.of("ledger", 2));
     cluster.settle();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogProbe;
 import io.escrowmq.broker.layouts.ResizeWait;
 import io.escrowmq.broker.layouts.ResizeWait.Reason;
 import io.escrowmq.broker.runtime.StoreWrites;
@@ -225,7 +226,7 @@ final class ResizeTest {
     cluster
         .catalog()
         .beforeApply(next -> {
-          if (!next.isBeingChanged(TOPIC)) {
+          if (!CatalogProbe.isBeingChanged(next, TOPIC)) {
             cluster.unreadable.add(2);
           }
         });

@@ -133,11 +133,6 @@ public final class CatalogImage {
     return entry(kind.key(name)).rowOn(shard);
   }
 
-  /** Whether the shards are checking a change of the topic, and so may refuse its messages. */
-  public boolean isBeingChanged(String topic) {
-    return head.checks().stream().anyMatch(it -> it.topic().equals(topic));
-  }
-
   /**
    * Returns the topics that other shards had first, and that a shard has got since a version.
    *

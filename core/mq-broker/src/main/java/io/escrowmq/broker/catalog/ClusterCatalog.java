@@ -224,14 +224,6 @@ public final class ClusterCatalog implements BrokerFeature {
     }
   }
 
-  /** Whether another shard is known to have applied exactly this version. Blocks. */
-  public boolean hasApplied(int shard, CatalogImage image) {
-    return shards
-        .status(shard, image)
-        .filter(it -> it.appliedVersion() == image.version())
-        .isPresent();
-  }
-
   /** Returns an object of the newest version. Blocks. */
   public <V> Optional<CatalogObject<V>> find(CatalogKind<V> kind, String name) {
     CatalogImage image = refresh();
