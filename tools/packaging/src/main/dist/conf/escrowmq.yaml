@@ -32,7 +32,7 @@
 #escrowmq.cluster.broker-name: escrowmq
 # More names under which clients see this broker, separated by commas, for clients and tools that expect several brokers. Each name has its share of a topic's queues, and listens on remoting.port + 1, + 2 and so on, or on a free port if that is 0. Not possible with shards, which have their own names.
 #escrowmq.cluster.more-broker-names: ''
-# Number of parts of a store that several servers share (raft, or jdbc on a database server). Clients see each part as a broker. A higher number than the store has adds shards; a lower one removes none. A raft cluster with a shard map ignores the number, and grows only through ./mq cluster grow. 0: this server has a store of its own.
+# Number of parts of a store that several servers share (raft, or jdbc on a database server). Clients see each part as a broker. A higher number than the store has adds shards; a lower one removes none. A raft cluster that has grown or rebalanced ignores the number, and grows only through ./mq cluster grow. 0: this server has a store of its own.
 #escrowmq.cluster.shards: 0
 # Name by which people recognize this server among those that share a store. Default: the advertised address.
 #escrowmq.cluster.server-name:

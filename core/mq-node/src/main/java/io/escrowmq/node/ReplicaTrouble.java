@@ -33,18 +33,8 @@ public record ReplicaTrouble(String text, String remedy) {
   private static final String STOP_NO_OTHER =
       " Do not stop any other server until this one is up to date.";
 
-  private static final ReplicaTrouble TWO_MEMBERS =
-      new ReplicaTrouble(
-          "the store has two members and needs both",
-          "Do not stop either one. './mq cluster member add HOST:PORT' adds a third member.");
-
   /** One member's replica of one shard. */
   private record ShardReplica(int shard, Replica replica) {}
-
-  /** Like {@link #of(List, Optional)}, for a store without a shard map. */
-  static List<ReplicaTrouble> of(List<ShardReplicas> shards) {
-    return of(shards, Optional.empty());
-  }
 
   /**
    * Returns all problems, starting with those that make a shard unavailable. Empty if any one
@@ -57,11 +47,7 @@ public record ReplicaTrouble(String text, String remedy) {
     shards.stream()
         .filter(shard -> shard.leader().isEmpty())
         .forEach(shard -> all.add(leaderless(shard.withoutStandbys())));
-    placement
-        .filter(PlacementReport::placesReplicas)
-        .map(ReplicaTrouble::twoReplicas)
-        .orElseGet(() -> twoMembers(shards))
-        .ifPresent(all::add);
+    placement.flatMap(ReplicaTrouble::twoReplicas).ifPresent(all::add);
     Map<String, List<ShardReplica>> byMember = new LinkedHashMap<>();
     for (ShardReplicas shard : shards) {
       for (Replica replica : shard.replicas()) {
@@ -83,23 +69,17 @@ public record ReplicaTrouble(String text, String remedy) {
     return List.copyOf(all);
   }
 
-  private static Optional<ReplicaTrouble> twoMembers(List<ShardReplicas> shards) {
-    return shards.stream()
-        .filter(
-            shard -> shard.leader().isPresent() && shard.withoutStandbys().replicas().size() == 2)
-        .findFirst()
-        .map(_ -> TWO_MEMBERS);
-  }
-
   private static Optional<ReplicaTrouble> twoReplicas(PlacementReport placement) {
+    String command =
+        placement.members().size() > 2 ? "rebalance --replicas 3" : "member add HOST:PORT";
     return placement.shards().stream()
         .filter(shard -> shard.replicas().size() == 2)
         .findFirst()
         .map(shard ->
             new ReplicaTrouble(
                 "shard %s has two replicas and needs both".formatted(shard.shard()),
-                "Stop neither %s nor %s. './mq cluster rebalance --replicas 3' adds a third replica."
-                    .formatted(shard.replicas().getFirst(), shard.replicas().getLast())));
+                "Stop neither %s nor %s. './mq cluster %s' adds a third replica."
+                    .formatted(shard.replicas().getFirst(), shard.replicas().getLast(), command)));
   }
 
   private static void ofStandby(

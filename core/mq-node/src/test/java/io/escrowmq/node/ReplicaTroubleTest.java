@@ -19,8 +19,14 @@ final class ReplicaTroubleTest {
   private static final Replica LEADER = new Replica("a:1", "a", Role.LEADER, true, 0, 0);
   private static final Replica CURRENT = new Replica("b:1", "b", Role.FOLLOWER, true, 0, 0);
 
+  /** Every member stores every shard. */
+  private static List<ReplicaTrouble> of(List<ShardReplicas> shards) {
+    List<String> members = shards.getFirst().replicas().stream().map(Replica::member).toList();
+    return ReplicaTrouble.of(shards, placed(members, members, List.of()));
+  }
+
   private static List<ReplicaTrouble> troubles(Replica third) {
-    return ReplicaTrouble.of(
+    return of(
         List.of(
             new ShardReplicas(0, List.of(LEADER, CURRENT, third)),
             new ShardReplicas(1, List.of(LEADER, CURRENT, third))));
@@ -57,7 +63,7 @@ final class ReplicaTroubleTest {
     Map<String, String> refusals = Map.of("c:1", "it is 97 % full");
     List<Replica> replicas = List.of(LEADER, CURRENT, third(Role.FOLLOWER, true, 0));
     assertThat(
-            ReplicaTrouble.of(
+            of(
                 List.of(
                     new ShardReplicas(0, replicas, refusals),
                     new ShardReplicas(1, replicas, refusals))))
@@ -73,12 +79,15 @@ final class ReplicaTroubleTest {
     MoveProgress move = new MoveProgress("c:1", "d:1", phase, 0, 0);
     return ReplicaTrouble.of(
         List.of(new ShardReplicas(0, List.of(LEADER, CURRENT, source, target))),
-        mapped(List.of("a:1", "b:1", "c:1"), List.of(move)));
+        placed(List.of("a:1", "b:1", "c:1", "d:1"), List.of("a:1", "b:1", "c:1"), List.of(move)));
   }
 
-  private static Optional<PlacementReport> mapped(List<String> replicas, List<MoveProgress> moves) {
+  private static Optional<PlacementReport> placed(
+      List<String> members, List<String> replicas, List<MoveProgress> moves) {
     PlacementReport.Shard shard = new PlacementReport.Shard(0, replicas, 0, moves);
-    return Optional.of(new PlacementReport(true, 1, List.of(), List.of(shard)));
+    List<PlacementReport.Member> all =
+        members.stream().map(it -> new PlacementReport.Member(it, it, "", true, false, 0)).toList();
+    return Optional.of(new PlacementReport(true, 1, all, List.of(shard)));
   }
 
   private static Replica target(Role role, boolean connected) {
@@ -112,11 +121,11 @@ final class ReplicaTroubleTest {
   }
 
   @Test
-  void withAMapAThirdReplicaComesFromARebalance() {
+  void withAThirdMemberAThirdReplicaComesFromARebalance() {
     assertThat(
             ReplicaTrouble.of(
                 List.of(new ShardReplicas(0, List.of(LEADER, CURRENT))),
-                mapped(List.of("a:1", "b:1"), List.of())))
+                placed(List.of("a:1", "b:1", "c:1"), List.of("a:1", "b:1"), List.of())))
         .singleElement()
         .satisfies(it -> assertThat(it.remedy()).contains("neither a:1 nor b:1", "rebalance"));
   }
@@ -131,17 +140,17 @@ final class ReplicaTroubleTest {
 
   @Test
   void noneOfTwoMayBeStopped() {
-    assertThat(ReplicaTrouble.of(List.of(new ShardReplicas(0, List.of(LEADER, CURRENT)))))
+    assertThat(of(List.of(new ShardReplicas(0, List.of(LEADER, CURRENT)))))
         .singleElement()
-        .satisfies(it -> assertThat(it.remedy()).contains("Do not stop either", "member add"));
-    assertThat(ReplicaTrouble.of(List.of(new ShardReplicas(0, List.of(LEADER))))).isEmpty();
+        .satisfies(it -> assertThat(it.remedy()).contains("neither a:1 nor b:1", "member add"));
+    assertThat(of(List.of(new ShardReplicas(0, List.of(LEADER))))).isEmpty();
   }
 
   @Test
   void aShardWithoutLeaderSaysHowManyAreMissing() {
     Replica here = new Replica("a:1", "a", Role.UNKNOWN, true, -1, -1);
     Replica gone = new Replica("b:1", "", Role.UNKNOWN, false, -1, -1);
-    assertThat(ReplicaTrouble.of(List.of(new ShardReplicas(3, List.of(here, gone, gone)))))
+    assertThat(of(List.of(new ShardReplicas(3, List.of(here, gone, gone)))))
         .singleElement()
         .satisfies(it -> {
           assertThat(it.text())

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 /**
  * Changes the {@link MemberList}, one member at a time, on the leader of shard 0. All validation
  * happens before anything changes; each shard's leader then adjusts its Raft voters to the new
- * list. With a shard map, the {@link PlacementManager} adds and removes the voting members.
- * Thread-safe.
+ * list. With a recorded shard map, the {@link PlacementManager} adds and removes the voting
+ * members. Thread-safe.
  */
 final class MembershipManager implements StoreMembers {
 
@@ -93,7 +93,10 @@ final class MembershipManager implements StoreMembers {
         .map(this::toOutsider);
   }
 
-  /** With a map, a removed member has no replicas left, so it can be added like a new server. */
+  /**
+   * With a recorded map, a removed member has no replicas left, so it can be added like a new
+   * server.
+   */
   private Outsider unlisted() {
     return new Outsider(
         "this server, " + probe.self() + ", is not a member of the store",
@@ -169,7 +172,6 @@ final class MembershipManager implements StoreMembers {
     committer.commit(before, before.withMembers(members));
   }
 
-  /** The new member gets its replicas from a later rebalance. */
   private void addToMap(MemberList.VersionedList before, Endpoint added) {
     if (!before.members().contains(added)) {
       MemberState _ = probe.check(added, before, states.get().getFirst());

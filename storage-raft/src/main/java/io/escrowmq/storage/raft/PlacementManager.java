@@ -84,9 +84,9 @@ final class PlacementManager implements StorePlacement {
     return commit(survey(change), planner -> apply(change, planner));
   }
 
-  /** Adds a member without replicas to a cluster that has a map. */
+  /** Adds a member to a cluster with a recorded map. */
   void addMember(String member) {
-    PlacementPlan _ = commit(survey(List.of(member)), PlacementPlanner::map);
+    PlacementPlan _ = commit(survey(List.of(member)), planner -> planner.add(member));
   }
 
   private PlacementPlan commit(Survey survey, Function<PlacementPlanner, ShardMap> change) {

@@ -89,6 +89,25 @@ final class ScaleOutCommandsIT {
   }
 
   @Test
+  void aGrownClusterOfThreeReplacesAServerAsAnyOtherDoes() throws IOException {
+    startServers("east", "north", "west", "west");
+    assertThat(mq(0, "cluster grow --shards 3 --yes").err()).doesNotContain("mq:");
+    awaitWell(0);
+
+    CliRun removed = mq(0, "cluster member delete --yes " + members.get(2));
+
+    assertThat(removed.out()).as(removed.err()).contains("is no longer a member");
+    assertThat(mq(0, "cluster status").out()).contains("has two replicas", "member add");
+
+    CliRun added = mq(0, "cluster member add " + members.get(3));
+
+    assertThat(added.out()).as(added.err()).contains("has caught up");
+    awaitWell(3);
+    assertThat(mq(3, "cluster status").out())
+        .containsPattern(members.get(3) + " +s3\\S* +west +3 ");
+  }
+
+  @Test
   void aServerIsAddedAndTheServerOfTheCommandIsRemoved() throws IOException {
     startServers("east", "north", "west", "east");
 

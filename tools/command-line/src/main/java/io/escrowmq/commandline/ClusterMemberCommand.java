@@ -14,11 +14,13 @@ import io.escrowmq.spi.storage.OwnCommand;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** {@code mq cluster member ...}: manages the members of a replicated store. */
 @Command(name = "member", description = "Manages the members of a replicated store.")
@@ -59,7 +61,8 @@ final class ClusterMemberCommand extends ParentCommand {
           "Adds a server that was started with its own address in"
               + " escrowmq.storage.raft.members, and waits until it has caught up and votes."
               + " A server with escrowmq.storage.raft.standby=true is added without a vote."
-              + " With a shard map, the member gets replicas from the next 'cluster rebalance'.")
+              + " After 'cluster grow' or 'cluster rebalance', the member gets only the replicas"
+              + " that the cluster lacks, and others from the next rebalance.")
   int add(
       @Mixin AdminApiClient api,
       @Parameters(paramLabel = "HOST:PORT", description = ADDRESS) String member,
@@ -74,34 +77,31 @@ final class ClusterMemberCommand extends ParentCommand {
             "POST",
             PATH + reasonOption.query(),
             standby ? Map.of("member", member, "standby", true) : Map.of("member", member));
-    if (begun.path("members").valueStream().anyMatch(it -> isEmptyMember(it, member))) {
-      return api.print(
-          begun,
-          OwnCommand.in(
-              member + " is a member without replicas. './mq cluster rebalance' gives it some."));
-    }
     return finish(
         api,
         begun,
         member,
         List.of("VOTES", "STANDBY"),
-        member
-            + (standby ? " is a standby without a vote," : " is a member")
-            + " and has caught up.",
+        answer -> added(answer, member, standby),
         member + " is a member and is still catching up.");
   }
 
-  private static boolean isEmptyMember(JsonNode listed, String member) {
-    return listed.path("member").asString().equals(member)
-        && listed.path("replicas").asInt(-1) == 0;
+  private static String added(JsonNode answer, String member, boolean standby) {
+    if (hasNoReplicas(find(answer, member))) {
+      return OwnCommand.in(
+          member + " is a member without replicas. './mq cluster rebalance' gives it some.");
+    }
+    return member
+        + (standby ? " is a standby without a vote," : " is a member")
+        + " and has caught up.";
   }
 
   @Command(
       name = "delete",
       description =
           "Removes a member, whether running or lost, and waits until the others have taken"
-              + " over. With a shard map, several members can be named: the command prints the"
-              + " plan, asks for confirmation, and first moves their replicas away. A removed"
+              + " over. After 'cluster grow' or 'cluster rebalance', several members can be named: the"
+              + " command prints the plan, asks for confirmation, and first moves their replicas away. A removed"
               + " server that is still running may then be stopped.")
   int remove(
       @Mixin AdminApiClient api,
@@ -114,7 +114,7 @@ final class ClusterMemberCommand extends ParentCommand {
     }
     if (members.size() > 1) {
       throw CliException.usage(
-          "without a shard map, members are removed one at a time",
+          "members that store every shard are removed one at a time",
           "Run the command once for each member.");
     }
     return options.preview
@@ -151,7 +151,7 @@ final class ClusterMemberCommand extends ParentCommand {
         begun,
         member,
         List.of(""),
-        member + " is no longer a member. If its server is running, stop it.",
+        _ -> member + " is no longer a member. If its server is running, stop it.",
         member + " is no longer a member, but the other members are still taking over its shards.");
   }
 
@@ -164,7 +164,7 @@ final class ClusterMemberCommand extends ParentCommand {
       JsonNode begun,
       String member,
       List<String> wanted,
-      String success,
+      Function<JsonNode, String> success,
       String halfway) {
     JsonNode answer =
         OperationPoller.until(it -> wanted.contains(state(it, member)), begun, api, PATH);
@@ -172,7 +172,7 @@ final class ClusterMemberCommand extends ParentCommand {
     api.print(
         answer,
         done
-            ? success
+            ? success.apply(answer)
             : halfway
                 + OwnCommand.in(
                     " This continues in the background; check the progress with './mq cluster"
@@ -182,15 +182,19 @@ final class ClusterMemberCommand extends ParentCommand {
 
   /** Returns a member's state, or an empty string if the address is not a member. */
   private static String state(JsonNode answer, String member) {
-    for (JsonNode each : answer.path("members")) {
-      if (each.path("member").asString().equals(member)) {
-        return state(each);
-      }
-    }
-    return "";
+    return state(find(answer, member));
+  }
+
+  private static JsonNode find(JsonNode answer, String member) {
+    return answer
+        .path("members")
+        .valueStream()
+        .filter(it -> it.path("member").asString().equals(member))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
   }
 
   private static String state(JsonNode member) {
-    return member.path("state").asString();
+    return member.path("state").asString("");
   }
 }

@@ -45,7 +45,7 @@ final class ClusterRescueCommand implements Callable<Integer> {
       paramLabel = "N",
       split = ",",
       description =
-          "Rescues only these shards, in a cluster with a shard map. Without this option, the member continues as the whole cluster")
+          "Rescues only these shards, after 'cluster grow' or 'cluster rebalance'. Without this option, the member continues as the whole cluster")
   private List<Integer> shards = List.of();
 
   @Option(

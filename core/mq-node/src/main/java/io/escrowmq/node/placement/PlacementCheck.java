@@ -38,17 +38,11 @@ public record PlacementCheck(PlacementReport report, List<ShardReplicas> replica
   /** The smallest number of replicas that survives the loss of a server. */
   private static final int MIN_REPLICAS = 3;
 
-  /**
-   * Returns the problems. There are none without a shard map: no replica can then be elsewhere, and
-   * the failure of the only database is the server's health.
-   */
+  /** Returns the problems. The failure of a cluster's only database is the server's health. */
   public List<PlacementProblem> problems() {
-    if (!report.mapped()) {
-      return List.of();
-    }
-    if (!report.databases().isEmpty()) {
+    if (!report.placesReplicas()) {
       return report.databases().stream()
-          .filter(it -> !it.problem().isEmpty())
+          .filter(it -> report.mapped() && !it.problem().isEmpty())
           .map(this::unavailable)
           .toList();
     }
@@ -89,9 +83,9 @@ public record PlacementCheck(PlacementReport report, List<ShardReplicas> replica
                 shards,
                 "a replica of %s is missing: member %s has been silent for over %s minutes"
                     .formatted(names(shards), name, MAX_SILENCE.toMinutes()),
-                "Start its server. If the server is lost, './mq cluster member delete "
+                "Start its server. If the server is lost, run './mq cluster member delete "
                     + name
-                    + "' creates the replicas on other members."));
+                    + "', and add another member."));
       }
     }
     return problems;

@@ -50,8 +50,8 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
    * @param member the address at which the other members reach this one
    * @param server the server's name; empty while the member is unreachable
    * @param witness whether the member votes without keeping a replica
-   * @param replicas the number of the member's replicas; absent without a shard map, and for a
-   *     standby
+   * @param replicas the number of the member's replicas; absent for a server that is not in the
+   *     shard map, such as a standby
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record Member(
@@ -90,8 +90,8 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
 
   /**
    * Adds a server that was started for this purpose as a member. The new member first catches up
-   * and then gets its vote; the cluster's status shows the progress. With a shard map, the member
-   * has no replicas until a rebalance.
+   * and then gets its vote; the cluster's status shows the progress. After a growth or rebalance, a
+   * cluster that lacks no replica gives the member none until the next rebalance.
    */
   @PostMapping
   @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
@@ -107,8 +107,8 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
   }
 
   /**
-   * Removes a member. The other members first take over its shards, and then it loses its vote.
-   * With a shard map, its replicas first move to other members.
+   * Removes a member. The other members first take over its shards, and then it loses its vote. Its
+   * replicas first move to members that lack them.
    */
   @DeleteMapping("/{member}")
   @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
@@ -137,8 +137,7 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
             .map(ShardReplicas::replicas)
             .flatMap(List::stream)
             .toList();
-    Optional<PlacementReport> map =
-        cluster.placement().report().filter(PlacementReport::placesReplicas);
+    Optional<PlacementReport> map = cluster.placement().report();
     Set<String> all = new LinkedHashSet<>(members);
     replicas.forEach(replica -> all.add(replica.member()));
     return new MembersView(
@@ -158,11 +157,23 @@ record ClusterMembersController(NodeLifecycle lifecycle) {
         .filter(it -> it.member().equals(address))
         .findFirst()
         .map(it -> {
-          State staying = it.reachable() ? state(own) : State.SILENT;
+          State running = gainsReplica(address, report) ? State.JOINING : state(own);
+          State staying = it.reachable() ? running : State.SILENT;
           int replicas = report.shardsOf(address).size();
           return new Member(
-              address, it.server(), it.leaving() ? State.LEAVING : staying, false, replicas);
+              address,
+              it.server(),
+              it.leaving() ? State.LEAVING : staying,
+              own.stream().anyMatch(Replica::witness),
+              replicas);
         });
+  }
+
+  /** Whether the member is getting an additional replica of a shard, and not another member's. */
+  private static boolean gainsReplica(String address, PlacementReport report) {
+    return report.shards().stream()
+        .flatMap(shard -> shard.moves().stream())
+        .anyMatch(move -> move.from().isEmpty() && move.to().equals(address));
   }
 
   private static Member unmapped(String address, List<Replica> own, boolean listed) {

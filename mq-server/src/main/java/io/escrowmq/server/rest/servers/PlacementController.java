@@ -118,7 +118,7 @@ record PlacementController(
   /**
    * Commits a change. The servers then move the replicas, and the placement shows the progress.
    * Repeating a change is safe. The first change of a replicated store, and the first added
-   * database, create the shard map.
+   * database, record the shard map.
    */
   @PostMapping("/changes")
   StartedChange start(@RequestBody PlacementRequest request) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The location and size of every shard, as this server knows them.
  *
  * @param movable false if the store has no replicas of its own, as on a database
- * @param mapped whether the cluster has a shard map. Without one, every member stores every shard,
- *     or the cluster has one database
+ * @param mapped whether the cluster has recorded a shard map. Until then, every member stores every
+ *     shard, or the cluster has one database
  * @param version rises with each change. A server can report an earlier version for a few seconds
  * @param settled whether no replica moves, no member is leaving, every database is available, and
  *     every shard is served

@@ -33,9 +33,9 @@ public record PlacementReport(
     this(mapped, version, members, shards, List.of());
   }
 
-  /** Whether a shard map places replicas on members, as opposed to shards in databases. */
+  /** Whether members store the shards, as opposed to databases. */
   public boolean placesReplicas() {
-    return mapped && databases.isEmpty();
+    return !members.isEmpty();
   }
 
   /** Returns the numbers of the shards that a database stores, or in which a member has a vote. */

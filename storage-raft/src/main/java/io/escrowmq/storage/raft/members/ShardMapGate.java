@@ -92,7 +92,7 @@ public record ShardMapGate(MemberList list, MemberTransport transport, Supplier<
 
   private static void refuseWitness(Endpoint witness) {
     throw StorageException.refused(
-        witness + " is a witness, and a cluster with a shard map cannot have one",
+        witness + " is a witness, and a cluster that grows or rebalances cannot have one",
         "Use a server with a store in its place: docs/operating/cluster.md.");
   }
 

@@ -86,7 +86,29 @@ public record PlacementPlanner(
     return LeaderBalancer.balance(retargeted(balancer), 0);
   }
 
-  /** Marks members as leaving, and moves their replicas to the others. No other replica moves. */
+  /**
+   * Gives a new member a replica of each shard that lacks one for want of members: all other
+   * members store the shard, and they are fewer than three, or an even number.
+   */
+  public ShardMap add(String added) {
+    List<String> others = staying().stream().filter(it -> !it.equals(added)).toList();
+    if (others.size() >= DEFAULT_REPLICAS && others.size() % 2 == 1) {
+      return map;
+    }
+    MoveSequencer sequencer = new MoveSequencer(map, unreachable);
+    ShardMap next = map;
+    for (int shard = 0; shard < map.shards().size(); shard++) {
+      if (map.shard(shard).target().containsAll(others)) {
+        next = next.with(shard, sequencer.retarget(shard, map.shard(shard), staying()));
+      }
+    }
+    return next;
+  }
+
+  /**
+   * Marks members as leaving, and moves their replicas to the others. No other replica moves. A
+   * shard that every member stores loses a replica, but only one for each command.
+   */
   public ShardMap remove(List<String> removed) {
     removed.forEach(this::requireMember);
     Set<String> leaving = new HashSet<>(map.leaving());
@@ -98,13 +120,15 @@ public record PlacementPlanner(
         next = next.with(shard, withoutCancellableMoves(placement));
       }
     }
-    return new PlacementPlanner(next, members, unreachable, shardBytes).evacuate();
+    return new PlacementPlanner(next, members, unreachable, shardBytes)
+        .evacuate(removed.size() == 1);
   }
 
-  private ShardMap evacuate() {
-    ReplicaBalancer balancer = balancer(mostReplicas());
+  private ShardMap evacuate(boolean mayShrink) {
+    int limit = mayShrink ? Math.clamp(staying().size(), 1, mostReplicas()) : mostReplicas();
+    ReplicaBalancer balancer = balancer(limit);
     for (int shard = 0; shard < map.shards().size(); shard++) {
-      balancer.resize(shard, map.shard(shard).target().size());
+      balancer.resize(shard, Math.min(limit, map.shard(shard).target().size()));
     }
     return LeaderBalancer.balance(retargeted(balancer), 0);
   }

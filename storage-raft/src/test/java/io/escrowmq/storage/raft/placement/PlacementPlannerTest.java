@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A member's zone is the first letter of its name. */
@@ -109,11 +110,60 @@ final class PlacementPlannerTest {
     assertThatThrownBy(() -> planner.rebalance(OptionalInt.of(1))).hasMessageContaining("lose");
     assertThatThrownBy(() -> planner.rebalance(OptionalInt.of(5)))
         .hasMessageContaining("needs 5 members");
-    assertThatThrownBy(() -> planner.remove(List.of("a1"))).hasMessageContaining("would have 2");
+    assertThatThrownBy(() -> planner.remove(List.of("a1", "b1")))
+        .hasMessageContaining("would have 1");
+    ShardMap sole = TestMaps.everywhere(List.of("a1"), Map.of(), 1);
+    assertThatThrownBy(() -> planner(sole, List.of("a1")).remove(List.of("a1")))
+        .hasMessageContaining("would have 0");
     assertThatThrownBy(() -> planner.grow(2)).hasMessageContaining("cannot be removed");
     assertThatThrownBy(() -> planner.cancel(3)).hasMessageContaining("no shard 3");
     assertThatThrownBy(() -> planner(map.withZones(Map.of("a1", "a")), THREE).grow(4))
         .hasMessageContaining("but not b1, c1");
+  }
+
+  @Test
+  void aMemberThatStoresEveryShardIsReplacedInEitherOrder() {
+    for (List<String> members : List.of(THREE, SIX.subList(0, 5))) {
+      ShardMap map = TestMaps.everywhere(members, Map.of(), 2);
+      List<String> rest = members.stream().filter(it -> !it.equals("c1")).toList();
+      List<String> replaced = Stream.concat(rest.stream(), Stream.of("c2")).toList();
+      List<String> all = Stream.concat(members.stream(), Stream.of("c2")).toList();
+
+      ShardMap shrunk = finished(planner(map, members, "c1").remove(List.of("c1")));
+      ShardMap deletedFirst = planner(shrunk.withLeaving(Set.of()), replaced).add("c2");
+      assertThat(planner(map, all, "c1").add("c2")).isEqualTo(map);
+      ShardMap addedFirst = planner(map, all, "c1").remove(List.of("c1"));
+
+      for (ShardMap planned : List.of(deletedFirst, addedFirst)) {
+        assertThat(planned.shards())
+            .allSatisfy(
+                it -> assertThat(it.target()).containsExactlyInAnyOrderElementsOf(replaced));
+      }
+    }
+  }
+
+  @Test
+  void oneMemberBecomesThreeWithoutARebalance() {
+    ShardMap one = TestMaps.everywhere(List.of("a1"), zones(THREE), 2);
+    ShardMap two = planner(one, THREE.subList(0, 2)).add("b1");
+
+    assertThat(planner(two, THREE).add("c1").shards())
+        .allSatisfy(it -> assertThat(it.target()).containsExactlyElementsOf(THREE));
+  }
+
+  @Test
+  void aNewMemberGetsNoReplicaOfAShardThatAnotherMemberLacks() {
+    ShardMap map = TestMaps.everywhere(THREE, zones(SIX), 2);
+
+    assertThat(planner(map, SIX.subList(0, 5)).add("b2")).isEqualTo(map);
+  }
+
+  @Test
+  void aRemovalThatLeavesNoRunningMajorityIsRefused() {
+    ShardMap map = TestMaps.everywhere(THREE, zones(THREE), 1);
+
+    assertThatThrownBy(() -> planner(map, THREE, "a1").remove(List.of("b1")))
+        .hasMessageContaining("no majority of its 2 replicas");
   }
 
   @Test
@@ -223,7 +273,11 @@ final class PlacementPlannerTest {
     return switch (random.nextInt(5)) {
       case 0 -> planner.grow(planner.map().shards().size() + 1);
       case 1 -> planner.rebalance(OptionalInt.of(random.nextBoolean() ? 3 : 5));
-      case 2 -> planner.remove(List.of(member));
+      // Three members stay, because fewer cannot keep three replicas.
+      case 2 ->
+          members.size() - planner.map().leaving().size() > 3
+              ? planner.remove(List.of(member))
+              : planner.map();
       case 3 -> planner.move(shard, planner.map().shard(shard).target().getLast(), member);
       default -> planner.cancel(shard);
     };

@@ -134,6 +134,48 @@ final class ShardMapIT {
     }
   }
 
+  /** The commands that the manual teaches do not depend on whether the cluster has grown. */
+  @Test
+  void aGrownClusterGoesFromOneMemberToThreeAndReplacesALostOne() {
+    Endpoint first = old.getFirst();
+    Endpoint spare = added.getFirst();
+    try (TestServers servers = new TestServers(folder, 1)) {
+      RaftCluster sole = servers.start(first, List.of(first));
+      servers.write();
+      await(servers, "a reported leader", () -> sole.replicas().getFirst().leader().isPresent());
+      var _ = sole.placement().start(new PlacementChange.Grow(2));
+      servers.write();
+      for (Endpoint member : old.subList(1, 3)) {
+        servers.start(member, old);
+        servers.server(servers.awaitServing(0)).members().add(member.toString());
+      }
+      awaitEveryShardOn(servers, old);
+
+      servers.stop(first);
+      servers.write();
+      servers.server(servers.awaitServing(0)).members().remove(first.toString());
+      awaitEveryShardOn(servers, old.subList(1, 3));
+      List<Endpoint> next = six.subList(1, 4);
+      servers.start(spare, next);
+      servers.server(servers.awaitServing(0)).members().add(spare.toString());
+      awaitEveryShardOn(servers, next);
+
+      servers.stop(next.getFirst());
+      servers.write();
+      assertThat(List.of(servers.messages(0), servers.messages(1))).containsExactly(4L, 3L);
+    }
+  }
+
+  private static void awaitEveryShardOn(TestServers servers, List<Endpoint> members) {
+    awaitList(servers, members, members);
+    await(
+        servers,
+        "every shard on " + members,
+        () ->
+            servers.list().recordedMap().orElseThrow().shards().stream()
+                .allMatch(it -> it.moves().isEmpty() && it.replicas().containsAll(names(members))));
+  }
+
   @Test
   void theFirstMapNeedsEveryServer() {
     try (TestServers servers = new TestServers(folder, 1)) {
