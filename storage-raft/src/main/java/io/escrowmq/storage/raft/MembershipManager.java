@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 /**
  * Changes the {@link MemberList}, one member at a time, on the leader of shard 0. All validation
  * happens before anything changes; each shard's leader then adjusts its Raft voters to the new
- * list. With a shard map, the {@link PlacementManager} adds and removes the voting members.
- * Thread-safe.
+ * list. With a recorded shard map, the {@link PlacementManager} adds and removes the voting
+ * members. Thread-safe.
  */
 final class MembershipManager implements StoreMembers {
 
@@ -76,7 +76,7 @@ final class MembershipManager implements StoreMembers {
       return Optional.of(
           new Outsider(String.valueOf(superseded.getMessage()), superseded.remedy()));
     }
-    if (list.current().map().isPresent()) {
+    if (list.current().recordedMap().isPresent()) {
       return list.replicatesTo(probe.self()) ? Optional.empty() : Optional.of(unlisted());
     }
     if (list.current().isProvisional()) {
@@ -93,7 +93,10 @@ final class MembershipManager implements StoreMembers {
         .map(this::toOutsider);
   }
 
-  /** With a map, a removed member has no replicas left, so it can be added like a new server. */
+  /**
+   * With a recorded map, a removed member has no replicas left, so it can be added like a new
+   * server.
+   */
   private Outsider unlisted() {
     return new Outsider(
         "this server, " + probe.self() + ", is not a member of the store",
@@ -138,14 +141,14 @@ final class MembershipManager implements StoreMembers {
     Endpoint added = MemberProbe.address(member);
     MemberList.VersionedList before = list.current();
     committer.requireLeader();
-    boolean leaving = before.map().filter(it -> it.leaving().contains(member)).isPresent();
+    boolean leaving = before.recordedMap().filter(it -> it.leaving().contains(member)).isPresent();
     if (before.all().contains(added) && !leaving) {
       throw StorageException.refused(
           member + " is already a member", "'./mq cluster status' shows whether it has caught up.");
     }
 
     new StandbyFile(directory).requireNotFormer(added.toString());
-    if (before.map().isPresent()) {
+    if (before.recordedMap().isPresent()) {
       addToMap(before, added);
       return;
     }
@@ -169,7 +172,6 @@ final class MembershipManager implements StoreMembers {
     committer.commit(before, before.withMembers(members));
   }
 
-  /** The new member gets its replicas from a later rebalance. */
   private void addToMap(MemberList.VersionedList before, Endpoint added) {
     if (!before.members().contains(added)) {
       MemberState _ = probe.check(added, before, states.get().getFirst());
@@ -211,7 +213,7 @@ final class MembershipManager implements StoreMembers {
       committer.commit(before, before.withStandbys(standbys));
       return;
     }
-    if (before.map().isPresent()) {
+    if (before.recordedMap().isPresent()) {
       var _ = placement.start(new PlacementChange.RemoveMembers(List.of(member)));
       return;
     }
