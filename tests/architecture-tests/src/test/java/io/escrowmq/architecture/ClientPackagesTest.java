@@ -15,10 +15,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Rules for the Spring, inbox and outbox libraries. Reads sources, so imports for Javadoc count.
+ * Rules for the Spring, inbox, outbox and JSON libraries. Reads sources, so imports for Javadoc
+ * count.
  */
 final class ClientPackagesTest {
-  private static final String MODULES = "clients/escrowmq-(spring.*|inbox|outbox)";
+  private static final String MODULES = "clients/escrowmq-(spring.*|inbox|outbox|json)";
   private static final Pattern PACKAGE = Pattern.compile("(?m)^package (.+);");
 
   /** The package of a qualified class name that does not begin a string. */
@@ -36,6 +37,7 @@ final class ClientPackagesTest {
     }
     assertThat(uses.get("io.escrowmq.spring")).contains("io.escrowmq.outbox");
 
+    assertThat(uses.get("io.escrowmq.json")).as("the payload check needs no client").isEmpty();
     do {
       uses.values().forEach(used -> used.retainAll(uses.keySet()));
     } while (uses.values().removeIf(Set::isEmpty));
