@@ -93,7 +93,7 @@ public final class SendingEventListeners implements EventListenerFactory, Ordere
   public ApplicationListener<?> createApplicationListener(
       String beanName, Class<?> type, Method method) {
     return new TransactionalApplicationListenerMethodAdapter(beanName, type, method) {
-      /** Tells Spring Modulith that the event needs no entry in its registry. */
+      // Tells Spring Modulith that the event needs no entry in its registry.
       @Override
       public TransactionPhase getTransactionPhase() {
         return TransactionPhase.BEFORE_COMMIT;

@@ -81,9 +81,10 @@ final class MessagingTables implements CommitPath {
     this.selected =
         switch (mode) {
           case OUTBOX -> new OutboxPath(database.access(), outbox);
-          case HALF -> half = halfFactory.get();
+          case HALF -> halfFactory.get();
           case AFTER_COMMIT -> new AfterCommitPath(plain);
         };
+    this.half = selected instanceof HalfMessagePath path ? path : null;
     if (mode == TransactionMode.OUTBOX) {
       // The first senders may hold all connections of the pool.
       logFailure(outbox::locateTables);

@@ -214,11 +214,13 @@ public final class DatabaseAccess {
 
   /** Returns the data source under which transaction managers bind their connections. */
   public static DataSource target(DataSource source) {
-    return (source instanceof TransactionAwareDataSourceProxy
-                || source instanceof WatchedDataSource)
-            && ((DelegatingDataSource) source).getTargetDataSource() instanceof DataSource inner
-        ? target(inner)
-        : source;
+    DataSource inner =
+        switch (source) {
+          case TransactionAwareDataSourceProxy proxy -> proxy.getTargetDataSource();
+          case WatchedDataSource watched -> watched.getTargetDataSource();
+          default -> null;
+        };
+    return inner == null ? source : target(inner);
   }
 
   /** Runs a repeatable action on a connection of its own, in auto-commit mode. */
