@@ -14,13 +14,10 @@ import java.lang.reflect.Modifier;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
-import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
-import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.InvalidIsolationLevelException;
@@ -34,6 +31,7 @@ import org.springframework.transaction.config.TransactionManagementConfigUtils;
 import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
 import org.springframework.transaction.interceptor.NoRollbackRuleAttribute;
 import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
@@ -242,38 +240,32 @@ record DeclaredTransaction(
   }
 
   /**
-   * Returns the transaction manager that Spring would use for the method, with the same precedence
-   * as {@code TransactionAspectSupport.determineTransactionManager}.
+   * Returns the transaction manager that Spring would use for the method. The lack of a default
+   * manager is refused only if Spring applies the declaration, and would fail at each call.
    */
   private Optional<TransactionManager> manager() {
+    ManagerLookup lookup = new ManagerLookup();
+    lookup.setBeanFactory(validator.beans());
     try {
-      String qualifier = attribute.getQualifier();
-      if (qualifier != null && !qualifier.isBlank()) {
-        return Optional.of(qualified(qualifier));
-      }
-      return managerOfClass()
-          .or(() -> interceptor.map(TransactionInterceptor::getTransactionManager))
+      interceptor
+          .map(TransactionInterceptor::getTransactionManager)
           .or(this::configuredManager)
-          .or(() -> Optional.ofNullable(uniqueManager()));
+          .ifPresent(lookup::setTransactionManager);
+      return lookup.managerOf(attribute, validator.targetClass());
     } catch (NoSuchBeanDefinitionException e) {
+      if (!isApplied() && !StringUtils.hasText(attribute.getQualifier())) {
+        return Optional.empty();
+      }
       throw refusal(
           "no unique transaction manager: " + e.getMessage(),
           "Name an existing manager in @Transactional, or mark one as @Primary.");
     }
   }
 
-  /**
-   * Returns the transaction manager that a {@code @Qualifier} on the bean's class names. As in
-   * Spring, a qualifier that matches no manager is ignored.
-   */
-  private Optional<TransactionManager> managerOfClass() {
-    String qualifier = BeanFactoryAnnotationUtils.getQualifierValue(validator.targetClass());
-    try {
-      return qualifier == null || qualifier.isBlank()
-          ? Optional.empty()
-          : Optional.of(qualified(qualifier));
-    } catch (NoSuchBeanDefinitionException optional) {
-      return Optional.empty();
+  /** Gives access to Spring's protected lookup. */
+  private static final class ManagerLookup extends TransactionAspectSupport {
+    Optional<TransactionManager> managerOf(TransactionAttribute attribute, Class<?> target) {
+      return Optional.ofNullable(determineTransactionManager(attribute, target));
     }
   }
 
@@ -281,20 +273,6 @@ record DeclaredTransaction(
     return Optional.ofNullable(
             validator.beans().getBeanProvider(TransactionManagementConfigurer.class).getIfUnique())
         .map(TransactionManagementConfigurer::annotationDrivenTransactionManager);
-  }
-
-  /**
-   * Returns the only or the primary transaction manager. If there are several and Spring applies
-   * the declaration, throws {@link NoUniqueBeanDefinitionException}, as Spring would at each call.
-   */
-  private @Nullable TransactionManager uniqueManager() {
-    var managers = validator.beans().getBeanProvider(TransactionManager.class);
-    return isApplied() ? managers.getObject() : managers.getIfUnique();
-  }
-
-  private TransactionManager qualified(String qualifier) {
-    return BeanFactoryAnnotationUtils.qualifiedBeanOfType(
-        validator.beans(), TransactionManager.class, qualifier);
   }
 
   private SetupException refusal(String problem, String remedy) {
