@@ -3,7 +3,6 @@ package io.escrowmq.spring.internal.listening;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.messages.MessageArguments;
 import io.escrowmq.spring.internal.messages.ReceivedHeaders;
-import io.escrowmq.spring.internal.messages.ValidatingHandlerMethod;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

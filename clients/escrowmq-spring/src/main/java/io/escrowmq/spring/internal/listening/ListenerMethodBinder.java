@@ -4,19 +4,16 @@ import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.messages.ListenerMethodFactory;
 import io.escrowmq.spring.internal.messages.PayloadConverter;
-import io.escrowmq.spring.internal.messages.ValidatingHandlerMethod;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.messaging.handler.annotation.support.MessageHandlerMethodFactory;
 import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
 
@@ -37,7 +34,7 @@ public record ListenerMethodBinder(
             bean, AopUtils.selectInvocableMethod(method, bean.getClass()));
     return new BeanListenerMethod(
         validatorOf(method, batch)
-            .<InvocableHandlerMethod>map(it -> new ValidatingHandlerMethod(plain, it::validate))
+            .<InvocableHandlerMethod>map(it -> new ValidatingHandlerMethod(plain, it))
             .orElse(plain),
         batch
             ? Optional.of(BatchPayloadBuilder.of(method, AopUtils.getTargetClass(bean), converter))
@@ -72,8 +69,7 @@ public record ListenerMethodBinder(
     for (Method handler : handlers) {
       bound.put(
           bind(bean, handler, false),
-          Objects.requireNonNull(
-              AnnotatedElementUtils.findMergedAnnotation(handler, EscrowHandler.class)));
+          ListenerScanner.annotationOf(handler, EscrowHandler.class).orElseThrow());
     }
 
     return new TypeDispatcher(bound, type, converter);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
@@ -100,12 +101,12 @@ public final class ListenerScanner {
           new AnnotatedMethod(
               bean,
               method,
-              annotation(method, EscrowListener.class),
-              annotation(method, EscrowDeadLetters.class),
+              annotationOf(method, EscrowListener.class),
+              annotationOf(method, EscrowDeadLetters.class),
               List.of()));
     }
     List<Method> handlers = List.copyOf(methodsWith(HANDLERS, type));
-    Optional<EscrowListener> onClass = annotation(type, EscrowListener.class);
+    Optional<EscrowListener> onClass = annotationOf(type, EscrowListener.class);
     if (handlers.isEmpty() != onClass.isEmpty()) {
       throw new SetupException(
           type.getName()
@@ -120,7 +121,17 @@ public final class ListenerScanner {
     return found;
   }
 
-  private static <A extends Annotation> Optional<A> annotation(
+  /** Returns the methods with {@link SagaStep}, {@link Undo} or {@link Confirm}. */
+  public static Set<Method> stepMethodsOf(Class<?> type) {
+    return methodsWith(STEPS, type);
+  }
+
+  /** Returns all methods that receive messages or commands. */
+  static Set<Method> annotatedMethodsOf(Class<?> type) {
+    return methodsWith(Stream.of(LISTENERS, HANDLERS, STEPS).flatMap(List::stream).toList(), type);
+  }
+
+  public static <A extends Annotation> Optional<A> annotationOf(
       AnnotatedElement place, Class<A> kind) {
     return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(place, kind));
   }
@@ -172,7 +183,7 @@ public final class ListenerScanner {
         factory.getBean(name);
       }
     } else if (listens
-        || (!ScopedProxyUtils.isScopedTarget(name) && !methodsWith(STEPS, type).isEmpty())) {
+        || (!ScopedProxyUtils.isScopedTarget(name) && !stepMethodsOf(type).isEmpty())) {
       throw new SetupException(
           "The bean %s has the scope %s, so the listeners or saga steps of %s would receive nothing"
               .formatted(originalName(name), definition.getScope(), type.getName()),

@@ -1,5 +1,8 @@
 package io.escrowmq.spring.internal.sagas;
 
+import static io.escrowmq.spring.internal.listening.ListenerScanner.annotationOf;
+import static io.escrowmq.spring.internal.listening.ListenerScanner.stepMethodsOf;
+
 import io.escrowmq.inbox.checkpoint.ProcessedRows;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.saga.EscrowSagas;
@@ -17,7 +20,6 @@ import io.escrowmq.spring.internal.listening.ListenerBeanResolver;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
 import io.micrometer.observation.ObservationRegistry;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.EnumMap;
@@ -31,19 +33,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ResolvableType;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.annotation.AnnotationUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Builds saga steps from the methods with {@link SagaStep}, {@link Undo} and {@link Confirm}. Not
  * thread-safe.
  */
 public final class StepMethods {
-  private static final List<Class<? extends Annotation>> ANNOTATIONS =
-      List.of(SagaStep.class, Undo.class, Confirm.class);
 
   private final ConfigurableListableBeanFactory beans;
   private final Map<String, StepMethod> steps = new TreeMap<>();
@@ -55,17 +51,11 @@ public final class StepMethods {
     this.beans = beans;
     for (String name : beans.getBeanNamesForType(Object.class, false, false)) {
       Class<?> type = AutoProxyUtils.determineTargetClass(beans, name);
-      if (type != null
-          && AnnotationUtils.isCandidateClass(type, ANNOTATIONS)
-          && !type.getName().startsWith("org.springframework.")) {
-        MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter) StepMethods::isMarked)
-            .forEach(method -> add(beans.getBean(name), method));
+      if (type != null && !type.getName().startsWith("org.springframework.")) {
+
+        stepMethodsOf(type).forEach(method -> add(beans.getBean(name), method));
       }
     }
-  }
-
-  private static boolean isMarked(Method method) {
-    return ANNOTATIONS.stream().anyMatch(it -> AnnotatedElementUtils.hasAnnotation(method, it));
   }
 
   private void add(Object bean, Method method) {
@@ -74,10 +64,6 @@ public final class StepMethods {
     annotationOf(method, Undo.class).ifPresent(it -> put(undos, it.value(), stepMethod, 2));
     annotationOf(method, Confirm.class)
         .ifPresent(it -> put(confirmations, it.value(), stepMethod, 2));
-  }
-
-  private static <A extends Annotation> Optional<A> annotationOf(Method method, Class<A> kind) {
-    return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, kind));
   }
 
   private static void put(

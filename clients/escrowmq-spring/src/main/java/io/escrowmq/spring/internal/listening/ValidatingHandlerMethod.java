@@ -1,15 +1,14 @@
-package io.escrowmq.spring.internal.messages;
+package io.escrowmq.spring.internal.listening;
 
 import java.lang.reflect.Method;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.handler.invocation.InvocableHandlerMethod;
 import org.springframework.util.ReflectionUtils;
 
 /** A listener method whose arguments are validated before the call. Thread-safe. */
-public final class ValidatingHandlerMethod extends InvocableHandlerMethod {
+final class ValidatingHandlerMethod extends InvocableHandlerMethod {
 
   /**
    * Resolves the arguments. The method is protected, and the application's own {@code
@@ -24,10 +23,9 @@ public final class ValidatingHandlerMethod extends InvocableHandlerMethod {
               Object[].class));
 
   private final InvocableHandlerMethod method;
-  private final Consumer<@Nullable Object[]> validator;
+  private final ArgumentValidator validator;
 
-  public ValidatingHandlerMethod(
-      InvocableHandlerMethod method, Consumer<@Nullable Object[]> validator) {
+  ValidatingHandlerMethod(InvocableHandlerMethod method, ArgumentValidator validator) {
     super(method);
     this.method = method;
     this.validator = validator;
@@ -37,11 +35,11 @@ public final class ValidatingHandlerMethod extends InvocableHandlerMethod {
   protected @Nullable Object[] getMethodArgumentValues(
       Message<?> message, @Nullable Object... provided) {
     @Nullable Object[] arguments = argumentsOf(method, message, provided);
-    validator.accept(arguments);
+    validator.validate(arguments);
     return arguments;
   }
 
-  public static @Nullable Object[] argumentsOf(
+  static @Nullable Object[] argumentsOf(
       InvocableHandlerMethod method, Message<?> message, @Nullable Object... provided) {
     ReflectionUtils.makeAccessible(RESOLVE_ARGUMENTS);
     Object arguments = ReflectionUtils.invokeMethod(RESOLVE_ARGUMENTS, method, message, provided);

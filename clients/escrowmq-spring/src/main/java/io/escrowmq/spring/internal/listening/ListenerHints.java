@@ -1,14 +1,8 @@
-package io.escrowmq.spring.internal.messages;
+package io.escrowmq.spring.internal.listening;
 
-import io.escrowmq.spring.Confirm;
-import io.escrowmq.spring.EscrowDeadLetters;
-import io.escrowmq.spring.EscrowHandler;
-import io.escrowmq.spring.EscrowListener;
-import io.escrowmq.spring.SagaStep;
-import io.escrowmq.spring.Undo;
-import java.lang.annotation.Annotation;
+import io.escrowmq.spring.internal.messages.MessageArguments;
+import io.escrowmq.spring.internal.messages.PayloadType;
 import java.lang.reflect.Method;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.BindingReflectionHintsRegistrar;
@@ -17,25 +11,13 @@ import org.springframework.aot.hint.ReflectionHints;
 import org.springframework.beans.factory.aot.BeanRegistrationAotContribution;
 import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.support.RegisteredBean;
-import org.springframework.core.MethodIntrospector;
 import org.springframework.core.MethodParameter;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Registers the reflection hints that ahead-of-time processing needs for a listener or step: the
  * method is invoked, its payload read and its reply written by reflection.
  */
 public final class ListenerHints implements BeanRegistrationAotProcessor {
-
-  private static final List<Class<? extends Annotation>> ANNOTATIONS =
-      List.of(
-          EscrowListener.class,
-          EscrowDeadLetters.class,
-          EscrowHandler.class,
-          SagaStep.class,
-          Undo.class,
-          Confirm.class);
 
   private final BindingReflectionHintsRegistrar json = new BindingReflectionHintsRegistrar();
 
@@ -51,13 +33,7 @@ public final class ListenerHints implements BeanRegistrationAotProcessor {
 
   @Override
   public @Nullable BeanRegistrationAotContribution processAheadOfTime(RegisteredBean bean) {
-    Set<Method> methods =
-        MethodIntrospector.selectMethods(
-            bean.getBeanClass(),
-            (ReflectionUtils.MethodFilter)
-                method ->
-                    ANNOTATIONS.stream()
-                        .anyMatch(it -> AnnotatedElementUtils.hasAnnotation(method, it)));
+    Set<Method> methods = ListenerScanner.annotatedMethodsOf(bean.getBeanClass());
     return methods.isEmpty()
         ? null
         : (generation, _) -> register(generation.getRuntimeHints().reflection(), methods);
