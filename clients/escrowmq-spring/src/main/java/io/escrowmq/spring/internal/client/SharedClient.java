@@ -5,8 +5,6 @@ import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.SystemTls;
 import io.escrowmq.spring.ServerAddress;
 import java.time.Duration;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +21,6 @@ public final class SharedClient implements AutoCloseable {
   private final ServerAddress address;
   private final String group;
   private final boolean compressBatches;
-  private final Lock starting = new ReentrantLock();
   private volatile @Nullable EscrowClient client;
   private boolean closed;
 
@@ -63,21 +60,14 @@ public final class SharedClient implements AutoCloseable {
     return new Wire(get());
   }
 
-  private EscrowClient start() {
-    starting.lock();
-    try {
-      if (closed) {
-        throw new IllegalStateException("the application is shutting down");
-      }
-      EscrowClient running = client;
-      if (running == null) {
-        running = settings().start();
-        client = running;
-      }
-      return running;
-    } finally {
-      starting.unlock();
+  private synchronized EscrowClient start() {
+    if (closed) {
+      throw new IllegalStateException("the application is shutting down");
     }
+    if (client == null) {
+      client = settings().start();
+    }
+    return client;
   }
 
   private EscrowClient.Builder settings() {
@@ -97,13 +87,10 @@ public final class SharedClient implements AutoCloseable {
   @Override
   public void close() {
     EscrowClient running;
-    starting.lock();
-    try {
+    synchronized (this) {
       closed = true;
       running = client;
       client = null;
-    } finally {
-      starting.unlock();
     }
     if (running != null) {
       running.close();

@@ -15,8 +15,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +37,6 @@ public final class HalfMessagePath implements CommitPath {
   private final OutboxSettings settings;
   private final DatabaseAccess database;
   private final JournalDirectory journals;
-  private final Lock connecting = new ReentrantLock();
   private volatile @Nullable HalfProducer producer;
   private volatile long cleanedMs = ClientClock.SYSTEM.nowMs();
 
@@ -118,8 +115,7 @@ public final class HalfMessagePath implements CommitPath {
     return running == null ? start() : running;
   }
 
-  private HalfProducer start() {
-    connecting.lock();
+  private synchronized HalfProducer start() {
     try {
       HalfProducer running = producer;
       if (running == null) {
@@ -134,8 +130,6 @@ public final class HalfMessagePath implements CommitPath {
     } catch (IllegalArgumentException e) {
       throw new SendFailedException(
           "no connection to " + client.address() + ": " + e.getMessage(), e);
-    } finally {
-      connecting.unlock();
     }
   }
 

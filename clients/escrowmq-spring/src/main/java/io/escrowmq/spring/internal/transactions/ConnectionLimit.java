@@ -7,10 +7,9 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Queue;
 import java.util.WeakHashMap;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.CountDownLatch;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,23 +28,13 @@ final class ConnectionLimit {
   private static final Map<DataSource, ConnectionLimit> BY_POOL =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  private final Lock lock = new ReentrantLock();
   private final Map<PoolConsumer, Integer> openByConsumer = new HashMap<>();
   private final Queue<Waiter> waiters = new ArrayDeque<>();
   private int poolSize;
   private int open;
   private boolean logged;
 
-  private static final class Waiter {
-    private final PoolConsumer consumer;
-    private final Condition wakeUp;
-    private boolean admitted;
-
-    Waiter(PoolConsumer consumer, Condition wakeUp) {
-      this.consumer = consumer;
-      this.wakeUp = wakeUp;
-    }
-  }
+  private record Waiter(PoolConsumer consumer, CountDownLatch admitted) {}
 
   private ConnectionLimit() {}
 
@@ -55,44 +44,47 @@ final class ConnectionLimit {
   static ConnectionLimit acquire(ConnectionPool pool, PoolConsumer consumer)
       throws InterruptedException {
     ConnectionLimit limit = BY_POOL.computeIfAbsent(pool.source(), it -> new ConnectionLimit());
-    limit.acquire(pool.size(), consumer);
+    Waiter waiter = limit.admitOrEnqueue(pool.size(), consumer);
+    if (waiter != null) {
+      limit.await(waiter);
+    }
     return limit;
   }
 
-  private void acquire(int currentSize, PoolConsumer consumer) throws InterruptedException {
-    lock.lock();
-    try {
-      if (poolSize != currentSize) {
-        poolSize = currentSize;
-        admitWaiters();
-      }
-      // This overtakes no waiter, because a waiter is admitted as soon as it is eligible.
-      if (!tryAdmit(consumer)) {
-        await(new Waiter(consumer, lock.newCondition()));
-      }
-    } finally {
-      lock.unlock();
+  /** Returns null if the consumer is admitted. */
+  private synchronized @Nullable Waiter admitOrEnqueue(int currentSize, PoolConsumer consumer) {
+    if (poolSize != currentSize) {
+      poolSize = currentSize;
+      admitWaiters();
     }
-  }
-
-  private void await(Waiter waiter) throws InterruptedException {
+    // This overtakes no waiter, because a waiter is admitted as soon as it is eligible.
+    if (tryAdmit(consumer)) {
+      return null;
+    }
     if (!logged) {
       logged = true;
       log.info(
           "Listeners and saga steps wait for each other, first {}, because they must not use all {} connections of the pool. Enlarge the pool to run more calls at once",
-          waiter.consumer,
+          consumer,
           poolSize);
     }
+    Waiter waiter = new Waiter(consumer, new CountDownLatch(1));
     waiters.add(waiter);
+    return waiter;
+  }
+
+  private void await(Waiter waiter) throws InterruptedException {
     try {
-      while (!waiter.admitted) {
-        waiter.wakeUp.await();
-      }
+      waiter.admitted().await();
     } catch (InterruptedException e) {
-      if (!waiters.remove(waiter)) {
-        release(waiter.consumer);
-      }
+      cancel(waiter);
       throw e;
+    }
+  }
+
+  private synchronized void cancel(Waiter waiter) {
+    if (!waiters.remove(waiter)) {
+      release(waiter.consumer());
     }
   }
 
@@ -116,25 +108,19 @@ final class ConnectionLimit {
     return !openByConsumer.containsKey(consumer) || consumer.concurrency() == poolSize - 1;
   }
 
-  void release(PoolConsumer consumer) {
-    lock.lock();
-    try {
-      open--;
-      openByConsumer.computeIfPresent(consumer, (it, count) -> count == 1 ? null : count - 1);
-      admitWaiters();
-    } finally {
-      lock.unlock();
-    }
+  synchronized void release(PoolConsumer consumer) {
+    open--;
+    openByConsumer.computeIfPresent(consumer, (it, count) -> count == 1 ? null : count - 1);
+    admitWaiters();
   }
 
   private void admitWaiters() {
     Iterator<Waiter> next = waiters.iterator();
     while (next.hasNext() && open < Math.max(1, poolSize - 1)) {
       Waiter waiter = next.next();
-      if (tryAdmit(waiter.consumer)) {
+      if (tryAdmit(waiter.consumer())) {
         next.remove();
-        waiter.admitted = true;
-        waiter.wakeUp.signal();
+        waiter.admitted().countDown();
       }
     }
   }
