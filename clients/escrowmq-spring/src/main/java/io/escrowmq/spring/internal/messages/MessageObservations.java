@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,9 @@ public record MessageObservations(ObservationRegistry registry) {
     if (registry.isNoop()) {
       return sending.apply(message);
     }
-    return observe(message, group, sending, (result, observation) -> observation.stop());
+    Map<String, String> headers = new LinkedHashMap<>(message.headers());
+    return observation("send", message.topic(), group, senderContext(headers))
+        .observe(() -> sending.apply(message.withHeaders(headers)));
   }
 
   /** Observes a send until its result is complete. */
@@ -40,22 +41,26 @@ public record MessageObservations(ObservationRegistry registry) {
     if (registry.isNoop()) {
       return sending.apply(message);
     }
-    CompletableFuture<T> observed = new CompletableFuture<>();
-    CompletableFuture<?> unused =
-        observe(
-            message,
-            group,
-            sending,
-            (result, observation) -> stopWith(result, observation, observed));
-    return observed;
+    Map<String, String> headers = new LinkedHashMap<>(message.headers());
+    Observation observation =
+        observation("send", message.topic(), group, senderContext(headers)).start();
+    CompletableFuture<T> result;
+    try (Observation.Scope scope = observation.openScope()) {
+      result = sending.apply(message.withHeaders(headers));
+    } catch (RuntimeException | Error e) {
+      observation.error(e).stop();
+      throw e;
+    }
+    return stopAfter(result, observation);
   }
 
   /**
    * Stops the observation when the send completes, and then completes the caller's future. In this
    * order, the caller finds the finished send in the metrics.
    */
-  private static <T> void stopWith(
-      CompletableFuture<T> result, Observation observation, CompletableFuture<T> observed) {
+  private static <T> CompletableFuture<T> stopAfter(
+      CompletableFuture<T> result, Observation observation) {
+    CompletableFuture<T> observed = new CompletableFuture<>();
     CompletableFuture<?> unused =
         result.whenComplete((value, failure) -> {
           try {
@@ -71,19 +76,11 @@ public record MessageObservations(ObservationRegistry registry) {
             }
           }
         });
+    return observed;
   }
 
-  /**
-   * Starts the observation and sends.
-   *
-   * @param stop stops the observation if the send returns
-   */
-  private <T> T observe(
-      MessageDraft message,
-      String group,
-      Function<MessageDraft, T> sending,
-      BiConsumer<T, Observation> stop) {
-    Map<String, String> headers = new LinkedHashMap<>(message.headers());
+  /** Returns the context that adds the trace to the headers when its observation starts. */
+  private static SenderContext<Map<String, String>> senderContext(Map<String, String> headers) {
     SenderContext<Map<String, String>> context =
         new SenderContext<>(
             (carrier, name, value) -> {
@@ -94,16 +91,7 @@ public record MessageObservations(ObservationRegistry registry) {
             Kind.PRODUCER);
     context.setCarrier(headers);
     context.setRemoteServiceName(SYSTEM);
-    Observation observation = observation("send", message.topic(), group, context).start();
-    T result;
-    try (Observation.Scope scope = observation.openScope()) {
-      result = sending.apply(message.withHeaders(headers));
-    } catch (RuntimeException | Error e) {
-      observation.error(e).stop();
-      throw e;
-    }
-    stop.accept(result, observation);
-    return result;
+    return context;
   }
 
   /**
