@@ -176,17 +176,21 @@ public final class JournalDirectory {
    * rolls back. The wait is limited, because senders may hold all connections of the pool.
    */
   private @Nullable Identity nameOutsideTransaction(Address address) {
-    BoundedWait.onNewThread("journal", () -> nameAt(address), NAMING_WAIT_MS);
+    BoundedWait.onNewThread(
+        "journal",
+        () -> inEachJournal(table -> addressOf(table).equals(address) ? name(table) : ""),
+        NAMING_WAIT_MS);
     return identities.get(address);
   }
 
-  private void nameAt(Address address) {
+  /** Applies an action to the journal of each candidate. A journal that fails is skipped. */
+  void inEachJournal(Sql.Mapper<JournalTable, ?> action) {
     candidates()
         .forEach((tenant, candidate) -> {
           try {
-            candidate.withJournal(table -> addressOf(table).equals(address) ? name(table) : "");
+            candidate.withJournal(action);
           } catch (SQLException e) {
-            log.debug("The journal of the tenant '{}' cannot be named", tenant, e);
+            log.debug("The journal of the tenant '{}' cannot be named or marked", tenant, e);
           }
         });
   }

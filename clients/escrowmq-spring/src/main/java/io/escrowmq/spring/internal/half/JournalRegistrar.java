@@ -6,7 +6,6 @@ import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.JournalKeys;
 import io.escrowmq.tables.internal.JournalTable;
 import io.escrowmq.tables.internal.SenderMark;
-import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.TableOwner;
 import io.escrowmq.tables.internal.TableOwner.Verdict;
 import java.sql.SQLException;
@@ -141,7 +140,7 @@ final class JournalRegistrar {
   synchronized void refresh(long nowMs) {
     if (!closed) {
       Optional<TableOwner> owner = claimed.containsAll(accepted) ? Optional.empty() : lookUp();
-      inEachJournal(table -> register(table, owner, nowMs));
+      journals.inEachJournal(table -> register(table, owner, nowMs));
     }
   }
 
@@ -153,7 +152,7 @@ final class JournalRegistrar {
     // Read after the marks have gone, so that no key that relies on a mark is later.
     long nowMs = clockMs.getAsLong();
     if (!ended.isEmpty()) {
-      inEachJournal(table -> endMarks(table, ended, nowMs));
+      journals.inEachJournal(table -> endMarks(table, ended, nowMs));
     }
   }
 
@@ -167,21 +166,6 @@ final class JournalRegistrar {
       }
     }
     return true;
-  }
-
-  private void inEachJournal(Sql.Mapper<JournalTable, Boolean> action) {
-    journals
-        .candidates()
-        .forEach((tenant, database) -> {
-          try {
-            database.withJournal(action);
-          } catch (SQLException e) {
-            log.debug(
-                "The journal of the tenant '{}' cannot be marked; the next attempt follows shortly",
-                tenant,
-                e);
-          }
-        });
   }
 
   private boolean register(JournalTable table, Optional<TableOwner> owner, long nowMs)
