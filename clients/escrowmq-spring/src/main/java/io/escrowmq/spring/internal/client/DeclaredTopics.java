@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -52,9 +51,7 @@ public final class DeclaredTopics implements SmartInitializingSingleton, AutoClo
    */
   public DeclaredTopics(SharedClient client, List<EscrowTopic> topics) {
     for (EscrowTopic topic : Set.copyOf(topics)) {
-      TopicCreator creator =
-          new TopicCreator(client.wire(), topic.name(), topic.queues(), topic.attributes());
-      if (creators.put(topic.name(), creator) != null) {
+      if (creators.put(topic.name(), new TopicCreator(client.wire(), topic)) != null) {
         throw new SetupException(
             "Two EscrowTopic beans declare the topic " + topic.name() + " differently",
             "Remove one of the beans, or make them equal.");
@@ -68,18 +65,12 @@ public final class DeclaredTopics implements SmartInitializingSingleton, AutoClo
   /** Checks all topics. An unavailable server delays the startup only briefly. */
   @Override
   public void afterSingletonsInstantiated() {
-    CountDownLatch checked = new CountDownLatch(creators.size());
-    creators.forEach((name, creator) ->
-        executor.execute(() -> {
-          check(name, creator);
-          checked.countDown();
-        }));
-    try {
-      if (!checked.await(STARTUP_WAIT_MS, TimeUnit.MILLISECONDS)) {
-        log.info("The topics {} are checked when a server responds", creators.keySet());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (creators.isEmpty()) {
+      return;
+    }
+    Future<?> checks = executor.submit(() -> creators.forEach(this::check));
+    if (!BoundedWait.await(checks, STARTUP_WAIT_MS)) {
+      log.info("The topics {} are checked when a server responds", creators.keySet());
     }
   }
 

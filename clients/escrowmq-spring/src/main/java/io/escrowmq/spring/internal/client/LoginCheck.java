@@ -2,6 +2,7 @@ package io.escrowmq.spring.internal.client;
 
 import io.escrowmq.light.ClientException;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.ProtocolCodes;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
@@ -78,14 +79,12 @@ public final class LoginCheck {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    boolean refused =
-        reported instanceof ClientException e && Wire.code(e) == ProtocolCodes.NO_PERMISSION;
-    for (Throwable cause = reported; cause != null; cause = cause.getCause()) {
-      if (cause instanceof CertificateExpiredException) {
-        return Optional.empty();
-      }
-      refused |= cause instanceof CertificateException;
+    if (CauseChain.find(reported, CertificateExpiredException.class).isPresent()) {
+      return Optional.empty();
     }
+    boolean refused =
+        (reported instanceof ClientException e && Wire.code(e) == ProtocolCodes.NO_PERMISSION)
+            || CauseChain.find(reported, CertificateException.class).isPresent();
     return refused
         ? Optional.of(
             "the application cannot log in; check escrowmq.client.user, secret and ssl: "

@@ -5,6 +5,7 @@ import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.JsonElement;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.spring.EscrowTopic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Creates one declared topic, and compares the topic with its declaration. Blocks; used by one
  * thread.
  */
-public final class TopicCreator {
+final class TopicCreator {
   private static final Logger log = LoggerFactory.getLogger(TopicCreator.class);
   private static final int CREATE_TOPIC = 17;
   private static final int TOPIC_CONFIG = 351;
@@ -27,24 +28,22 @@ public final class TopicCreator {
 
   private final Wire wire;
   private final String topic;
-  private final int queueCount;
-  private final Map<String, String> declaredAttributes;
+  private final EscrowTopic declaration;
 
   /** The brokers that an interrupted creation has not reached. */
   private final Set<String> remaining = new TreeSet<>();
 
-  public TopicCreator(Wire wire, String topic, int queueCount, Map<String, String> attributes) {
+  TopicCreator(Wire wire, EscrowTopic declaration) {
     this.wire = wire;
-    this.topic = topic;
-    this.queueCount = queueCount;
-    this.declaredAttributes = attributes;
+    this.topic = declaration.name();
+    this.declaration = declaration;
   }
 
   /**
    * Creates the topic if no broker has it. An existing topic is not extended to other brokers,
    * because ordering keys would move to other queues.
    */
-  public void createIfMissing() {
+  void createIfMissing() {
     List<String> hosts = wire.brokers(topic);
     if (hosts.isEmpty()) {
       remaining.clear();
@@ -66,25 +65,25 @@ public final class TopicCreator {
 
   private void create(String broker) {
     String attributes =
-        declaredAttributes.entrySet().stream()
+        declaration.attributes().entrySet().stream()
             .map(it -> "+" + it.getKey() + "=" + it.getValue())
             .collect(Collectors.joining(","));
     OutboundRequest request =
         new OutboundRequest(CREATE_TOPIC)
             .with("topic", topic)
-            .with("readQueueNums", queueCount)
-            .with("writeQueueNums", queueCount)
+            .with("readQueueNums", declaration.queues())
+            .with("writeQueueNums", declaration.queues())
             .with("perm", READ_AND_WRITE)
             .with("attributes", attributes);
     Wire.await(wire.askRepeatable(broker, request, "creating the declared topic " + topic));
-    log.info("Created the topic {} with {} queues on {}", topic, queueCount, broker);
+    log.info("Created the topic {} with {} queues on {}", topic, declaration.queues(), broker);
   }
 
   /**
    * Returns the differences from the declaration. The queues are read from the route, which needs
    * no right.
    */
-  public List<String> differences() {
+  List<String> differences() {
     Map<String, JsonElement> hosts = new TreeMap<>();
     if (!wire.brokers(topic).isEmpty()) {
       OutboundRequest route = new OutboundRequest(ProtocolCodes.ROUTE).with("topic", topic);
@@ -102,10 +101,10 @@ public final class TopicCreator {
         .forEach(broker -> found.add(broker + " does not serve the topic"));
     hosts.forEach((broker, queues) -> {
       int actual = queues.get("writeQueueNums").number();
-      if (actual != queueCount) {
-        found.add(broker + " has " + actual + " queues instead of " + queueCount);
+      if (actual != declaration.queues()) {
+        found.add(broker + " has " + actual + " queues instead of " + declaration.queues());
       }
-      if (!declaredAttributes.isEmpty()) {
+      if (!declaration.attributes().isEmpty()) {
         compareAttributes(broker, found);
       }
     });
@@ -122,7 +121,7 @@ public final class TopicCreator {
       return;
     }
     JsonElement stored = config.jsonElement().get("attributes");
-    new TreeMap<>(declaredAttributes)
+    new TreeMap<>(declaration.attributes())
         .forEach((name, declared) -> {
           String actual = stored.get(name).text();
           if (!actual.equals(declared)) {
