@@ -1,6 +1,6 @@
 package io.escrowmq.spring.internal.messages;
 
-import java.lang.annotation.Annotation;
+import io.escrowmq.spring.OutgoingMessage;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -26,8 +26,7 @@ public final class DeclaredKeys {
   /** The protocol separates keys by spaces, and properties by control characters. */
   private static final Pattern SEPARATORS = Pattern.compile("[ \\p{Cc}]+");
 
-  private final Class<? extends Annotation> marker;
-  private final ClassValue<List<Function<Object, @Nullable Object>>> membersByType =
+  private static final ClassValue<List<Function<Object, @Nullable Object>>> MEMBERS =
       new ClassValue<>() {
         @Override
         protected List<Function<Object, @Nullable Object>> computeValue(Class<?> type) {
@@ -41,13 +40,11 @@ public final class DeclaredKeys {
         }
       };
 
-  public DeclaredKeys(Class<? extends Annotation> marker) {
-    this.marker = marker;
-  }
+  private DeclaredKeys() {}
 
   /** Returns the words of the keys, in the order of their members' names. */
-  public List<String> of(Object payload) {
-    List<Function<Object, @Nullable Object>> members = membersByType.get(payload.getClass());
+  public static List<String> of(Object payload) {
+    List<Function<Object, @Nullable Object>> members = MEMBERS.get(payload.getClass());
     return members.isEmpty()
         ? List.of()
         : members.stream()
@@ -78,15 +75,15 @@ public final class DeclaredKeys {
   }
 
   /** A record's component annotates a field and a method of one name, which count as one member. */
-  private List<Function<Object, @Nullable Object>> membersOf(Class<?> type) {
+  private static List<Function<Object, @Nullable Object>> membersOf(Class<?> type) {
     Map<String, Function<Object, @Nullable Object>> members = new TreeMap<>();
     ReflectionUtils.doWithFields(
         type,
         field -> members.putIfAbsent(field.getName(), reader(field)),
-        field -> field.isAnnotationPresent(marker));
+        field -> field.isAnnotationPresent(OutgoingMessage.Key.class));
     for (Method method :
         ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
-      if (AnnotationUtils.findAnnotation(method, marker) != null) {
+      if (AnnotationUtils.findAnnotation(method, OutgoingMessage.Key.class) != null) {
         members.put(method.getName(), reader(method));
       }
     }

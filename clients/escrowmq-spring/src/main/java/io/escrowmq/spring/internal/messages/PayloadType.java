@@ -117,7 +117,7 @@ public final class PayloadType extends MethodParameter {
       return Map.of();
     }
     return MergedAnnotations.from(named)
-        .get("io.escrowmq.spring.EscrowHandler$TypeName")
+        .get(EscrowHandler.TypeName.class)
         .getValue("value", String.class)
         .map(declared -> Map.of(HEADER, declared))
         .orElseGet(() -> Map.of(HEADER, named.getSimpleName(), CLASS_HEADER, named.getName()));

@@ -3,6 +3,7 @@ package io.escrowmq.spring.internal.messages;
 import static io.escrowmq.spring.internal.messages.TypeHeaders.simpleName;
 
 import io.escrowmq.json.Origin;
+import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.internal.messages.ExpectedArguments.Fit;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
@@ -64,7 +65,7 @@ final class TypeCheck {
         || hasTypeId.test(own)
         || MergedAnnotations.from(
                 wanted.getExecutable(), MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
-            .isPresent("io.escrowmq.spring.EscrowHandler");
+            .isPresent(EscrowHandler.class);
   }
 
   private boolean fits(Names names) {

@@ -20,18 +20,6 @@ public final class TypeHeaders {
   /** Starts a class header that only repeats a declared name. No receiver takes it for a class. */
   private static final String DECLARED = "@";
 
-  private static final ClassValue<Map<String, String>> OF_CLASS =
-      new ClassValue<>() {
-        @Override
-        protected Map<String, String> computeValue(Class<?> type) {
-          Map<String, String> named = PayloadType.headersOf(type);
-          String name = named.get(HEADER);
-          return name == null || named.containsKey(CLASS_HEADER)
-              ? named
-              : Map.of(HEADER, name, CLASS_HEADER, DECLARED + name);
-        }
-      };
-
   private TypeHeaders() {}
 
   /**
@@ -40,8 +28,9 @@ public final class TypeHeaders {
    * @param converted the headers from the converter
    */
   static Map<String, String> of(Object payload, byte[] body, Map<String, String> converted) {
-    Map<String, String> headers = new HashMap<>(OF_CLASS.get(payload.getClass()));
+    Map<String, String> headers = new HashMap<>(PayloadType.headersOf(payload.getClass()));
     if (!headers.isEmpty()) {
+      headers.putIfAbsent(CLASS_HEADER, DECLARED + headers.get(HEADER));
       TypeArguments.headerOf(payload, body).ifPresent(it -> headers.put(TypeArguments.HEADER, it));
       headers.compute(Origin.HEADER, (name, none) -> converted.get(name));
     }

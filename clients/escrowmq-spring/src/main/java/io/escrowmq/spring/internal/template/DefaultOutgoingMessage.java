@@ -38,8 +38,6 @@ import org.springframework.messaging.support.GenericMessage;
 /** Builds a message, and passes it to the sender of its template. Not thread-safe. */
 public final class DefaultOutgoingMessage implements OutgoingMessage {
 
-  private static final DeclaredKeys DECLARED_KEYS = new DeclaredKeys(Key.class);
-
   private final DefaultEscrowTemplate template;
   private final DefaultOutbox outbox;
   private final String topic;
@@ -249,7 +247,7 @@ public final class DefaultOutgoingMessage implements OutgoingMessage {
     TypeHeaders.apply(sent.typeHeaders(), whole.headers);
     whole.addMissing(sent.headers());
     if (!replacesDeclaredKeys && sent.headers().keys().isEmpty()) {
-      whole.keys = union(DECLARED_KEYS.of(content), keys);
+      whole.keys = union(DeclaredKeys.of(content), keys);
     }
     if (!template.interceptors.isEmpty()) {
       whole.intercept(content, sent.typeHeaders().keySet());
