@@ -1,10 +1,8 @@
 package io.escrowmq.spring.boot;
 
-import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.internal.listening.ListenerDefaults;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -22,17 +20,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 @ConfigurationProperties("escrowmq.client.listener")
 public record EscrowListenerProperties(
     @DefaultValue("8") int concurrency,
-    @Nullable Integer attempts,
+    @DefaultValue("16") int attempts,
     @DefaultValue List<Duration> backOff,
     @DefaultValue List<Class<? extends Throwable>> notRetried,
     @DefaultValue("true") boolean autoStartup) {
 
   ListenerDefaults defaults() {
-    return new ListenerDefaults(
-        concurrency,
-        attempts == null ? EscrowListener.DEFAULT_ATTEMPTS : attempts,
-        backOff,
-        notRetried,
-        autoStartup);
+    return new ListenerDefaults(concurrency, attempts, backOff, notRetried, autoStartup);
   }
 }

@@ -22,12 +22,6 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
  */
 record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defaults) {
 
-  /**
-   * The number of deliveries before a message of an unordered listener becomes a dead letter,
-   * unless the application sets another number.
-   */
-  private static final int DEFAULT_MAX_ATTEMPTS = 16;
-
   /** The maximum number of messages that a server returns for one pull. */
   private static final int MAX_BATCH = 1_024;
 
@@ -107,7 +101,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         names.stream().map(it -> it + DEAD_LETTERS_GROUP).toList(),
         names.size() == 1 && TemporaryGroups.isTemporary(deadLetters.of(), resolve),
         new ListenerConfig.DeliveryMode(false, false, false, 1, 1, false, virtualThreads()),
-        ListenerRetryPolicy.forDeadLetters(DEFAULT_MAX_ATTEMPTS),
+        ListenerRetryPolicy.forDeadLetters(ListenerDefaults.NONE.attempts()),
         defaults.autoStartup());
   }
 
@@ -186,12 +180,7 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
       return number(
           "attempts", listener.attemptsString(), listener.attempts(), Integer.MAX_VALUE, method);
     }
-    if (listener.ordered()) {
-      return ListenerRetryPolicy.UNLIMITED;
-    }
-    return defaults.attempts() == EscrowListener.DEFAULT_ATTEMPTS
-        ? DEFAULT_MAX_ATTEMPTS
-        : defaults.attempts();
+    return listener.ordered() ? ListenerRetryPolicy.UNLIMITED : defaults.attempts();
   }
 
   private static Duration pause(String text, Method method) {

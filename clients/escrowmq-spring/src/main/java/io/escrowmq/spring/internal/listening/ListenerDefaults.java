@@ -1,6 +1,5 @@
 package io.escrowmq.spring.internal.listening;
 
-import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import java.time.Duration;
@@ -10,8 +9,8 @@ import java.util.List;
  * The defaults for listeners whose annotation sets no value.
  *
  * @param concurrency the number of concurrent calls
- * @param attempts the number of deliveries before a message becomes a dead letter, or {@link
- *     EscrowListener#DEFAULT_ATTEMPTS}; does not apply to ordered listeners
+ * @param attempts the number of deliveries before a message becomes a dead letter; does not apply
+ *     to ordered listeners
  * @param backOff the delays between deliveries; empty for the server's delays
  * @param notRetried the exception types that make a message a dead letter immediately
  * @param autoStartup whether listeners start automatically
@@ -25,13 +24,12 @@ public record ListenerDefaults(
 
   /** The defaults of an application that sets nothing. */
   public static final ListenerDefaults NONE =
-      new ListenerDefaults(8, EscrowListener.DEFAULT_ATTEMPTS, List.of(), List.of(), true);
+      new ListenerDefaults(8, 16, List.of(), List.of(), true);
 
   public ListenerDefaults {
     backOff = List.copyOf(backOff);
     notRetried = List.copyOf(notRetried);
-    boolean isDefault = attempts == EscrowListener.DEFAULT_ATTEMPTS;
-    if (concurrency < 1 || (attempts < 1 && !isDefault)) {
+    if (concurrency < 1 || attempts < 1) {
       throw new SetupException(
           "escrowmq.client.listener has concurrency " + concurrency + ", attempts " + attempts,
           "Both must be 1 or more.");

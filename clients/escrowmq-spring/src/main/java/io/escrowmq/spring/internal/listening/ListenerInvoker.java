@@ -89,12 +89,11 @@ final class ListenerInvoker {
     return method;
   }
 
-  /** Processes messages, and throws if the application fails. */
-  void call(List<Received> received) throws Exception {
-    call(received, null);
-  }
-
-  /** Like {@link #call(List)}, within a session if the listener has checkpoints. */
+  /**
+   * Processes messages, and throws if the application fails.
+   *
+   * @param session null without checkpoints
+   */
   void call(List<Received> received, @Nullable GroupSession session) throws Exception {
     poolConsumer.call(() -> {
       if (session != null && session.sendsFromBatch()) {

@@ -149,7 +149,7 @@ class ListenerInvokerTest {
   private void assertFailsWith(Verdict verdict, int credits) {
     ListenerInvoker invoker = invoker();
     Received message = Received.of(Outgoing.to("transfers", "1"), 1);
-    Throwable thrown = catchThrowable(() -> invoker.call(List.of(message)));
+    Throwable thrown = catchThrowable(() -> invoker.call(List.of(message), null));
 
     assertThat(thrown).isNotNull();
     assertThat(invoker.onFailure(message, thrown)).hasToString(verdict.toString());
@@ -291,7 +291,8 @@ class ListenerInvokerTest {
 
     invoker("sharingCredit")
         .call(
-            Stream.generate(() -> Received.of(Outgoing.to("transfers", "1"), 1)).limit(4).toList());
+            Stream.generate(() -> Received.of(Outgoing.to("transfers", "1"), 1)).limit(4).toList(),
+            null);
 
     assertThat(connections).hasSize(4);
     assertThat(connections.stream().distinct()).hasSize(transactions);
