@@ -50,7 +50,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
@@ -86,10 +85,8 @@ import tools.jackson.databind.json.JsonMapper;
         "org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration")
 @EnableConfigurationProperties({
   EscrowClientProperties.class,
-  EscrowCommitProperties.class,
   EscrowRecoveryProperties.class,
   EscrowSendProperties.class,
-  EscrowTableProperties.class,
   EscrowListenerProperties.class
 })
 @Import({
@@ -135,16 +132,13 @@ public class EscrowAutoConfiguration {
       Environment environment,
       ObjectProvider<BusinessDatabase> database) {
     Optional<BusinessDatabase> target = Optional.ofNullable(database.getIfAvailable());
-    EscrowCommitProperties commit =
-        Binder.get(environment)
-            .bindOrCreate("escrowmq.client.commit", EscrowCommitProperties.class);
     return EscrowBeans.outbox(
         address,
         new OutboxSettings(
             group(
                 properties.group(), environment.resolvePlaceholders("${spring.application.name:}")),
             properties.transactions(),
-            commit.timeout(),
+            properties.commit().timeout(),
             send.compressBatches(),
             environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true),
             Objects.requireNonNullElse(
@@ -385,11 +379,10 @@ public class EscrowAutoConfiguration {
     BusinessDatabase escrowBusinessDatabase(
         DataSource source,
         EscrowClientProperties properties,
-        EscrowTableProperties tables,
         EscrowRecoveryProperties recovery,
         ObjectProvider<EscrowTenants> tenants) {
       BusinessDatabase database =
-          TableSettings.apply(new BusinessDatabase(source), tables, tenants);
+          TableSettings.apply(new BusinessDatabase(source), properties, tenants);
       TableCreator.create(
           new ApplicationDatabase(database),
           properties.createTables(),
@@ -401,9 +394,9 @@ public class EscrowAutoConfiguration {
     @Bean
     SmartInitializingSingleton escrowTableSettingsCheck(
         ObjectProvider<BusinessDatabase> database,
-        EscrowTableProperties tables,
+        EscrowClientProperties properties,
         ObjectProvider<EscrowTenants> tenants) {
-      return () -> database.ifUnique(it -> TableSettings.requireApplied(it, tables, tenants));
+      return () -> database.ifUnique(it -> TableSettings.requireApplied(it, properties, tenants));
     }
 
     /**

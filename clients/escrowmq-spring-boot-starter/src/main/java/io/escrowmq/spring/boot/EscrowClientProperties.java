@@ -1,6 +1,7 @@
 package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.TransactionMode;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -15,6 +16,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param user User name of this application, if the servers require authentication.
  * @param secret The user's secret.
  * @param ssl How connections are encrypted.
+ * @param commit How transactions commit.
+ * @param schema Schema of the messaging tables. Default: the connection's default schema.
  * @param createTables When the messaging tables are created in the application's database.
  */
 @ConfigurationProperties("escrowmq.client")
@@ -25,6 +28,8 @@ public record EscrowClientProperties(
     @DefaultValue("") String user,
     @DefaultValue("") String secret,
     @DefaultValue Ssl ssl,
+    @DefaultValue Commit commit,
+    @Nullable String schema,
     @DefaultValue("embedded") TableCreation createTables) {
 
   /**
@@ -34,6 +39,14 @@ public record EscrowClientProperties(
    *     Connections are encrypted if it is set.
    */
   public record Ssl(@Nullable String bundle) {}
+
+  /**
+   * The commit settings.
+   *
+   * @param timeout How long a committing transaction waits, while holding its locks, for an
+   *     unresponsive server before it rolls back.
+   */
+  public record Commit(@DefaultValue("8s") Duration timeout) {}
 
   /** When tables are created. */
   public enum TableCreation {

@@ -12,9 +12,9 @@ final class TableSettings {
 
   static BusinessDatabase apply(
       BusinessDatabase database,
-      EscrowTableProperties tables,
+      EscrowClientProperties properties,
       ObjectProvider<EscrowTenants> tenants) {
-    String schema = tables.schema();
+    String schema = properties.schema();
     EscrowTenants listed = tenants.getIfAvailable();
     BusinessDatabase located =
         schema == null || schema.isBlank() ? database : database.withSchema(schema.strip());
@@ -24,9 +24,9 @@ final class TableSettings {
   /** Throws if the application's own {@link BusinessDatabase} bean ignores either setting. */
   static void requireApplied(
       BusinessDatabase database,
-      EscrowTableProperties tables,
+      EscrowClientProperties properties,
       ObjectProvider<EscrowTenants> tenants) {
-    BusinessDatabase wanted = apply(database, tables, tenants);
+    BusinessDatabase wanted = apply(database, properties, tenants);
     if (!wanted.schema().equals(database.schema())
         || wanted.tenants().isPresent() != database.tenants().isPresent()) {
       throw new SetupException(

@@ -75,7 +75,7 @@ class DefaultsStartTest {
       assertThat(DefaultOutbox.of(context.getBean(Outbox.class)).writesRows()).isTrue();
       assertThat(context.getBean(OnceInDatabase.class).checkpoints()).isTrue();
       assertThat(context.getBean(InboxCleaner.class).isRunning()).isTrue();
-      assertThat(context.getBean(EscrowCommitProperties.class).timeout())
+      assertThat(context.getBean(EscrowClientProperties.class).commit().timeout())
           .isEqualTo(OutboxSettings.DEFAULT_COMMIT_TIMEOUT);
       assertThatThrownBy(() -> context.getBean(EscrowTemplate.class).send("notes", "unbound"))
           .hasMessageContaining("without a transaction");
