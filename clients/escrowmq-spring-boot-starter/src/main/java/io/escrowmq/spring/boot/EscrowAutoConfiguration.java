@@ -379,15 +379,11 @@ public class EscrowAutoConfiguration {
     BusinessDatabase escrowBusinessDatabase(
         DataSource source,
         EscrowClientProperties properties,
-        EscrowRecoveryProperties recovery,
+        RequiredTables tables,
         ObjectProvider<EscrowTenants> tenants) {
       BusinessDatabase database =
           TableSettings.apply(new BusinessDatabase(source), properties, tenants);
-      TableCreator.create(
-          new ApplicationDatabase(database),
-          properties.createTables(),
-          properties.transactions(),
-          recovery);
+      tables.createIfAllowed(new ApplicationDatabase(database));
       return database;
     }
 

@@ -2,6 +2,8 @@ package io.escrowmq.spring.boot;
 
 import io.escrowmq.spring.BusinessDatabase;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.TransactionMode;
+import io.escrowmq.spring.boot.EscrowClientProperties.TableCreation;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
@@ -15,8 +17,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
 /**
- * Stops the start if a table is missing that the settings need. An unavailable database does not
- * stop the start.
+ * The tables that the settings need: creates them if the settings ask for it, and stops the start
+ * if one is missing. An unavailable database does not fail the check.
  */
 final class RequiredTables implements SmartInitializingSingleton {
   private static final Logger log = LoggerFactory.getLogger(RequiredTables.class);
@@ -34,16 +36,53 @@ final class RequiredTables implements SmartInitializingSingleton {
     this.recovery = recovery;
   }
 
+  /** Returns the tables without that of saga steps, which only some applications need. */
+  private List<ApplicationTable> tables() {
+    List<ApplicationTable> tables = new ArrayList<>(List.of(ApplicationTable.INBOX));
+    if (recovery.checkpoints()) {
+      tables.add(ApplicationTable.INBOX_CHECKPOINT);
+    }
+    if (client.transactions() == TransactionMode.HALF) {
+      tables.add(ApplicationTable.JOURNAL);
+    }
+    if (client.transactions() == TransactionMode.OUTBOX) {
+      tables.add(ApplicationTable.OUTBOX);
+      tables.add(ApplicationTable.OUTBOX_SENT);
+    }
+    return tables;
+  }
+
+  private boolean mayCreate(ApplicationDatabase database) throws SQLException {
+    return client.createTables() == TableCreation.ALWAYS
+        || (client.createTables() == TableCreation.EMBEDDED && database.isEmbedded());
+  }
+
+  void createIfAllowed(ApplicationDatabase database) {
+    try {
+      if (mayCreate(database)) {
+
+        for (ApplicationTable table : tables()) {
+          database.create(table);
+        }
+      }
+    } catch (SQLException e) {
+      throw new IllegalStateException(
+          "The messaging tables cannot be created ("
+              + e.getMessage()
+              + "): have an administrator create them, and set"
+              + " escrowmq.client.create-tables=never",
+          e);
+    }
+  }
+
   @Override
   public void afterSingletonsInstantiated() {
-
-    List<ApplicationTable> tables = TableCreator.tablesOf(client.transactions(), recovery);
-    databases.ifUnique(database -> require(new ApplicationDatabase(database), tables));
+    databases.ifUnique(database -> require(new ApplicationDatabase(database), tables()));
   }
 
   /** Returns whether the starter creates the table of saga steps, and otherwise requires it. */
   boolean createsStepTable(ApplicationDatabase database) throws SQLException {
-    boolean creates = TableCreator.isWanted(database, client.createTables());
+    boolean creates = mayCreate(database);
     if (!creates) {
       require(database, List.of(ApplicationTable.STEP));
     }
