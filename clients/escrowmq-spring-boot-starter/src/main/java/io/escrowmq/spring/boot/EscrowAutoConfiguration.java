@@ -19,6 +19,7 @@ import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.events.SendingEventListeners;
+import io.escrowmq.spring.internal.listening.InboxCleaner;
 import io.escrowmq.spring.internal.listening.ListenerDefaults;
 import io.escrowmq.spring.internal.listening.ListenerRegistry;
 import io.escrowmq.spring.internal.sagas.DefaultSagas;
@@ -42,8 +43,6 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
-import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -51,6 +50,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.boot.ssl.SslBundles;
@@ -87,14 +87,10 @@ import tools.jackson.databind.json.JsonMapper;
   EscrowClientProperties.class,
   EscrowRecoveryProperties.class,
   EscrowSendProperties.class,
+  EscrowInboxProperties.class,
   EscrowListenerProperties.class
 })
-@Import({
-  RequiredTables.class,
-  IntegrationsConfiguration.class,
-  InboxCleanerConfiguration.class,
-  SendMonitoringConfiguration.class
-})
+@Import({RequiredTables.class, IntegrationsConfiguration.class, MonitoringConfiguration.class})
 public class EscrowAutoConfiguration {
 
   @Bean
@@ -199,6 +195,27 @@ public class EscrowAutoConfiguration {
   @Bean
   ListenerDefaults escrowListenerDefaults(EscrowListenerProperties properties) {
     return properties.defaults();
+  }
+
+  /**
+   * Reads the setting here, because ahead-of-time processing would fix a condition at build time.
+   */
+  @Bean
+  @ConditionalOnMissingBean
+  @Nullable InboxCleaner escrowInboxCleaner(
+      EscrowInboxProperties properties,
+      ObjectProvider<BusinessDatabase> databases,
+      ObjectProvider<ServerAddress> address,
+      EscrowListeners listeners) {
+    BusinessDatabase database = databases.getIfAvailable();
+    if (database == null || !properties.clean()) {
+      return null;
+    }
+    return new InboxCleaner(
+        new ApplicationDatabase(database),
+        address.getObject(),
+        listeners::states,
+        properties.margin());
   }
 
   /** Runs before any bean exists, so that nothing connects with a misspelt setting. */
@@ -337,28 +354,11 @@ public class EscrowAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "escrowmqHealthIndicator")
     @ConditionalOnEnabledHealthIndicator("escrowmq")
-    EscrowHealthIndicator escrowmqHealthIndicator(ListableBeanFactory beans) {
-      return new EscrowHealthIndicator(beans);
-    }
-  }
-
-  /** For applications with actuator. */
-  @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
-  static class WithActuator {
-
-    @Bean
-    @ConditionalOnMissingBean
-    @ConditionalOnAvailableEndpoint
-    EscrowListenersEndpoint escrowListenersEndpoint(EscrowListeners listeners) {
-      return new EscrowListenersEndpoint(listeners);
-    }
-
-    @Bean
-    @ConditionalOnMissingBean
-    @ConditionalOnAvailableEndpoint(endpoint = EscrowListenersEndpoint.class)
-    EscrowListenersWebExtension escrowListenersWebExtension(EscrowListenersEndpoint endpoint) {
-      return new EscrowListenersWebExtension(endpoint);
+    HealthIndicator escrowmqHealthIndicator(ListableBeanFactory beans) {
+      return () -> {
+        ApplicationHealth found = ApplicationHealth.of(beans);
+        return Health.status(found.status()).withDetails(found.details()).build();
+      };
     }
   }
 

@@ -44,7 +44,7 @@ final class LinksIT {
    */
   private static final Set<String> ONLY_WITH_BOOT_4 =
       Set.of(
-          "io/escrowmq/spring/boot/EscrowHealthIndicator",
+          "io/escrowmq/spring/boot/EscrowAutoConfiguration$WithHealth",
           "io/escrowmq/spring/boot/EscrowAutoConfiguration$SagasWithJackson3",
           "io/escrowmq/spring/boot/EscrowAutoConfiguration$SagasWithJackson3$Jackson3Json",
           "io/escrowmq/spring/boot/EscrowAutoConfiguration$WithJackson3");

@@ -1,6 +1,9 @@
 package io.escrowmq.spring.boot;
 
+import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.Outbox;
+import io.escrowmq.spring.internal.listening.InboxCleaner;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -15,9 +18,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.util.function.SingletonSupplier;
 
-/** The beans that report whether the application can send, and which committed messages wait. */
+/** The readiness state, and the meters and endpoints of the outbox, the inbox and the listeners. */
 @Configuration(proxyBeanMethods = false)
-class SendMonitoringConfiguration {
+class MonitoringConfiguration {
 
   @Bean
   @ConditionalOnMissingBean(value = ApplicationAvailability.class, search = SearchStrategy.CURRENT)
@@ -33,6 +36,20 @@ class SendMonitoringConfiguration {
     OutboxMeters escrowOutboxMeters(ObjectProvider<Outbox> outbox) {
       return new OutboxMeters(SingletonSupplier.<Outbox>of(outbox::getObject)::obtain);
     }
+
+    @Bean
+    MeterBinder escrowInboxMeters(ObjectProvider<InboxCleaner> cleaners) {
+      return registry ->
+          cleaners.ifAvailable(cleaner -> {
+            FunctionCounter.builder("escrowmq.inbox.deleted", cleaner, InboxCleaner::deletedRows)
+                .description("Inbox rows that this instance has deleted")
+                .register(registry);
+            FunctionCounter.builder(
+                    "escrowmq.inbox.clean.failures", cleaner, InboxCleaner::failures)
+                .description("Failures to clean the inbox rows of a group")
+                .register(registry);
+          });
+    }
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -43,6 +60,20 @@ class SendMonitoringConfiguration {
     @ConditionalOnAvailableEndpoint
     EscrowOutboxEndpoint escrowOutboxEndpoint(Outbox outbox) {
       return new EscrowOutboxEndpoint(outbox);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnAvailableEndpoint
+    EscrowListenersEndpoint escrowListenersEndpoint(EscrowListeners listeners) {
+      return new EscrowListenersEndpoint(listeners);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnAvailableEndpoint(endpoint = EscrowListenersEndpoint.class)
+    EscrowListenersWebExtension escrowListenersWebExtension(EscrowListenersEndpoint endpoint) {
+      return new EscrowListenersWebExtension(endpoint);
     }
   }
 }
