@@ -19,7 +19,7 @@ import org.springframework.beans.factory.BeanFactory;
 
 /**
  * The health component {@code escrowmq} for all Spring Boot versions: {@link ServerHealth}, the
- * outbox tables and the declared topics.
+ * receivers, the outbox tables and the declared topics.
  *
  * @param status {@code UP}, {@code DOWN} or {@code DEGRADED}. Spring Boot ignores {@code DEGRADED}
  *     in the overall status, so a load balancer keeps the instance
@@ -30,13 +30,21 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
 
   /** Checks the health without sending a message. */
   public static ApplicationHealth of(BeanFactory beans) {
-    ServerHealth server =
-        ServerHealth.of(
-            beans.getBean(ServerAddress.class),
-            beans.getBeanProvider(EscrowListeners.class).getIfAvailable(),
-            beans.getBeanProvider(SagaServices.class).getIfAvailable(),
-            beans.getBeanProvider(EscrowStreams.class).getIfAvailable());
+    ServerHealth server = ServerHealth.of(beans.getBean(ServerAddress.class));
     Map<String, List<String>> problems = new LinkedHashMap<>();
+    if (server.up()) {
+      // A reachable server may still reject the requests of listeners, sagas and streams.
+      beans
+          .getBeanProvider(EscrowListeners.class)
+          .ifAvailable(it -> problems.put("listeners", it.problems()));
+      beans
+          .getBeanProvider(SagaServices.class)
+          .ifAvailable(it -> problems.put("sagas", it.problems()));
+      beans
+          .getBeanProvider(EscrowStreams.class)
+          .ifAvailable(it -> problems.put("streams", it.problems()));
+    }
+    boolean receives = server.up() && problems.values().stream().allMatch(List::isEmpty);
     beans
         .getBeanProvider(DeclaredTopics.class)
         .ifAvailable(it -> problems.put("topics", it.problems()));
@@ -63,7 +71,7 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
       return new ApplicationHealth("UP", details);
     }
     // With an outbox, transactions commit during a broker outage, which also fails the listeners.
-    boolean usable = server.up() || outbox.writesRows();
+    boolean usable = receives || outbox.writesRows();
     return new ApplicationHealth(usable && refusal.isEmpty() ? "DEGRADED" : "DOWN", details);
   }
 

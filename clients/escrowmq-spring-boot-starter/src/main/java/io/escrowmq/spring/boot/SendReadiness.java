@@ -86,7 +86,7 @@ final class SendReadiness extends ApplicationAvailabilityBean {
     if (refusal.isPresent() || !outbox.needsBroker(hasSenders(beans))) {
       return refusal;
     }
-    ServerHealth server = ServerHealth.of(beans.getBean(ServerAddress.class), null, null, null);
+    ServerHealth server = ServerHealth.of(beans.getBean(ServerAddress.class));
     return server.up() ? Optional.empty() : Optional.of("no server answers: " + server.details());
   }
 }

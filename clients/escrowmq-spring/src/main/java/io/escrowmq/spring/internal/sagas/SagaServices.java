@@ -15,13 +15,13 @@ import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.tables.ApplicationTable;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -165,19 +165,12 @@ public final class SagaServices implements SmartLifecycle {
    * healthy.
    */
   public List<String> problems() {
-    Stream<String> ofCheckpoints =
-        checkpoints.entrySet().stream()
-            .flatMap(one ->
-                one.getValue().problem().map(it -> "step " + one.getKey() + ": " + it).stream());
-    Stream<String> ofSubscriptions =
-        running.entrySet().stream()
-            .flatMap(one ->
-                one
-                    .getValue()
-                    .lastError()
-                    .map(failure -> one.getKey() + ": " + failure.getMessage())
-                    .stream());
-    return Stream.concat(ofCheckpoints, ofSubscriptions).toList();
+    List<String> all = new ArrayList<>();
+    checkpoints.forEach((step, supervisor) ->
+        supervisor.problem().ifPresent(it -> all.add("step " + step + ": " + it)));
+    running.forEach((name, subscription) ->
+        subscription.lastError().ifPresent(it -> all.add(name + ": " + it.getMessage())));
+    return all;
   }
 
   /** Waits for the commands in progress: up to 20 s for all steps together. */
