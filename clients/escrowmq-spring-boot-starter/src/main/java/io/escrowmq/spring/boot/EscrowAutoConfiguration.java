@@ -19,6 +19,7 @@ import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.events.SendingEventListeners;
+import io.escrowmq.spring.internal.listening.InboxCleaner;
 import io.escrowmq.spring.internal.listening.ListenerDefaults;
 import io.escrowmq.spring.internal.listening.ListenerRegistry;
 import io.escrowmq.spring.internal.sagas.DefaultSagas;
@@ -42,16 +43,14 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
-import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.boot.ssl.SslBundles;
@@ -86,18 +85,12 @@ import tools.jackson.databind.json.JsonMapper;
         "org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration")
 @EnableConfigurationProperties({
   EscrowClientProperties.class,
-  EscrowCommitProperties.class,
   EscrowRecoveryProperties.class,
   EscrowSendProperties.class,
-  EscrowTableProperties.class,
+  EscrowInboxProperties.class,
   EscrowListenerProperties.class
 })
-@Import({
-  RequiredTables.class,
-  IntegrationsConfiguration.class,
-  InboxCleanerConfiguration.class,
-  SendMonitoringConfiguration.class
-})
+@Import({RequiredTables.class, IntegrationsConfiguration.class, MonitoringConfiguration.class})
 public class EscrowAutoConfiguration {
 
   @Bean
@@ -135,16 +128,13 @@ public class EscrowAutoConfiguration {
       Environment environment,
       ObjectProvider<BusinessDatabase> database) {
     Optional<BusinessDatabase> target = Optional.ofNullable(database.getIfAvailable());
-    EscrowCommitProperties commit =
-        Binder.get(environment)
-            .bindOrCreate("escrowmq.client.commit", EscrowCommitProperties.class);
     return EscrowBeans.outbox(
         address,
         new OutboxSettings(
             group(
                 properties.group(), environment.resolvePlaceholders("${spring.application.name:}")),
             properties.transactions(),
-            commit.timeout(),
+            properties.commit().timeout(),
             send.compressBatches(),
             environment.getProperty("escrowmq.client.relay.enabled", Boolean.class, true),
             Objects.requireNonNullElse(
@@ -205,6 +195,27 @@ public class EscrowAutoConfiguration {
   @Bean
   ListenerDefaults escrowListenerDefaults(EscrowListenerProperties properties) {
     return properties.defaults();
+  }
+
+  /**
+   * Reads the setting here, because ahead-of-time processing would fix a condition at build time.
+   */
+  @Bean
+  @ConditionalOnMissingBean
+  @Nullable InboxCleaner escrowInboxCleaner(
+      EscrowInboxProperties properties,
+      ObjectProvider<BusinessDatabase> databases,
+      ObjectProvider<ServerAddress> address,
+      EscrowListeners listeners) {
+    BusinessDatabase database = databases.getIfAvailable();
+    if (database == null || !properties.clean()) {
+      return null;
+    }
+    return new InboxCleaner(
+        new ApplicationDatabase(database),
+        address.getObject(),
+        listeners::states,
+        properties.margin());
   }
 
   /** Runs before any bean exists, so that nothing connects with a misspelt setting. */
@@ -343,28 +354,11 @@ public class EscrowAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "escrowmqHealthIndicator")
     @ConditionalOnEnabledHealthIndicator("escrowmq")
-    EscrowHealthIndicator escrowmqHealthIndicator(ListableBeanFactory beans) {
-      return new EscrowHealthIndicator(beans);
-    }
-  }
-
-  /** For applications with actuator. */
-  @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass({Endpoint.class, ConditionalOnAvailableEndpoint.class})
-  static class WithActuator {
-
-    @Bean
-    @ConditionalOnMissingBean
-    @ConditionalOnAvailableEndpoint
-    EscrowListenersEndpoint escrowListenersEndpoint(EscrowListeners listeners) {
-      return new EscrowListenersEndpoint(listeners);
-    }
-
-    @Bean
-    @ConditionalOnMissingBean
-    @ConditionalOnAvailableEndpoint(endpoint = EscrowListenersEndpoint.class)
-    EscrowListenersWebExtension escrowListenersWebExtension(EscrowListenersEndpoint endpoint) {
-      return new EscrowListenersWebExtension(endpoint);
+    HealthIndicator escrowmqHealthIndicator(ListableBeanFactory beans) {
+      return () -> {
+        ApplicationHealth found = ApplicationHealth.of(beans);
+        return Health.status(found.status()).withDetails(found.details()).build();
+      };
     }
   }
 
@@ -385,25 +379,20 @@ public class EscrowAutoConfiguration {
     BusinessDatabase escrowBusinessDatabase(
         DataSource source,
         EscrowClientProperties properties,
-        EscrowTableProperties tables,
-        EscrowRecoveryProperties recovery,
+        RequiredTables tables,
         ObjectProvider<EscrowTenants> tenants) {
       BusinessDatabase database =
-          TableSettings.apply(new BusinessDatabase(source), tables, tenants);
-      TableCreator.create(
-          new ApplicationDatabase(database),
-          properties.createTables(),
-          properties.transactions(),
-          recovery);
+          TableSettings.apply(new BusinessDatabase(source), properties, tenants);
+      tables.createIfAllowed(new ApplicationDatabase(database));
       return database;
     }
 
     @Bean
     SmartInitializingSingleton escrowTableSettingsCheck(
         ObjectProvider<BusinessDatabase> database,
-        EscrowTableProperties tables,
+        EscrowClientProperties properties,
         ObjectProvider<EscrowTenants> tenants) {
-      return () -> database.ifUnique(it -> TableSettings.requireApplied(it, tables, tenants));
+      return () -> database.ifUnique(it -> TableSettings.requireApplied(it, properties, tenants));
     }
 
     /**
