@@ -26,6 +26,7 @@ final class WriteCheck implements Consumer<Object> {
   private final List<Object> written = new ArrayList<>();
   private @Nullable Set<Object> index;
   private int indexed;
+  private final IdentityHashMap<Object, Set<Object>> parts = new IdentityHashMap<>(0);
 
   WriteCheck(CheckedJson json) {
     this.json = json;
@@ -49,12 +50,22 @@ final class WriteCheck implements Consumer<Object> {
     }
   }
 
-  /** A reference to an object that is written, such as an entity's parent, is no loss. */
+  /** A reference to an enclosing object, such as an entity's parent, is no loss. */
   private boolean isDoubtful(Field field, Object owner) {
     index = index == null ? Collections.newSetFromMap(new IdentityHashMap<>()) : index;
     index.addAll(written.subList(indexed, written.size()));
     indexed = written.size();
-    return !field.trySetAccessible() || !index.contains(PayloadParts.read(field, owner));
+    Object target = field.trySetAccessible() ? PayloadParts.read(field, owner) : null;
+    return target == null
+        || !index.contains(target)
+        || !parts.computeIfAbsent(target, this::partsOf).contains(owner);
+  }
+
+  /** Returns a value with all the objects and containers that are written as parts of it. */
+  private Set<Object> partsOf(Object value) {
+    Set<Object> all = Collections.newSetFromMap(new IdentityHashMap<>());
+    json.emit(value, Object.class, all::add);
+    return all;
   }
 
   private void checkState(Object value, PayloadClass type) {

@@ -161,8 +161,15 @@ class PayloadStateTest {
 
   record Credit(long cents) implements Entry {}
 
+  record Delivery(Supplier from, Purchase purchase) {
+    static Delivery of(Supplier supplier) {
+      return new Delivery(supplier, Purchase.of(supplier, 0, 50));
+    }
+  }
+
   static Stream<Arguments> refused() {
     return Stream.of(
+        arguments(Delivery.of(new Supplier("a")), "[supplier]"),
         arguments(new Box<>(ByteString.copyFromUtf8("a")), "bytes"),
         arguments(new Box<>(DataSize.ofBytes(5)), "[bytes]"),
         arguments(new Box<>(BitSet.valueOf(new long[] {5})), "[words]"),
@@ -287,6 +294,24 @@ class PayloadStateTest {
         .usingRecursiveComparison()
         .ignoringFieldsMatchingRegexes("hash", "text", ".*isDirty")
         .isEqualTo(payload);
+  }
+
+  static final class Invoice {
+    public List<Position> positions = new ArrayList<>();
+  }
+
+  static final class Position {
+    private Invoice invoice;
+    public long cents;
+  }
+
+  @Test
+  void aReferenceToAnEnclosingObjectNeedsNoMark() {
+    Invoice invoice = new Invoice();
+    invoice.positions.add(new Position());
+    invoice.positions.getFirst().invoice = invoice;
+
+    assertThat(fixture.sent(invoice).body()).asString().isEqualTo("{\"positions\":[{\"cents\":0}]}");
   }
 
   @Test
