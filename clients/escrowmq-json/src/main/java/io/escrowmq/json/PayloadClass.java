@@ -43,7 +43,9 @@ final class PayloadClass {
     this.description = describe(type, library);
     this.fields = PayloadParts.fields(type);
     this.isContainer = description.outputs().isEmpty() && isContainer(type);
-    description.outputs().forEach(it -> field(it.javaName()).ifPresent(f -> outputs.put(f, it)));
+    for (Output output : description.outputs()) {
+      field(output.javaName()).filter(this::isUnique).ifPresent(it -> outputs.put(it, output));
+    }
     this.state = fields.stream().filter(it -> !isExcluded(it)).toList();
     this.unmapped = description.standard() ? findUnmapped(library) : List.of();
     this.omitted =
@@ -118,6 +120,11 @@ final class PayloadClass {
                     it.getName().equalsIgnoreCase("is" + property)
                         || it.getName().equals(property + "$delegate"))
                 .findFirst());
+  }
+
+  /** If a field hides one of a superclass, the name does not show which of them is written. */
+  private boolean isUnique(Field field) {
+    return fields.stream().filter(it -> it.getName().equals(field.getName())).count() == 1;
   }
 
   /** Returns the field behind a member of the JSON. */

@@ -161,6 +161,29 @@ class PayloadStateTest {
 
   record Credit(long cents) implements Entry {}
 
+  static class Charge {
+    private long cents;
+
+    public long getCents() {
+      return cents;
+    }
+
+    public void setCents(long cents) {
+      this.cents = cents;
+    }
+  }
+
+  @SuppressWarnings("HidingField") // the fault under test
+  static final class Fee extends Charge {
+    private long cents;
+
+    static Fee of(long cents) {
+      Fee fee = new Fee();
+      fee.cents = cents;
+      return fee;
+    }
+  }
+
   record Delivery(Supplier from, Purchase purchase) {
     static Delivery of(Supplier supplier) {
       return new Delivery(supplier, Purchase.of(supplier, 0, 50));
@@ -169,6 +192,7 @@ class PayloadStateTest {
 
   static Stream<Arguments> refused() {
     return Stream.of(
+        arguments(Fee.of(5), "[cents]"),
         arguments(Delivery.of(new Supplier("a")), "[supplier]"),
         arguments(new Box<>(ByteString.copyFromUtf8("a")), "bytes"),
         arguments(new Box<>(DataSize.ofBytes(5)), "[bytes]"),
