@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -118,12 +119,10 @@ public final class CheckedJson {
         : Object.class;
   }
 
-  private void proveOnce(List<Object> combination, Runnable proof) {
-    if (!proven.contains(combination)) {
-      proof.run();
-      if (proven.size() < MAX_PROVEN) {
-        proven.add(combination);
-      }
+  /** Runs a proof, unless it has returned that it holds for all values of the combination. */
+  private void proveOnce(List<Object> combination, BooleanSupplier proof) {
+    if (!proven.contains(combination) && proof.getAsBoolean() && proven.size() < MAX_PROVEN) {
+      proven.add(combination);
     }
   }
 

@@ -29,6 +29,9 @@ final class PayloadClass {
   /** The part of the state that the mapper does not both write and read by its name. */
   final List<Field> unmapped;
 
+  /** The declared classes of the members that are written, or of their elements. */
+  final List<Class<?>> contents;
+
   /** The entries of this class for {@link Origin#HEADER}. */
   final String omitted;
 
@@ -48,6 +51,7 @@ final class PayloadClass {
     }
     this.state = fields.stream().filter(it -> !isExcluded(it)).toList();
     this.unmapped = description.standard() ? findUnmapped(library) : List.of();
+    this.contents = description.outputs().stream().<Class<?>>map(Output::content).toList();
     this.omitted =
         description.outputs().stream()
             .filter(it -> it.omitsZero() || it.omitsNull())

@@ -1,9 +1,9 @@
 package io.escrowmq.json;
 
-import io.escrowmq.json.JsonLibrary.Output;
 import java.lang.reflect.Field;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -100,8 +100,9 @@ final class WriteCheck implements Consumer<Object> {
    * a declared type, such as an element of a root list, is read on its own.
    *
    * @param root the result of reading the payload as its declared type, if it has one
+   * @return whether the result holds for every payload with these classes
    */
-  void checkClasses(@Nullable Object root) {
+  boolean checkClasses(@Nullable Object root) {
     Set<Class<?>> restored = new HashSet<>();
     Set<Class<?>> declared = new HashSet<>();
     if (root != null) {
@@ -112,18 +113,43 @@ final class WriteCheck implements Consumer<Object> {
       PayloadClass type = json.classOf(value.getClass());
       Class<?> named = PayloadParts.namedClass(type.type);
       if (type.description.standard() && !type.isContainer && !restored.contains(named)) {
-        if (!declared.contains(named) && declared.stream().anyMatch(it -> isSupertype(it, named))) {
-          throw new PayloadException(
-              "a %s would not arrive with its class. Annotate its supertype with @JsonTypeInfo",
-              named.getName());
+        if (!declared.contains(named) && hasSupertypeIn(declared, named)) {
+          throw lostClass(named);
         }
         addClasses(copyOf(value), restored);
         restored.add(named);
         // The other subclasses of a sealed type can only be read through that type.
         Stream.of(named.getInterfaces()).filter(Class::isSealed).forEach(declared::add);
       }
-      type.description.outputs().stream().map(Output::content).forEach(declared::add);
+      declared.addAll(type.contents);
     }
+    List<Class<?>> places = classes.stream().flatMap(it -> it.contents.stream()).toList();
+    List<PayloadClass> ambiguous =
+        classes.stream()
+            .filter(it -> places.contains(it.type) && hasSupertypeIn(places, it.type))
+            .toList();
+    ambiguous.forEach(it -> checkInstances(it.type));
+    return ambiguous.isEmpty();
+  }
+
+  /** Checks a class that returns in its own place, but may also stand in one of a supertype. */
+  private void checkInstances(Class<?> type) {
+    for (Object owner : written) {
+      if (hasSupertypeIn(json.classOf(owner.getClass()).contents, type)
+          && count(type, copyOf(owner)) < count(type, owner)) {
+        throw lostClass(type);
+      }
+    }
+  }
+
+  private long count(Class<?> type, Object owner) {
+    return partsOf(owner).stream().filter(type::isInstance).count();
+  }
+
+  private static PayloadException lostClass(Class<?> type) {
+    return new PayloadException(
+        "a %s would not arrive with its class. Annotate its supertype with @JsonTypeInfo",
+        type.getName());
   }
 
   private void addClasses(Object copy, Set<Class<?>> restored) {
@@ -135,9 +161,9 @@ final class WriteCheck implements Consumer<Object> {
     }
   }
 
-  private boolean isSupertype(Class<?> declared, Class<?> type) {
-    return declared.isAssignableFrom(type)
-        && !PayloadParts.isOfJdk(declared)
+  private boolean hasSupertypeIn(Collection<Class<?>> declared, Class<?> type) {
+    return declared.stream()
+            .anyMatch(it -> it != type && it.isAssignableFrom(type) && !PayloadParts.isOfJdk(it))
         && !json.hasTypeId(type);
   }
 

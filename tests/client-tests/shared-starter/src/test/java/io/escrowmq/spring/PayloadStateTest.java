@@ -155,6 +155,8 @@ class PayloadStateTest {
 
   record Booking(Payment payment) {}
 
+  record Statement(Refund latest, List<Payment> all) {}
+
   sealed interface Entry {}
 
   record Debit(long cents) implements Entry {}
@@ -336,6 +338,15 @@ class PayloadStateTest {
     invoice.positions.getFirst().invoice = invoice;
 
     assertThat(fixture.sent(invoice).body()).asString().isEqualTo("{\"positions\":[{\"cents\":0}]}");
+  }
+
+  @Test
+  void aClassWithItsOwnPlaceIsRefusedInThatOfItsSupertype() {
+    fixture.sent(new Statement(new Refund(), List.of(new Payment())));
+
+    assertThatThrownBy(() ->
+            fixture.sent(new Statement(new Refund(), List.of(new Payment(), new Refund()))))
+        .hasMessageContaining("would not arrive with its class");
   }
 
   @Test
