@@ -96,6 +96,9 @@ final class StateComparison {
   }
 
   private boolean haveSameState(Object sent, Object read) {
+    if (isUntypedForm(sent, read)) {
+      return true;
+    }
     List<Field> state = json.classOf(sent.getClass()).state;
     return switch (sent) {
       case Number _, CharSequence _ -> sent.toString().equals(read.toString());
@@ -111,5 +114,11 @@ final class StateComparison {
               && !(sent instanceof Enum)
               && state.stream().allMatch(field -> isRestored(field, sent, read));
     };
+  }
+
+  /** A place without a declared type, such as the map of a JsonAnySetter, gets the JDK's types. */
+  private boolean isUntypedForm(Object sent, Object read) {
+    return (read instanceof String || read instanceof Double || read instanceof Map)
+        && read.equals(json.readBack(json.emit(sent, Object.class, _ -> {}), Object.class));
   }
 }

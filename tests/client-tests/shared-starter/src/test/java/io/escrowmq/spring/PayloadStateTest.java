@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -16,11 +18,14 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
+import java.time.DayOfWeek;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -347,6 +352,33 @@ class PayloadStateTest {
     assertThatThrownBy(() ->
             fixture.sent(new Statement(new Refund(), List.of(new Payment(), new Refund()))))
         .hasMessageContaining("would not arrive with its class");
+  }
+
+  /** The output of generators for a schema with additional properties. */
+  static final class Extensible {
+    private final Map<String, Object> more = new TreeMap<>();
+
+    @JsonAnyGetter
+    Map<String, Object> additional() {
+      return more;
+    }
+
+    @JsonAnySetter
+    void put(String name, Object value) {
+      more.put(name, value);
+    }
+  }
+
+  @Test
+  void additionalPropertiesMayHaveAnyType() {
+    Extensible payload = new Extensible();
+    payload.put("day", DayOfWeek.MONDAY);
+    payload.put("debit", new Debit(1));
+    payload.put("rate", new BigDecimal("1.10"));
+
+    assertThat(fixture.sent(payload).body())
+        .asString()
+        .isEqualTo("{\"day\":\"MONDAY\",\"debit\":{\"cents\":1},\"rate\":1.10}");
   }
 
   @Test
