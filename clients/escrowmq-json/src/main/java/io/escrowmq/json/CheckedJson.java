@@ -89,10 +89,9 @@ public final class CheckedJson {
     byte[] plain = emit(value, Object.class, check);
     Type type = prove(value, check);
     byte[] body = type == Object.class ? plain : emit(value, type, _ -> {});
-    StringBuilder header = new StringBuilder(Origin.checksum(body));
-    check.classes.forEach(it -> header.append(it.omitted));
+    String header = Origin.headerOf(body, check.classes);
     boolean described = !check.classes.isEmpty() && header.length() <= MAX_HEADER_CHARS;
-    return new Written(body, described ? header.toString() : null);
+    return new Written(body, described ? header : null);
   }
 
   /** Writes a value that will be read as the given type. */

@@ -144,7 +144,7 @@ final class MemberCheck {
             .filter(it ->
                 isRequired(it, origin)
                     || unread.stream().anyMatch(name -> isOtherSpelling(name, it))
-                    || (!unread.isEmpty() && origin.lacks(it.name(), it.primitive(), it.omitted())))
+                    || (!unread.isEmpty() && origin.lacks(it, object.names)))
             .map(Expected::name)
             .toList();
     if (!missing.isEmpty()) {

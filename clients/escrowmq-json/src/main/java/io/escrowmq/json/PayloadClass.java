@@ -33,7 +33,13 @@ final class PayloadClass {
   final List<Class<?>> contents;
 
   /** The entries of this class for {@link Origin#HEADER}. */
-  final String omitted;
+  final String entries;
+
+  /** Whether the mapper may omit a member. */
+  final boolean omits;
+
+  /** Whether the mapper writes the members of a part as those of this class. */
+  final boolean unwraps;
 
   /** Whether an instance has been written as the key of a map. */
   volatile boolean isKey;
@@ -52,11 +58,12 @@ final class PayloadClass {
     this.state = fields.stream().filter(it -> !isExcluded(it)).toList();
     this.unmapped = description.standard() ? findUnmapped(library) : List.of();
     this.contents = description.outputs().stream().<Class<?>>map(Output::content).toList();
-    this.omitted =
+    this.entries =
         description.outputs().stream()
-            .filter(it -> it.omitsZero() || it.omitsNull())
-            .map(it -> Origin.entry(it.name()))
+            .map(it -> Origin.entry(it.name(), it.omitsZero() || it.omitsNull()))
             .collect(joining());
+    this.omits = description.outputs().stream().anyMatch(it -> it.omitsZero() || it.omitsNull());
+    this.unwraps = description.outputs().stream().anyMatch(Output::unwrapped);
   }
 
   private static Description describe(Class<?> type, JsonLibrary library) {

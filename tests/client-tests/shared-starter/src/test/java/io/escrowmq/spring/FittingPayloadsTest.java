@@ -139,6 +139,31 @@ class FittingPayloadsTest {
         .isEqualTo(new Ignoring(null));
   }
 
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Account(String id, String bank) {}
+
+  record Order(String id, Account account) {}
+
+  interface Later {
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Order(String orderId, Account account) {}
+  }
+
+  interface Wider {
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Order(String id, Account account, long bank) {}
+  }
+
+  @Test
+  void aMemberThatAnotherClassMayOmitIsStillRenamed() {
+    Account account = new Account("ann", null);
+
+    assertThatThrownBy(() -> fixture.read(fixture.sent(new Later.Order("7", account)), Order.class))
+        .hasMessageContainingAll("[id] are required", "[orderId]");
+    assertThat(fixture.read(fixture.sent(new Wider.Order(null, account, 1)), Order.class))
+        .isEqualTo(new Order(null, account));
+  }
+
   @Test
   void aSenderWithoutTheHeaderMayOmitNulls() throws Exception {
     String json = "{'cents':1,'via':'web'}";
