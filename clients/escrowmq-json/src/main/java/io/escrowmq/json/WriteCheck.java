@@ -143,7 +143,9 @@ final class WriteCheck implements Consumer<Object> {
   }
 
   private long count(Class<?> type, Object owner) {
-    return partsOf(owner).stream().filter(type::isInstance).count();
+    List<Object> visited = new ArrayList<>();
+    json.emit(owner, Object.class, visited::add);
+    return visited.stream().filter(type::isInstance).count();
   }
 
   private static PayloadException lostClass(Class<?> type) {

@@ -347,10 +347,10 @@ class PayloadStateTest {
 
   @Test
   void aClassWithItsOwnPlaceIsRefusedInThatOfItsSupertype() {
-    fixture.sent(new Statement(new Refund(), List.of(new Payment())));
+    Refund latest = new Refund();
+    fixture.sent(new Statement(latest, List.of(new Payment())));
 
-    assertThatThrownBy(() ->
-            fixture.sent(new Statement(new Refund(), List.of(new Payment(), new Refund()))))
+    assertThatThrownBy(() -> fixture.sent(new Statement(latest, List.of(new Payment(), latest))))
         .hasMessageContaining("would not arrive with its class");
   }
 
