@@ -69,7 +69,9 @@ final class AsyncSendingTest {
   }
 
   private void assertPaused(Outgoing message) {
-    ClientException refusal = failureOf(client.sendAsync(message));
+    CompletableFuture<Sent> sent = client.sendAsync(message);
+    await().until(sent::isDone);
+    ClientException refusal = failureOf(sent);
     assertThat(refusal.kind()).isEqualTo(Kind.REFUSED);
     assertThat(refusal).hasMessageContainingAll("is paused", "resumeKey");
   }
@@ -181,6 +183,21 @@ final class AsyncSendingTest {
     assertPaused(ofAnn("2"));
     assertStored(ofAnn("1").property("trace", "of the retry"));
     assertStored(ofAnn("2"));
+  }
+
+  @Test
+  void aBlockingResendThatFailsKeepsTheKeyPaused() throws Exception {
+    client = builder().start();
+    CompletableFuture<Sent> failed = client.sendAsync(ofAnn("1"));
+    server.next().answer(ProtocolCodes.NO_PERMISSION);
+    assertThat(failureOf(failed).kind()).isEqualTo(Kind.REFUSED);
+
+    CompletableFuture<Sent> resent = CompletableFuture.supplyAsync(() -> client.send(ofAnn("1")));
+    server.next().answer(ProtocolCodes.NO_PERMISSION);
+    assertThat(failureOf(resent).kind()).isEqualTo(Kind.REFUSED);
+
+    assertPaused(ofAnn("2"));
+    assertStored(ofAnn("1"));
   }
 
   @Test

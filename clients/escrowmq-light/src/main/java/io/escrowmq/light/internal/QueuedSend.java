@@ -34,6 +34,9 @@ public class QueuedSend {
   long deadlineNanos;
   boolean failed;
 
+  /** Whether this resend has ended a pause of its ordering key, which its failure restores. */
+  boolean endsPause;
+
   /** The state of the ordering key, or null if this send is not ordered relative to other sends. */
   SendAccumulator.@Nullable KeyState<?> keyState;
 

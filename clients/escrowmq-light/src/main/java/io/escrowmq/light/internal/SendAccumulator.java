@@ -172,6 +172,7 @@ public final class SendAccumulator<T extends QueuedSend> {
       return true;
     }
     paused.remove(send.orderingKey);
+    send.endsPause = true;
     return false;
   }
 
@@ -313,7 +314,7 @@ public final class SendAccumulator<T extends QueuedSend> {
       String key = send.orderingKey;
       if (key != null) {
         T first = firstOfKey.computeIfAbsent(key, _ -> send);
-        if ((send.isAsync() || paused.containsKey(key)) && pausing.add(key)) {
+        if ((send.isAsync() || send.endsPause || paused.containsKey(key)) && pausing.add(key)) {
           pause(key, first);
         }
       }
