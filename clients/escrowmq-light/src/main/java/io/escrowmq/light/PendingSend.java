@@ -3,6 +3,7 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueuedSend;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,11 @@ final class PendingSend extends QueuedSend {
   }
 
   @Override
-  protected String tag() {
-    return message.find(PropertyCodec.TAG).orElse("");
+  protected int identityHash() {
+    return Objects.hash(
+        message.find(PropertyCodec.TAG),
+        message.find(PropertyCodec.KEYS),
+        message.find(PropertyCodec.IDEMPOTENCY_KEY));
   }
 
   /** Returns the share of the {@link InFlightLimit} that the send takes until it ends. */

@@ -164,6 +164,8 @@ final class AsyncSendingTest {
 
     assertPaused(ofAnn("2"));
     assertPaused(ofAnn("1").tag("another"));
+    assertPaused(ofAnn("1").key("another"));
+    assertPaused(ofAnn("1").idempotencyKey("another"));
     assertThatThrownBy(() -> client.send(ofAnn("2"))).hasMessageContaining("is paused");
     assertStored(ORDER.orderedBy("bob"));
     assertStored(Outgoing.to("bills", "2").orderedBy("ann"));

@@ -87,16 +87,16 @@ public class QueuedSend {
     return false;
   }
 
-  /** Returns the tag, or an empty string. */
-  protected String tag() {
-    return "";
+  /** Returns a hash of the properties that tell messages with the same body apart. */
+  protected int identityHash() {
+    return 0;
   }
 
   /** Identifies the content, so that a resend is recognized although its id and trace differ. */
   final long fingerprint() {
     CRC32C checksum = new CRC32C();
     checksum.update(body);
-    return (long) tag().hashCode() << Integer.SIZE | checksum.getValue();
+    return (long) identityHash() << Integer.SIZE | checksum.getValue();
   }
 
   /** Returns the message id, or an empty string before the first request is built. */
