@@ -83,7 +83,7 @@ public final class PayloadParts {
   }
 
   /** Returns the class that an anonymous class or a generated proxy stands for. */
-  static Class<?> namedClass(Class<?> type) {
+  public static Class<?> namedClass(Class<?> type) {
     Class<?> parent = type.getSuperclass();
     boolean proxy =
         parent != null

@@ -1,5 +1,7 @@
 package io.escrowmq.spring;
 
+import static java.lang.constant.ConstantDescs.INIT_NAME;
+import static java.lang.constant.ConstantDescs.MTD_void;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -13,6 +15,9 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.escrowmq.json.Origin;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.classfile.ClassFile;
+import java.lang.constant.ClassDesc;
+import java.lang.invoke.MethodHandles;
 import java.time.DayOfWeek;
 import java.util.List;
 import java.util.Map;
@@ -222,6 +227,31 @@ class FittingPayloadsTest {
         .isEqualTo(new Transfer("bob", 1));
     assertThat(call("wrapped", fixture.sent(new Envelope<>(new Transfer("bob", 1)))))
         .isEqualTo(new Transfer("bob", 1));
+  }
+
+  static class Entity {
+    public long cents = 1;
+  }
+
+  @Test
+  void aLazyProxyIsSentAsItsEntity() throws Exception {
+    ClassDesc entity = ClassDesc.of(Entity.class.getName());
+    byte[] code =
+        ClassFile.of()
+            .build(
+                ClassDesc.of(Entity.class.getName() + "$HibernateProxy"),
+                type ->
+                    type.withSuperclass(entity)
+                        .withMethodBody(
+                            INIT_NAME,
+                            MTD_void,
+                            ClassFile.ACC_PUBLIC,
+                            it -> it.aload(0).invokespecial(entity, INIT_NAME, MTD_void).return_()));
+    Object proxy = MethodHandles.lookup().defineClass(code).getConstructor().newInstance();
+
+    assertThat(fixture.read(fixture.sent(proxy), Entity.class))
+        .isExactlyInstanceOf(Entity.class)
+        .hasFieldOrPropertyWithValue("cents", 1L);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.escrowmq.spring.internal.messages;
 
+import io.escrowmq.json.PayloadParts;
 import io.escrowmq.spring.EscrowHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
@@ -12,7 +13,6 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.messaging.Message;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -112,7 +112,7 @@ public final class PayloadType extends MethodParameter {
   }
 
   private static Map<String, String> readHeaders(Class<?> type) {
-    Class<?> named = type.isAnonymousClass() ? type.getSuperclass() : ClassUtils.getUserClass(type);
+    Class<?> named = PayloadParts.namedClass(type);
     if (named.isArray() || named.getPackageName().startsWith("java.")) {
       return Map.of();
     }

@@ -25,7 +25,6 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
-import org.springframework.util.ClassUtils;
 
 /**
  * The type arguments of a generic payload, which the sender infers from the payload's values.
@@ -176,7 +175,7 @@ public final class TypeArguments {
       return;
     }
     if (!PayloadParts.isContainer(value)) {
-      found.computeIfAbsent(path, it -> new LinkedHashSet<>()).add(ClassUtils.getUserClass(value));
+      found.computeIfAbsent(path, it -> new LinkedHashSet<>()).add(PayloadParts.namedClass(value.getClass()));
       addArguments(path + ".", value, depth + 1, found);
       return;
     }
