@@ -4,7 +4,6 @@ import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
-import io.escrowmq.tables.internal.GuardedInsert;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
@@ -47,17 +46,10 @@ public final class Inbox {
   public static final int MAX_BATCH_SIZE = 1024;
 
   private final String table;
-  private final String guardedSql;
   private final Clock clock;
 
   private Inbox(String table, Clock clock) {
     this.table = table;
-    this.guardedSql =
-        "insert into "
-            + table
-            + " (consumer_group, message_key, processed_at_ms, content_hash) values ("
-            + GuardedInsert.guardedValue(table)
-            + ", ?, ?, ?)";
     this.clock = clock;
   }
 
