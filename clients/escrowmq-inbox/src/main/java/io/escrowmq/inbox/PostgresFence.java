@@ -4,7 +4,6 @@ import io.escrowmq.tables.DatabaseVendor;
 import io.escrowmq.tables.internal.ConfirmedCommit;
 import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Clock;
@@ -22,9 +21,6 @@ import java.util.OptionalLong;
  * escrowmq-saga} uses this class; applications do not. Immutable and thread-safe.
  */
 public final class PostgresFence {
-  /** The first PostgreSQL version that has the function {@code txid_status}. */
-  private static final int MIN_MAJOR_VERSION = 10;
-
   /**
    * Checks that the required functions may be called and that the isolation level is read
    * committed. At a stricter level, reading a missing row would cause serialization failures
@@ -67,21 +63,14 @@ public final class PostgresFence {
   }
 
   /**
-   * Returns an instance if the connection uses PostgreSQL 10 or later, its official driver and read
+   * Returns an instance for the table of a fence if the connection uses PostgreSQL 10 or later, its official driver and read
    * committed, and may call the required functions. Returns empty for databases that only speak
    * PostgreSQL's protocol.
    */
-  public static Optional<PostgresFence> ifSupported(Connection connection) throws SQLException {
-    return ifSupported(connection, Fence.create());
-  }
-
-  /** Like {@link #ifSupported(Connection)}, for the table of the given fence. */
   public static Optional<PostgresFence> ifSupported(Connection connection, Fence fence)
       throws SQLException {
-    DatabaseMetaData database = connection.getMetaData();
     boolean supported =
-        "PostgreSQL JDBC Driver".equals(database.getDriverName())
-            && database.getDatabaseMajorVersion() >= MIN_MAJOR_VERSION
+        "PostgreSQL JDBC Driver".equals(connection.getMetaData().getDriverName())
             && isTrue(
                 connection, "select version() like 'PostgreSQL %' and version() not like '%-YB-%'")
             && isTrue(connection, IS_USABLE);

@@ -63,7 +63,7 @@ class PostgresInboxIT extends InboxContract {
       sql(first, Fence.ddl("PostgreSQL") + "create table effect (id int)");
       first.setAutoCommit(false);
       second.setAutoCommit(false);
-      test.run(PostgresFence.ifSupported(first).orElseThrow(), first, second);
+      test.run(PostgresFence.ifSupported(first, Fence.create()).orElseThrow(), first, second);
     }
   }
 
@@ -134,7 +134,7 @@ class PostgresInboxIT extends InboxContract {
       assertThat(hasEffect(second)).isFalse();
       assertThat(fence.claim(second, "s")).isPresent();
       first.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
-      assertThat(PostgresFence.ifSupported(first)).isEmpty();
+      assertThat(PostgresFence.ifSupported(first, Fence.create())).isEmpty();
     });
   }
 

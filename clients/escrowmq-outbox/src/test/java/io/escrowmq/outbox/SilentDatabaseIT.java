@@ -136,7 +136,7 @@ final class SilentDatabaseIT {
   void aStepIsNotAnswered() throws Exception {
     requireStandby();
     Connection connection = database.begin();
-    PostgresFence fence = PostgresFence.ifSupported(connection).orElseThrow();
+    PostgresFence fence = PostgresFence.ifSupported(connection, Fence.create()).orElseThrow();
     long transaction = fence.claim(connection, "s").orElseThrow();
     Future<?> commit =
         start(() -> {

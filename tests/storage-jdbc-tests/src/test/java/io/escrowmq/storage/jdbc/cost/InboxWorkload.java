@@ -192,7 +192,7 @@ public final class InboxWorkload implements Workload {
       fence.verify(connection, "step", closed.state());
       connection.commit();
     }
-    PostgresFence postgres = PostgresFence.ifSupported(connection).orElse(null);
+    PostgresFence postgres = PostgresFence.ifSupported(connection, Fence.create()).orElse(null);
     if (postgres != null) {
       postgres.awaitClaim(connection, "claimed");
       postgres.insertAndCommit(
