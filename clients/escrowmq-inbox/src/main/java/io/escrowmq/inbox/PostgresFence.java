@@ -63,9 +63,9 @@ public final class PostgresFence {
   }
 
   /**
-   * Returns an instance for the table of a fence if the connection uses PostgreSQL 10 or later, its official driver and read
-   * committed, and may call the required functions. Returns empty for databases that only speak
-   * PostgreSQL's protocol.
+   * Returns an instance for the table of a fence if the connection uses PostgreSQL 10 or later, its
+   * official driver and read committed, and may call the required functions. Returns empty for
+   * databases that only speak PostgreSQL's protocol.
    */
   public static Optional<PostgresFence> ifSupported(Connection connection, Fence fence)
       throws SQLException {

@@ -246,7 +246,8 @@ class FittingPayloadsTest {
                             INIT_NAME,
                             MTD_void,
                             ClassFile.ACC_PUBLIC,
-                            it -> it.aload(0).invokespecial(entity, INIT_NAME, MTD_void).return_()));
+                            it ->
+                                it.aload(0).invokespecial(entity, INIT_NAME, MTD_void).return_()));
     Object proxy = MethodHandles.lookup().defineClass(code).getConstructor().newInstance();
 
     assertThat(fixture.read(fixture.sent(proxy), Entity.class))

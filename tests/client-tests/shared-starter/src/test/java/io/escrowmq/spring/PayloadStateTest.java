@@ -342,7 +342,9 @@ class PayloadStateTest {
     invoice.positions.add(new Position());
     invoice.positions.getFirst().invoice = invoice;
 
-    assertThat(fixture.sent(invoice).body()).asString().isEqualTo("{\"positions\":[{\"cents\":0}]}");
+    assertThat(fixture.sent(invoice).body())
+        .asString()
+        .isEqualTo("{\"positions\":[{\"cents\":0}]}");
   }
 
   @Test

@@ -175,7 +175,9 @@ public final class TypeArguments {
       return;
     }
     if (!PayloadParts.isContainer(value)) {
-      found.computeIfAbsent(path, it -> new LinkedHashSet<>()).add(PayloadParts.namedClass(value.getClass()));
+      found
+          .computeIfAbsent(path, it -> new LinkedHashSet<>())
+          .add(PayloadParts.namedClass(value.getClass()));
       addArguments(path + ".", value, depth + 1, found);
       return;
     }
