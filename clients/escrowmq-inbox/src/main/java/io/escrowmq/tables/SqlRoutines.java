@@ -1,12 +1,14 @@
 package io.escrowmq.tables;
 
-import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -147,10 +149,16 @@ public final class SqlRoutines {
 
   private static OptionalInt readVersion(Connection connection, String query, @Nullable String name)
       throws SQLException {
-    return Sql.on(connection).text(query, name).stream()
-        .map(VERSION_MARK::matcher)
-        .mapToInt(mark -> mark.find() ? Integer.parseInt(mark.group(1)) : 1)
-        .findFirst();
+    try (PreparedStatement statement = connection.prepareStatement(query)) {
+      statement.setString(1, name);
+      try (ResultSet row = statement.executeQuery()) {
+        if (!row.next()) {
+          return OptionalInt.empty();
+        }
+        Matcher mark = VERSION_MARK.matcher(row.getString(1));
+        return OptionalInt.of(mark.find() ? Integer.parseInt(mark.group(1)) : 1);
+      }
+    }
   }
 
   private static String postgresqlBlock(TableSchema schema) {
