@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -254,7 +253,7 @@ class PayloadStateTest {
 
     @Override
     public int hashCode() {
-      hash = hash == 0 ? Objects.hash(mTo) : hash;
+      hash = hash == 0 ? mTo.hashCode() : hash;
       return hash;
     }
 
