@@ -405,6 +405,16 @@ final class Jackson2Library implements JsonLibrary {
     }
 
     @Override
+    public JsonParser skipChildren() throws IOException {
+      if (hasToken(JsonToken.START_OBJECT) || hasToken(JsonToken.START_ARRAY)) {
+        while (!nextToken().isStructEnd()) {
+          skipChildren();
+        }
+      }
+      return this;
+    }
+
+    @Override
     public JsonToken nextValue() throws IOException {
       return nextToken() == JsonToken.FIELD_NAME ? nextToken() : currentToken();
     }

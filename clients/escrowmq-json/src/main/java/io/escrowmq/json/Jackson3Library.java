@@ -400,6 +400,16 @@ final class Jackson3Library implements JsonLibrary {
     }
 
     @Override
+    public JsonParser skipChildren() {
+      if (hasToken(JsonToken.START_OBJECT) || hasToken(JsonToken.START_ARRAY)) {
+        while (!nextToken().isStructEnd()) {
+          skipChildren();
+        }
+      }
+      return this;
+    }
+
+    @Override
     public JsonToken nextValue() {
       return nextToken() == JsonToken.PROPERTY_NAME ? nextToken() : currentToken();
     }

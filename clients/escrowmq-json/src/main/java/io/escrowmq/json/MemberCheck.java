@@ -14,7 +14,10 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,6 +48,9 @@ final class MemberCheck {
   private final Set<String> read;
   private final List<Expected> expected = new ArrayList<>();
 
+  /** The fields that the mapper reads no member into, by their plain names. */
+  private final Map<String, Field> unfilled = new HashMap<>();
+
   /** The names of the latest complete object. Most objects of a class have the same. */
   private volatile @Nullable List<String> complete;
 
@@ -55,15 +61,21 @@ final class MemberCheck {
     this.order =
         all.stream().anyMatch(Input::anyCase) ? String.CASE_INSENSITIVE_ORDER : String::compareTo;
     this.read = new TreeSet<>(order);
+    List<Field> others = new ArrayList<>(inputs == null ? List.of() : type.state);
     for (Input input : all) {
       read.addAll(input.names());
       Field field = type.fieldOf(input.names().getFirst()).orElse(null);
+      others.remove(field);
       if (!isOptional(input, field) && (field == null || !type.isExcluded(field))) {
         expected.add(expect(input, field, all));
       }
     }
     type.description.outputs().forEach(it -> read.add(it.name()));
     read.addAll(type.description.excluded());
+    // Any other field that is written may be derived from the members that are read.
+    others.stream()
+        .filter(it -> !type.isWritten(it) || PayloadClass.isContainer(it.getType()))
+        .forEach(it -> unfilled.put(PayloadClass.plain(it.getName()), it));
   }
 
   private Expected expect(Input input, @Nullable Field field, List<Input> all) {
@@ -106,18 +118,14 @@ final class MemberCheck {
         .map(annotation::cast);
   }
 
-  /** Checks an object that the mapper has read to its end. */
-  void check(ReceivedObject object) {
+  /** Checks an object that the mapper has read to its end, and into this value. */
+  void check(ReceivedObject object, @Nullable Object value) {
     if (object.absent.isEmpty() && object.names.equals(complete)) {
       return;
     }
-    Set<String> present = new TreeSet<>(order);
-    for (String name : object.names) {
-      // The mapper itself repeats the name of a type id that is also a field.
-      if (!present.add(name) && read.contains(name) && !name.equals(type.description.typeId())) {
-        throw new PayloadException("the member %s has several values. Send it once", name);
-      }
-    }
+    Set<String> present = distinctNames(object);
+    List<String> ignored = object.names.stream().filter(this::missesField).toList();
+    ignored.forEach(name -> checkIgnored(name, object, value));
     expected.stream()
         .filter(it -> Collections.disjoint(present, it.input().names()))
         .forEach(object.absent::add);
@@ -126,10 +134,46 @@ final class MemberCheck {
       object.parent.settled.addAll(read);
       object.parent.settled.addAll(object.settled);
     } else if (object.absent.isEmpty()) {
-      complete = object.names;
+      complete = ignored.isEmpty() ? object.names : null;
     } else {
       checkAbsent(object);
     }
+  }
+
+  private Set<String> distinctNames(ReceivedObject object) {
+    Set<String> present = new TreeSet<>(order);
+    for (String name : object.names) {
+      // The mapper itself repeats the name of a type id that is also a field.
+      if (!present.add(name) && read.contains(name) && !name.equals(type.description.typeId())) {
+        throw new PayloadException("the member %s has several values. Send it once", name);
+      }
+    }
+    return present;
+  }
+
+  /** Whether the class has a field for a member, but the mapper does not read the member. */
+  private boolean missesField(String name) {
+    Field field = unfilled.isEmpty() ? null : unfilled.get(PayloadClass.plain(name));
+    return field != null && (type.isWritten(field) || !read.contains(name));
+  }
+
+  private void checkIgnored(String name, ReceivedObject object, @Nullable Object value) {
+    Field field = Objects.requireNonNull(unfilled.get(PayloadClass.plain(name)));
+    if (!object.settled.contains(name)
+        && !object.empty.contains(name)
+        && (!type.isWritten(field) || isEmptyContainer(field, value))) {
+      throw new PayloadException(
+          "the mapper does not read the member %s into the field of %s. Use a record, or annotate the field with @JsonProperty. Mark a field that is not to be read with @JsonIgnore",
+          name, type.type.getName());
+    }
+  }
+
+  private static boolean isEmptyContainer(Field field, @Nullable Object owner) {
+    Object value =
+        owner != null && field.trySetAccessible() ? PayloadParts.read(field, owner) : null;
+    return value != null
+        && PayloadParts.isContainer(value)
+        && PayloadParts.elements(value).isEmpty();
   }
 
   private void checkAbsent(ReceivedObject object) {

@@ -36,6 +36,9 @@ final class ReceivedObject {
   /** The members that are null, or that an unwrapped part has read. They have lost no value. */
   final List<String> settled = new ArrayList<>(0);
 
+  /** The members that are empty arrays or objects. */
+  final List<String> empty = new ArrayList<>(0);
+
   /** The members that the object or one of its unwrapped parts lacks. */
   final List<MemberCheck.Expected> absent = new ArrayList<>(0);
 
@@ -67,15 +70,28 @@ final class ReceivedObject {
     if (isEnd(from) && !isEnd(last)) {
       depth--;
     }
-    if (to == START_OBJECT || to == START_ARRAY) {
+    if (isStart(to)) {
       depth++;
     } else if (isEnd(to)) {
       depth--;
-    } else if (to == NULL && depth == 0 && !names.isEmpty()) {
-      settled.add(names.getLast());
+    }
+    if (depth == 0 && !names.isEmpty()) {
+      onValueEnd(from, to);
     }
     last = to;
     return to == NAME && depth == 0;
+  }
+
+  private void onValueEnd(int from, int to) {
+    if (to == NULL) {
+      settled.add(names.getLast());
+    } else if (isStart(from) && isEnd(to)) {
+      empty.add(names.getLast());
+    }
+  }
+
+  private static boolean isStart(int token) {
+    return token == START_OBJECT || token == START_ARRAY;
   }
 
   private static boolean isEnd(int token) {
@@ -96,7 +112,7 @@ final class ReceivedObject {
     Class<?> type = value == null || handled.isInstance(value) ? handled : value.getClass();
     MemberCheck check =
         known == null ? new MemberCheck(reading.json.classOf(type), inputs.get()) : known;
-    check.check(this);
+    check.check(this, value);
     return check;
   }
 }

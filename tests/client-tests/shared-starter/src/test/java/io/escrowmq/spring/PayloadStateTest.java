@@ -77,6 +77,39 @@ class PayloadStateTest {
     }
   }
 
+  /** Only Jackson 2 reads a final collection. */
+  static final class Basket {
+    private final List<String> items = new ArrayList<>();
+
+    public List<String> getItems() {
+      return items;
+    }
+  }
+
+  @Test
+  void aReceiversFieldGetsItsMemberOrTheMessageIsRefused() {
+    Runnable payment =
+        () ->
+            assertThat(fixture.read(fixture.json("{'xRate':0.25}"), ForeignPayment.class))
+                .hasFieldOrPropertyWithValue("xRate", new BigDecimal("0.25"));
+    Runnable basket =
+        () ->
+            assertThat(fixture.read(fixture.json("{'items':['a']}"), Basket.class))
+                .hasFieldOrPropertyWithValue("items", List.of("a"));
+    fixture.read(fixture.json("{'xRate':null}"), ForeignPayment.class);
+    fixture.read(fixture.json("{'items':[]}"), Basket.class);
+
+    if (fixture.tree("{}").getClass().getName().startsWith("tools.")) {
+      assertThatThrownBy(payment::run).hasMessageContaining("does not read the member xRate");
+      assertThatThrownBy(basket::run).hasMessageContaining("does not read the member items");
+    } else {
+      payment.run();
+      basket.run();
+    }
+    assertThatThrownBy(() -> fixture.read(fixture.json("{'cents':1,'limit':7}"), Purchase.class))
+        .hasMessageContaining("does not read the member limit");
+  }
+
   record Box<T>(T content) {}
 
   record Supplier(String name) {}
