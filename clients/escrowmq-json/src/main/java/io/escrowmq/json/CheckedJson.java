@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -88,10 +89,9 @@ public final class CheckedJson {
     byte[] plain = emit(value, Object.class, check);
     Type type = prove(value, check);
     byte[] body = type == Object.class ? plain : emit(value, type, _ -> {});
-    StringBuilder header = new StringBuilder(Origin.checksum(body));
-    check.classes.forEach(it -> header.append(it.omitted));
+    String header = Origin.headerOf(body, check.classes);
     boolean described = !check.classes.isEmpty() && header.length() <= MAX_HEADER_CHARS;
-    return new Written(body, described ? header.toString() : null);
+    return new Written(body, described ? header : null);
   }
 
   /** Writes a value that will be read as the given type. */
@@ -118,12 +118,10 @@ public final class CheckedJson {
         : Object.class;
   }
 
-  private void proveOnce(List<Object> combination, Runnable proof) {
-    if (!proven.contains(combination)) {
-      proof.run();
-      if (proven.size() < MAX_PROVEN) {
-        proven.add(combination);
-      }
+  /** Runs a proof, unless it has returned that it holds for all values of the combination. */
+  private void proveOnce(List<Object> combination, BooleanSupplier proof) {
+    if (!proven.contains(combination) && proof.getAsBoolean() && proven.size() < MAX_PROVEN) {
+      proven.add(combination);
     }
   }
 

@@ -29,8 +29,17 @@ final class PayloadClass {
   /** The part of the state that the mapper does not both write and read by its name. */
   final List<Field> unmapped;
 
+  /** The declared classes of the members that are written, or of their elements. */
+  final List<Class<?>> contents;
+
   /** The entries of this class for {@link Origin#HEADER}. */
-  final String omitted;
+  final String entries;
+
+  /** Whether the mapper may omit a member. */
+  final boolean omits;
+
+  /** Whether the mapper writes the members of a part as those of this class. */
+  final boolean unwraps;
 
   /** Whether an instance has been written as the key of a map. */
   volatile boolean isKey;
@@ -43,14 +52,18 @@ final class PayloadClass {
     this.description = describe(type, library);
     this.fields = PayloadParts.fields(type);
     this.isContainer = description.outputs().isEmpty() && isContainer(type);
-    description.outputs().forEach(it -> field(it.javaName()).ifPresent(f -> outputs.put(f, it)));
+    for (Output output : description.outputs()) {
+      field(output.javaName()).filter(this::isUnique).ifPresent(it -> outputs.put(it, output));
+    }
     this.state = fields.stream().filter(it -> !isExcluded(it)).toList();
     this.unmapped = description.standard() ? findUnmapped(library) : List.of();
-    this.omitted =
+    this.contents = description.outputs().stream().<Class<?>>map(Output::content).toList();
+    this.entries =
         description.outputs().stream()
-            .filter(it -> it.omitsZero() || it.omitsNull())
-            .map(it -> Origin.entry(it.name()))
+            .map(it -> Origin.entry(it.name(), it.omitsZero() || it.omitsNull()))
             .collect(joining());
+    this.omits = description.outputs().stream().anyMatch(it -> it.omitsZero() || it.omitsNull());
+    this.unwraps = description.outputs().stream().anyMatch(Output::unwrapped);
   }
 
   private static Description describe(Class<?> type, JsonLibrary library) {
@@ -118,6 +131,11 @@ final class PayloadClass {
                     it.getName().equalsIgnoreCase("is" + property)
                         || it.getName().equals(property + "$delegate"))
                 .findFirst());
+  }
+
+  /** If a field hides one of a superclass, the name does not show which of them is written. */
+  private boolean isUnique(Field field) {
+    return fields.stream().filter(it -> it.getName().equals(field.getName())).count() == 1;
   }
 
   /** Returns the field behind a member of the JSON. */

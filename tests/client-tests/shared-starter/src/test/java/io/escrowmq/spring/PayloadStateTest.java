@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonBackReference;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -16,11 +18,13 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
+import java.time.DayOfWeek;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -71,6 +75,39 @@ class PayloadStateTest {
           .usingRecursiveComparison()
           .isEqualTo(payment);
     }
+  }
+
+  /** Only Jackson 2 reads a final collection. */
+  static final class Basket {
+    private final List<String> items = new ArrayList<>();
+
+    public List<String> getItems() {
+      return items;
+    }
+  }
+
+  @Test
+  void aReceiversFieldGetsItsMemberOrTheMessageIsRefused() {
+    Runnable payment =
+        () ->
+            assertThat(fixture.read(fixture.json("{'xRate':0.25}"), ForeignPayment.class))
+                .hasFieldOrPropertyWithValue("xRate", new BigDecimal("0.25"));
+    Runnable basket =
+        () ->
+            assertThat(fixture.read(fixture.json("{'items':['a']}"), Basket.class))
+                .hasFieldOrPropertyWithValue("items", List.of("a"));
+    fixture.read(fixture.json("{'xRate':null}"), ForeignPayment.class);
+    fixture.read(fixture.json("{'items':[]}"), Basket.class);
+
+    if (fixture.tree("{}").getClass().getName().startsWith("tools.")) {
+      assertThatThrownBy(payment::run).hasMessageContaining("does not read the member xRate");
+      assertThatThrownBy(basket::run).hasMessageContaining("does not read the member items");
+    } else {
+      payment.run();
+      basket.run();
+    }
+    assertThatThrownBy(() -> fixture.read(fixture.json("{'cents':1,'limit':7}"), Purchase.class))
+        .hasMessageContaining("does not read the member limit");
   }
 
   record Box<T>(T content) {}
@@ -155,14 +192,47 @@ class PayloadStateTest {
 
   record Booking(Payment payment) {}
 
+  record Statement(Refund latest, List<Payment> all) {}
+
   sealed interface Entry {}
 
   record Debit(long cents) implements Entry {}
 
   record Credit(long cents) implements Entry {}
 
+  static class Charge {
+    private long cents;
+
+    public long getCents() {
+      return cents;
+    }
+
+    public void setCents(long cents) {
+      this.cents = cents;
+    }
+  }
+
+  @SuppressWarnings("HidingField") // the fault under test
+  static final class Fee extends Charge {
+    private long cents;
+
+    static Fee of(long cents) {
+      Fee fee = new Fee();
+      fee.cents = cents;
+      return fee;
+    }
+  }
+
+  record Delivery(Supplier from, Purchase purchase) {
+    static Delivery of(Supplier supplier) {
+      return new Delivery(supplier, Purchase.of(supplier, 0, 50));
+    }
+  }
+
   static Stream<Arguments> refused() {
     return Stream.of(
+        arguments(Fee.of(5), "[cents]"),
+        arguments(Delivery.of(new Supplier("a")), "[supplier]"),
         arguments(new Box<>(ByteString.copyFromUtf8("a")), "bytes"),
         arguments(new Box<>(DataSize.ofBytes(5)), "[bytes]"),
         arguments(new Box<>(BitSet.valueOf(new long[] {5})), "[words]"),
@@ -216,7 +286,7 @@ class PayloadStateTest {
 
     @Override
     public int hashCode() {
-      hash = hash == 0 ? Objects.hash(mTo) : hash;
+      hash = hash == 0 ? mTo.hashCode() : hash;
       return hash;
     }
 
@@ -287,6 +357,62 @@ class PayloadStateTest {
         .usingRecursiveComparison()
         .ignoringFieldsMatchingRegexes("hash", "text", ".*isDirty")
         .isEqualTo(payload);
+  }
+
+  static final class Invoice {
+    public List<Position> positions = new ArrayList<>();
+  }
+
+  static final class Position {
+    private Invoice invoice;
+    public long cents;
+  }
+
+  @Test
+  void aReferenceToAnEnclosingObjectNeedsNoMark() {
+    Invoice invoice = new Invoice();
+    invoice.positions.add(new Position());
+    invoice.positions.getFirst().invoice = invoice;
+
+    assertThat(fixture.sent(invoice).body())
+        .asString()
+        .isEqualTo("{\"positions\":[{\"cents\":0}]}");
+  }
+
+  @Test
+  void aClassWithItsOwnPlaceIsRefusedInThatOfItsSupertype() {
+    Refund latest = new Refund();
+    fixture.sent(new Statement(latest, List.of(new Payment())));
+
+    assertThatThrownBy(() -> fixture.sent(new Statement(latest, List.of(new Payment(), latest))))
+        .hasMessageContaining("would not arrive with its class");
+  }
+
+  /** The output of generators for a schema with additional properties. */
+  static final class Extensible {
+    private final Map<String, Object> more = new TreeMap<>();
+
+    @JsonAnyGetter
+    Map<String, Object> additional() {
+      return more;
+    }
+
+    @JsonAnySetter
+    void put(String name, Object value) {
+      more.put(name, value);
+    }
+  }
+
+  @Test
+  void additionalPropertiesMayHaveAnyType() {
+    Extensible payload = new Extensible();
+    payload.put("day", DayOfWeek.MONDAY);
+    payload.put("debit", new Debit(1));
+    payload.put("rate", new BigDecimal("1.10"));
+
+    assertThat(fixture.sent(payload).body())
+        .asString()
+        .isEqualTo("{\"day\":\"MONDAY\",\"debit\":{\"cents\":1},\"rate\":1.10}");
   }
 
   @Test
