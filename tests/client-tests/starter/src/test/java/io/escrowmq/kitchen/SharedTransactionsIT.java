@@ -9,6 +9,7 @@ import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.EscrowTenants;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.NextStep;
+import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.TestServer;
 import io.escrowmq.spring.TransactionSharingInterceptor;
@@ -27,6 +28,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,8 +53,10 @@ import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Listeners with {@code shareTransaction} on PostgreSQL. Their messages wait before they start. */
 @ExtendWith(TestServer.class)
@@ -85,6 +89,15 @@ final class SharedTransactionsIT {
     @EscrowListener(topic = "${name}", group = "${name}", shareTransaction = true, ordered = true)
     void receive(String text, IncomingMessage message) throws Exception {
       body.run(text, message);
+    }
+  }
+
+  record Booked(String topic, String text) {}
+
+  record Forwarder(EscrowTemplate messages) {
+    @TransactionalEventListener
+    void on(Booked event) {
+      messages.send(event.topic(), event.text());
     }
   }
 
@@ -268,6 +281,34 @@ final class SharedTransactionsIT {
         });
 
     assertThat(events).containsExactly("mail a", "end a", "end b", "failed b", "mail c", "end c");
+  }
+
+  /** Its message would follow those of later calls, and get an id that the last call derives. */
+  @Test
+  void anEventListenerThatSendsWithTheCommitStopsTheSharing() {
+    AtomicReference<ApplicationContext> events = new AtomicReference<>();
+    Body body =
+        (text, _) -> {
+          book(text);
+          events.get().publishEvent(new Booked(name + "_booked", text));
+        };
+    application(new Ordered(body))
+        .withBean(Forwarder.class)
+        .withPropertyValues(
+            "escrowmq.client.send.without-transaction=refuse",
+            "escrowmq.client.create-tables=always")
+        .run(context -> {
+          events.set(context);
+          new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+              .executeWithoutResult(_ ->
+                  Stream.of("a", "b", "c")
+                      .forEach(
+                          context.getBean(EscrowTemplate.class).to(name).orderingKey("one")::send));
+          context.getBean(Outbox.class).flush(TIMEOUT);
+          context.getBean(EscrowListeners.class).resume(name);
+
+          assertThat(transactions(source, 3)).containsExactly("a", "b", "c");
+        });
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.internal.transactions.SavepointAwareCallback;
 import io.escrowmq.tables.DatabaseVendor;
 import io.micrometer.observation.Observation;
 import java.sql.Connection;
@@ -70,7 +71,8 @@ final class SharedCalls implements TransactionSynchronization, AutoCloseable {
         for (Object callback : TransactionSynchronizationManager.getSynchronizations()) {
           String name = callback.getClass().getName();
           stopIf(
-              !name.startsWith("io.escrowmq.spring.internal."),
+              !name.startsWith("io.escrowmq.spring.internal.")
+                  || callback instanceof SavepointAwareCallback, // of a deferred event listener
               "a callback or cache would outlast its call: " + name);
         }
       }
