@@ -29,6 +29,9 @@ public final class WorkTransaction {
           "(?i)\\s*(commit|start\\s+transaction|begin\\s*$|set\\s+autocommit|lock\\s+tables|truncate|rename"
               + "|alter\\s+table|(create|drop)(?!\\s+(\\w+\\s+){0,2}temporary))\\b");
 
+  /** Only at the end of a script is the word certain not to be part of a literal. */
+  private static final Pattern LAST_COMMIT = Pattern.compile("(?i);\\s*+commit[\\s;]*+$");
+
   /** The statements of a transaction. */
   public interface Body<T, X extends Exception> {
     T on(Connection connection) throws X, SQLException;
@@ -44,7 +47,7 @@ public final class WorkTransaction {
   public static <T, X extends Exception> T run(
       DataSource pool, Body<T, X> body, Runnable afterCompletion) throws X, SQLException {
     try (Connection connection = pool.getConnection();
-        Reset _ = PooledConnections.replaceTimeout(connection, ms -> ms == 0, NETWORK_TIMEOUT_MS);
+        Reset _ = limitWaits(connection);
         Reset _ = afterCompletion::run) {
       return run(connection, body);
     }
@@ -67,7 +70,12 @@ public final class WorkTransaction {
     }
   }
 
-  /** Lifts the timeout of {@link #run} for the application's statements. */
+  /** Sets a network timeout unless the pool sets one, until the result is closed. */
+  public static Reset limitWaits(Connection connection) throws SQLException {
+    return PooledConnections.replaceTimeout(connection, ms -> ms == 0, NETWORK_TIMEOUT_MS);
+  }
+
+  /** Lifts the timeout of {@link #limitWaits} for the application's statements. */
   public static Reset suspendTimeout(Connection connection) throws SQLException {
     return PooledConnections.replaceTimeout(connection, ms -> ms == NETWORK_TIMEOUT_MS, 0);
   }
@@ -81,7 +89,8 @@ public final class WorkTransaction {
   public static boolean commits(Dialect dialect, String sql) {
     boolean ddlCommits =
         dialect == Dialect.MYSQL || dialect == Dialect.H2 || dialect == Dialect.ORACLE;
-    return (ddlCommits ? COMMIT_OR_DDL : COMMIT).matcher(sql).lookingAt();
+    return (ddlCommits ? COMMIT_OR_DDL : COMMIT).matcher(sql).lookingAt()
+        || (sql.contains(";") && LAST_COMMIT.matcher(sql).find());
   }
 
   /** Handles the calls of a connection or a statement. Results are not wrapped. */

@@ -245,7 +245,9 @@ final class HalfTransaction implements CommitPath.Participant {
       return commitReturned ? Outcome.COMMIT : Outcome.UNKNOWN;
     }
     try {
-      return commitReturned && one.verified() ? Outcome.COMMIT : readOutcome(one.row());
+      return commitReturned && one.verified()
+          ? Outcome.COMMIT
+          : readOutcome(one.row(), commitReturned);
     } catch (SQLException | IllegalStateException e) {
       log.info(
           "The outcome of transaction {} is read on another connection: {}",
@@ -256,13 +258,14 @@ final class HalfTransaction implements CommitPath.Participant {
   }
 
   /** Reads the journal on the transaction's connection, which reaches even an unlisted tenant. */
-  private Outcome readOutcome(Row row) throws SQLException {
+  private Outcome readOutcome(Row row, boolean commitReturned) throws SQLException {
     Connection connection = row.connection();
     JournalTable table = new JournalTable(database.schema(), connection);
     // After a commit that has thrown, the connection could still see uncommitted rows.
     endTransaction(connection);
     try {
-      if (!table.existing(List.of(row.key())).isEmpty()) {
+      // The standby may lack the row of a commit that has thrown, so only settle() can confirm it.
+      if (commitReturned && !table.existing(List.of(row.key())).isEmpty()) {
         return Outcome.COMMIT;
       }
       return table.location().equals(row.journal().location())

@@ -8,12 +8,15 @@ import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.messages.ReceivedMessage;
+import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.PartialCommitException;
 import io.escrowmq.spring.internal.transactions.WatchingProxy;
 import io.escrowmq.tables.PooledConnections.Action;
+import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.internal.ConfirmedCommit;
+import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -198,7 +201,10 @@ public final class InboxTransactions {
     if (unprocessed.isEmpty()) {
       return Optional.empty();
     }
-    Object result = attempt.call(method, unprocessed);
+    Object result;
+    try (Reset _ = WorkTransaction.suspendTimeout(connection)) {
+      result = attempt.call(method, unprocessed);
+    }
     rows.verify(connection);
     attempt.verifySharing(connection);
     return Optional.ofNullable(result);
@@ -221,7 +227,15 @@ public final class InboxTransactions {
     try {
       // An insert, unlike a query, waits for a commit in progress.
       InboxRows trial = new InboxRows(inbox, rows.group(), rows.messages());
-      return inTrial(connection -> recordInInbox(connection, trial)).isEmpty();
+      return inTrial(connection -> {
+        boolean processed = recordInInbox(connection, trial).isEmpty();
+        if (processed
+            && CurrentTransaction.find().flatMap(CurrentTransaction::connection).isPresent()) {
+          // The trial has written no row. Its commit waits until the standby has the rows it found.
+          ConfirmedCommit.commit(connection);
+        }
+        return processed;
+      });
     } catch (SQLException | RuntimeException e) {
       failure.addSuppressed(
           new IllegalStateException("the outcome of the transaction is unknown", e));
@@ -234,7 +248,11 @@ public final class InboxTransactions {
     PlatformTransactionManager manager = defaultTransaction.manager();
     TransactionStatus status = manager.getTransaction(defaultTransaction.definition());
     try {
-      return database.inTransaction(statements);
+      return database.inTransaction(connection -> {
+        try (Reset _ = WorkTransaction.limitWaits(connection)) {
+          return statements.apply(connection);
+        }
+      });
     } finally {
       manager.rollback(status);
     }

@@ -243,6 +243,10 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
     return hasMessages;
   }
 
+  boolean isOwnedByMethod() {
+    return ownedByMethod;
+  }
+
   boolean refusesCommit() {
     return ownedByMethod && stage == Stage.RUNNING;
   }

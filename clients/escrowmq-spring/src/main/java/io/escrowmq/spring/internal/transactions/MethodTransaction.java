@@ -1,5 +1,7 @@
 package io.escrowmq.spring.internal.transactions;
 
+import io.escrowmq.tables.PooledConnections.Reset;
+import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -131,7 +133,8 @@ public record MethodTransaction(
       TransactionSynchronizationManager.registerSynchronization(savepoint);
     }
     T result;
-    try {
+    // The work lifts the timeout while the application's method runs.
+    try (Reset _ = WorkTransaction.limitWaits(WatchingProxy.targetOf(connection))) {
       result = work.on(connection);
     } catch (Exception e) { // any exception of the application
       throw new Failure(e);

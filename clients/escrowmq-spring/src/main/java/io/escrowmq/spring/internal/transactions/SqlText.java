@@ -19,6 +19,8 @@ final class SqlText {
               + "(?:rollback|abort)(?:\\s+work|\\s+transaction)?"
               + "(?:\\s+to\\s+(?:savepoint\\s+)?[\"`]?([^\"`;\\s]+)|\\s*+(?:and\\b|;|$))");
 
+  private static final Pattern LATER_ROLLBACK = pattern(";" + COMMENTS + "(?:rollback|abort)\\b");
+
   private SqlText() {}
 
   private static Pattern pattern(String regex) {
@@ -40,6 +42,11 @@ final class SqlText {
 
   private static boolean contains(String sql, String name) {
     return sql.contains(name) || sql.contains(name.toUpperCase(Locale.ROOT));
+  }
+
+  /** Returns whether a script may have a rollback that {@link #rollbackTarget} does not find. */
+  static boolean mayHideRollback(String sql) {
+    return LATER_ROLLBACK.matcher(sql).find();
   }
 
   /** Returns the savepoint to which a statement rolls back; "" for the whole transaction. */

@@ -4,6 +4,7 @@ import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Action;
 import io.escrowmq.tables.PostgresTransactionMark;
 import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>PostgreSQL aborts the transaction after any error, and reports that state to the driver.
+ *       After a rollback that the proxy has not seen, the transaction has another start time.
  *   <li>MariaDB and MySQL roll back after a deadlock, and run later statements in a new
  *       transaction. A savepoint from the beginning, or the row of a listener or step, is then
  *       missing.
@@ -26,10 +28,16 @@ import org.jspecify.annotations.Nullable;
 final class TransactionProof {
   private static final String SAVEPOINT = "savepoint escrowmq_unbroken";
 
+  private static final String START_TIME = "select extract(epoch from now())::text";
+
+  /** Usually undoes only its statement, although Connector/J gives it the SQLSTATE 40001. */
+  private static final int LOCK_WAIT_TIMEOUT = 1205;
+
   private final Connection connection;
   private @Nullable Dialect dialect;
   private boolean usesRow;
   private boolean hasSavepoint;
+  private Optional<String> startTime = Optional.empty();
   private @Nullable SQLException end;
 
   private boolean used;
@@ -75,10 +83,10 @@ final class TransactionProof {
     rowVerified = true;
   }
 
-  /** Called for each statement. On PostgreSQL, a plain one ends no transaction unnoticed. */
+  /** Called for each statement. One that is not plain may be a script or procedure that commits. */
   void onStatement(boolean plain) {
     used = true;
-    opaque |= !plain && dialect != Dialect.POSTGRESQL;
+    opaque |= !plain;
     rowVerified &= dialect == Dialect.POSTGRESQL;
   }
 
@@ -88,12 +96,21 @@ final class TransactionProof {
     opaque = true;
   }
 
+  /** Called before a call with which the application can roll back unseen. */
+  void rememberStart() throws SQLException {
+    if (dialect == Dialect.POSTGRESQL && !usesRow && startTime.isEmpty() && abortion().isEmpty()) {
+      startTime = Sql.on(connection).text(START_TIME);
+    }
+  }
+
   boolean isOpaque() {
     return opaque;
   }
 
   void onError(SQLException error) {
-    if (dialect != Dialect.POSTGRESQL && String.valueOf(error.getSQLState()).startsWith("40")) {
+    if (dialect != Dialect.POSTGRESQL
+        && String.valueOf(error.getSQLState()).startsWith("40")
+        && !(dialect == Dialect.MYSQL && error.getErrorCode() == LOCK_WAIT_TIMEOUT)) {
       onEnd(error);
     }
   }
@@ -134,6 +151,8 @@ final class TransactionProof {
         execute(connection, "release " + SAVEPOINT);
       } else if (rowCheck != null && (opaque || !rowVerified)) {
         rowCheck.apply(connection);
+      } else if (startTime.isPresent() && !startTime.equals(Sql.on(connection).text(START_TIME))) {
+        throw new SQLException("a script or the driver's own connection has ended the transaction");
       }
     } catch (SQLException e) {
       throw broken(e);

@@ -1,6 +1,7 @@
 package io.escrowmq.spring.internal.transactions;
 
 import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.internal.ConfirmedCommit;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.GuardedInsert;
@@ -116,12 +117,21 @@ public final class WatchedConnection {
     proof.onExposure();
   }
 
+  /** Like {@link #onExposure}, if the application asks the proxy for that object. */
+  void onUnwrap() throws SQLException {
+    onExposure();
+    proof.rememberStart();
+  }
+
   void beforeStatement(String sql) throws SQLException {
     Dialect dialect = begin();
     boolean plain = SqlText.isPlain(sql);
     if (!plain) {
       if (WorkTransaction.commits(dialect, sql)) {
         requireOwner();
+      }
+      if (SqlText.mayHideRollback(sql)) {
+        proof.rememberStart();
       }
       writeEarly();
     }
@@ -150,7 +160,7 @@ public final class WatchedConnection {
   /** Called before each call of the connection that has no method of its own here. */
   void beforeCall(String method, @Nullable Object argument) throws SQLException {
     switch (method) {
-      case "unwrap" -> onExposure();
+      case "unwrap" -> onUnwrap();
       case "setSchema", "setCatalog" -> writeEarly();
       case "releaseSavepoint" -> savepoints.remove(argument);
       case "setAutoCommit" -> {
@@ -221,6 +231,7 @@ public final class WatchedConnection {
     transaction.onConnectionEnd(true);
     if (exposed && transaction.isOpen()) {
       begin();
+      proof.rememberStart();
     }
   }
 
@@ -229,7 +240,10 @@ public final class WatchedConnection {
       proof.requireNoEnd();
       transaction.runLastSteps();
       proof.requireNoEnd();
-      writeAndCommit(takeWaiting());
+      // A sender's commit may take any time, for example to check a bulk load's constraints.
+      try (Reset _ = transaction.isOwnedByMethod() ? WorkTransaction.limitWaits(target) : null) {
+        writeAndCommit(takeWaiting());
+      }
     } catch (SQLException | RuntimeException | Error e) {
       // Spring would otherwise commit the rest when it restores auto-commit.
       proof.onEnd(new SQLException("an earlier commit has failed: " + e.getMessage(), e));

@@ -85,7 +85,7 @@ public final class WatchingProxy implements InvocationHandler {
         return current.setSavepoint((String) first);
       }
       case "getTargetConnection" -> {
-        current.onExposure();
+        current.onUnwrap();
         return target;
       }
       default -> {
@@ -137,7 +137,7 @@ public final class WatchingProxy implements InvocationHandler {
       WatchedConnection current = watched;
       String name = method.getName();
       if (current != null && name.equals("unwrap")) {
-        current.onExposure();
+        current.onUnwrap();
       }
       if (current == null || !(name.startsWith("execute") || name.equals("addBatch"))) {
         return call(child, method, arguments);

@@ -50,7 +50,7 @@ final class CommitApplication implements AutoCloseable {
     }
   }
 
-  CommitApplication(TestServer.Running running, String name, String url) {
+  CommitApplication(TestServer.Running running, String name, String url, String... properties) {
     this.name = name;
     pool.setJdbcUrl(url);
     sql = new JdbcTemplate(pool);
@@ -73,6 +73,7 @@ final class CommitApplication implements AutoCloseable {
             "escrowmq.client.group=" + name,
             "escrowmq.client.servers=" + running.address(),
             "escrowmq.client.create-tables=always")
+        .and(properties)
         .applyTo(context);
     context.register(EscrowAutoConfiguration.class);
     context.refresh();

@@ -8,13 +8,16 @@ import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.TestServer;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.jdbc.PgConnection;
 import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.ConnectionCallback;
@@ -136,7 +140,11 @@ final class PostgresCommitIT {
   void aTransactionThatItsOwnCodeRollsBackSendsNothing() {
     start("restarted", "");
     List<Runnable> rollbacks =
-        List.of(() -> app.onConnection(Connection::rollback), () -> app.sql.execute("rollback"));
+        List.of(
+            () -> app.onConnection(Connection::rollback),
+            () -> app.sql.execute("rollback"),
+            () -> app.sql.execute("select 1; rollback"),
+            () -> app.onConnection(it -> it.unwrap(PgConnection.class).rollback()));
     for (Runnable rollback : rollbacks) {
       assertThatThrownBy(() ->
               app.inTransaction(() -> {
@@ -167,6 +175,7 @@ final class PostgresCommitIT {
             Connection::commit,
             it -> it.setAutoCommit(true),
             it -> it.createStatement().execute("COMMIT"),
+            it -> it.createStatement().execute("insert into booking values (9); commit;"),
             it ->
                 it.createStatement()
                     .executeQuery("select 1")
@@ -190,20 +199,46 @@ final class PostgresCommitIT {
     assertThat(app.failures).singleElement().asString().contains("the first attempt fails");
   }
 
-  @Test
-  void aListenerThatCommitsThroughTheDriverAndFailsLeavesADeadLetter() {
-    start("driver", "");
+  @ParameterizedTest
+  @ValueSource(strings = {"driver", "script"})
+  void aListenerThatCommitsUnseenAndFailsLeavesADeadLetter(String way) {
+    start(way, "");
     app.onMessage(_ -> {
       app.book(1);
-      app.onConnection(it -> it.unwrap(PgConnection.class).commit());
+      if (way.equals("driver")) {
+        app.onConnection(it -> it.unwrap(PgConnection.class).commit());
+      } else {
+        app.sql.execute("select 1; commit; select 2");
+      }
       throw new IllegalStateException("the second half fails");
     });
     app.inTransaction(() -> app.send("paid"));
 
     assertThat(app.received()).isEmpty();
     assertThat(app.failures).singleElement().asString().contains("a part of the listener's work");
-    assertThat(running.server().get("/api/v1/dead-letters/commit_driver"))
+    assertThat(running.server().get("/api/v1/dead-letters/commit_" + way))
         .contains("a part of the listener");
+  }
+
+  @Test
+  @Tag("campaign")
+  void aListenerRecoversFromAnInboxStatementWithoutAnAnswer() throws SQLException {
+    start("unanswered", "");
+    List<Integer> timeouts = new CopyOnWriteArrayList<>();
+    app.onMessage(_ -> app.onConnection(it -> timeouts.add(it.getNetworkTimeout())));
+    try (Connection other =
+            DriverManager.getConnection(running.postgres().url("commit_unanswered"));
+        Statement statement = other.createStatement()) {
+      other.setAutoCommit(false);
+      statement.execute("lock table escrow_inbox");
+      app.inTransaction(() -> app.send("paid"));
+      await()
+          .atMost(CommitApplication.AWAIT_TIMEOUT.multipliedBy(2))
+          .until(() -> !app.failures.isEmpty());
+    }
+
+    assertThat(app.received()).containsExactly("paid");
+    assertThat(timeouts).as("the timeout of the application's statements").containsExactly(0);
   }
 
   @Test
@@ -225,6 +260,39 @@ final class PostgresCommitIT {
       await("a wait that outlasts the query timeout")
           .atMost(CommitApplication.AWAIT_TIMEOUT)
           .until(() -> payment.isDone() || !app.sql.queryForList(cancel).isEmpty());
+
+      assertThatThrownBy(payment::join).hasMessageContaining("the standby has not confirmed");
+      app.close();
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  void theDecisionOfAHalfMessageWaitsForTheStandbyAfterAnUnconfirmedCommit() {
+    try (DevPostgres server =
+        DevPostgres.start(
+            Map.of("synchronous_standby_names", "absent", "synchronous_commit", "local"))) {
+      app =
+          new CommitApplication(
+              running, "commit_half", server.url("bank"), "escrowmq.client.transactions=half");
+      CompletableFuture<?> payment =
+          CompletableFuture.runAsync(() ->
+              app.inTransaction(() -> {
+                app.sql.execute("set synchronous_commit = on");
+                bookAndSend(1, "unconfirmed");
+              }));
+
+      for (String waiter : List.of("the debit", "the decision")) {
+        String cancel =
+            "select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'"
+                + " and (pid in (select pid from pg_locks where relation = 'booking'::regclass)) = ?";
+        await("the wait of " + waiter)
+            .atMost(CommitApplication.AWAIT_TIMEOUT)
+            .until(() -> {
+              assertThat(payment).isNotDone();
+              return !app.sql.queryForList(cancel, waiter.equals("the debit")).isEmpty();
+            });
+      }
 
       assertThatThrownBy(payment::join).hasMessageContaining("the standby has not confirmed");
       app.close();
