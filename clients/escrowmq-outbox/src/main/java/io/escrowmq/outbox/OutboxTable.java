@@ -158,18 +158,31 @@ public final class OutboxTable {
    * Makes messages that are written at the commit wait for any {@link #send} with their ordering
    * keys. Not part of the API.
    *
-   * @return on PostgreSQL, the statements that must precede the inserts; elsewhere they have run
+   * @return on PostgreSQL, the statements that must precede the inserts; elsewhere they have run,
+   *     or {@link #awaitKeys} replaces them
    */
   public List<GuardedInsert> keyLocks(Connection connection, List<Outgoing> messages)
       throws SQLException {
+    SortedSet<Long> keyHashes = keyHashes(messages);
+    return keyHashes.isEmpty()
+        ? List.of()
+        : SenderInsert.lockForCommit(connection, this, keyHashes);
+  }
+
+  /** Like {@link #keyLocks}, after the inserts, for MySQL and MariaDB. Not part of the API. */
+  public void awaitKeys(Connection connection, List<Outgoing> messages) throws SQLException {
+    if (Dialect.of(connection) == Dialect.MYSQL) {
+      SenderInsert.awaitHolders(connection, this, keyHashes(messages));
+    }
+  }
+
+  private static SortedSet<Long> keyHashes(List<Outgoing> messages) {
     SortedSet<Long> keyHashes = new TreeSet<>();
     for (Outgoing message : messages) {
       PropertyCodec.find(Wire.properties(message), PropertyCodec.ORDERING_KEY)
           .ifPresent(key -> keyHashes.add(keyHash(message.topic(), key)));
     }
-    return keyHashes.isEmpty()
-        ? List.of()
-        : SenderInsert.lockForCommit(connection, this, keyHashes);
+    return keyHashes;
   }
 
   private Optional<OutboxReceipt> insertReturningLocation(

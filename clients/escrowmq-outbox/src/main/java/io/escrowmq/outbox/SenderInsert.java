@@ -113,6 +113,9 @@ final class SenderInsert {
   static List<GuardedInsert> lockForCommit(
       Connection connection, OutboxTable table, SortedSet<Long> keyHashes) throws SQLException {
     Dialect dialect = Dialect.of(connection);
+    if (dialect == Dialect.MYSQL) {
+      return List.of();
+    }
     if (dialect != Dialect.POSTGRESQL) {
       for (long keyHash : keyHashes) {
         lock(Sql.on(connection), dialect, table, keyHash);
@@ -126,6 +129,18 @@ final class SenderInsert {
     String keys =
         keyHashes.stream().map(String::valueOf).collect(Collectors.joining(",", "{", "}"));
     return List.of(new GuardedInsert(SHARED_LOCKS.replace("OUTBOX", table.name()), List.of(keys)));
+  }
+
+  /**
+   * Implements {@link OutboxTable#awaitKeys}. Commits that took the lock itself would deadlock when
+   * InnoDB purges its row. Before the inserts, this read could lock the gap that they need.
+   */
+  static void awaitHolders(Connection connection, OutboxTable table, SortedSet<Long> keyHashes)
+      throws SQLException {
+    for (long keyHash : keyHashes) {
+      Sql.on(connection)
+          .texts("select id from " + table.name() + " where id = ? lock in share mode", keyHash);
+    }
   }
 
   /**

@@ -132,6 +132,9 @@ public final class OutboxPath implements CommitPath {
         for (MessageDraft message : messages) {
           insert(target, message);
         }
+        if (!isWithinLockingTransaction()) {
+          table.awaitKeys(target, rows);
+        }
         return List.of();
       } catch (SQLException e) {
         throw failure(messages, e);

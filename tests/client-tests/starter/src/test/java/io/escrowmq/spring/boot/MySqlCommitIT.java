@@ -52,8 +52,7 @@ final class MySqlCommitIT {
             new CommitApplication(
                 running,
                 "commit_hidden",
-                database.url("hidden").replace("jdbc:mariadb:", "jdbc:mysql:")
-                    + "&useServerPrepStmts=true")) {
+                forConnectorJ(database.url("hidden")) + "&useServerPrepStmts=true")) {
       app.sql.batchUpdate(
           "create table a (id int)",
           "create table a_new like a",
@@ -81,6 +80,63 @@ final class MySqlCommitIT {
       rotation.getFirst().join();
       assertThat(app.received()).isEmpty();
     }
+  }
+
+  /** Connector/J reports this error with the SQLSTATE of a deadlock. */
+  @Test
+  @Tag("mariadb")
+  void aCaughtLockTimeoutDoesNotPreventTheCommit(TestServer.Running running) {
+    try (DevMariaDb database = DevMariaDb.start();
+        CommitApplication app =
+            new CommitApplication(
+                running, "commit_timeout", forConnectorJ(database.url("timeout")))) {
+      app.sql.execute("create table account as select 1 id, 0 cents");
+
+      app.inTransaction(() -> {
+        app.book(1);
+        catchLockTimeout(app);
+        app.send("survives");
+      });
+
+      assertThat(app.received()).containsExactly("survives");
+      assertThat(app.bookings()).containsExactly(1);
+    }
+  }
+
+  /** Snapshot isolation, MariaDB's default since 11.6, refuses to lock a recently changed row. */
+  @Test
+  @Tag("mariadb")
+  void commitsWithOneKeyWaitOnlyForARowThatWasWrittenEarly(TestServer.Running running) {
+    try (DevMariaDb database = DevMariaDb.start();
+        CommitApplication app =
+            new CommitApplication(running, "commit_keys", database.url("one_key"))) {
+      app.inTransaction(() -> {
+        app.sql.execute("set innodb_snapshot_isolation = on");
+        app.bookings();
+        app.inTransaction(() -> app.send("overtakes"));
+        app.send("overtaken");
+      });
+      app.sql.execute("set innodb_snapshot_isolation = off");
+      List<CompletableFuture<?>> other = new ArrayList<>();
+      app.inTransaction(() -> {
+        app.send("written early");
+        app.sql.execute("savepoint own");
+        other.add(CompletableFuture.runAsync(() -> app.inTransaction(() -> app.send("waits"))));
+        String waits =
+            "select variable_value from information_schema.global_status where variable_name = 'innodb_row_lock_current_waits'";
+        await().until(() -> app.sql.queryForObject(waits, Long.class) > 0);
+        assertThat(other.getFirst()).isNotDone();
+      });
+      other.getFirst().join();
+
+      assertThat(app.received())
+          .containsExactlyInAnyOrder("overtakes", "overtaken", "written early", "waits");
+    }
+  }
+
+  private static String forConnectorJ(String url) {
+    return url.replace("jdbc:mariadb:", "jdbc:mysql:")
+        .replace("sslMode=disable", "sslMode=DISABLED");
   }
 
   private static void catchErrors(CommitApplication app) {
