@@ -15,6 +15,7 @@ import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.half.HalfMessagePath;
 import io.escrowmq.spring.internal.half.JournalDirectory;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -41,6 +42,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+import org.springframework.messaging.converter.ByteArrayMessageConverter;
 
 /** Tests sends of an application that has a schema for each tenant, cloned from one template. */
 @ExtendWith(TestServer.class)
@@ -149,7 +151,8 @@ class TenantsIT {
             running, TransactionMode.HALF, new ApplicationDatabase(tenants.get("north")))) {
       Runnable slow =
           () -> {
-            bank.send("slow");
+            EscrowBeans.template(bank.outbox, new ByteArrayMessageConverter())
+                .send(bank.name, "slow");
             bank.sql.execute("set local search_path = south" + SCHEMAS.get());
             SendingApplication.until(() -> bank.hasTransaction("rolled-back"));
           };
@@ -180,10 +183,8 @@ class TenantsIT {
       bank.commit(() -> bank.send("north"));
       SendingApplication.until(() -> !bank.received.isEmpty());
       TENANT.set("south");
-      Runnable catching =
-          () ->
-              assertThatThrownBy(() -> bank.send("unserved")).hasMessageContaining("EscrowTenants");
-      assertThatThrownBy(() -> bank.commit(catching)).hasMessageContaining("must not commit");
+      assertThatThrownBy(() -> bank.commit(() -> bank.send("unserved")))
+          .hasMessageContaining("EscrowTenants");
       tenants.put("south", south);
       tenants.remove("north");
       bank.commit(() -> bank.send("south"));

@@ -139,7 +139,7 @@ public final class DatabaseAccess {
     });
   }
 
-  static boolean refusesWrites(Connection connection) throws SQLException {
+  private static boolean refusesWrites(Connection connection) throws SQLException {
     Dialect dialect = Dialect.of(connection);
     return connection.isReadOnly()
         || ((dialect == Dialect.POSTGRESQL || dialect == Dialect.MYSQL)
