@@ -11,6 +11,7 @@ import jakarta.persistence.MappedSuperclass;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -67,7 +68,7 @@ final class BankEntities {
   }
 
   /** Starts Hibernate, which connects. */
-  BankEntities(DataSource pool) {
+  BankEntities(DataSource pool, BeanPostProcessor postProcessor) {
     var builder = new LocalContainerEntityManagerFactoryBean();
     builder.setDataSource(pool);
     builder.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
@@ -76,6 +77,7 @@ final class BankEntities {
             Stream.of(BankEntities.class.getDeclaredClasses())
                 .map(Class::getName)
                 .toArray(String[]::new)));
+    postProcessor.postProcessBeforeInitialization(builder, "entities");
     builder.afterPropertiesSet();
     EntityManagerFactory factory = Objects.requireNonNull(builder.getObject());
     this.manager = new JpaTransactionManager(factory);

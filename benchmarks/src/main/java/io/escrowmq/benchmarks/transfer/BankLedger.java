@@ -18,6 +18,7 @@ import javax.sql.DataSource;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -31,9 +32,6 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * The tables of the debiting and the crediting bank, with the README's statements or with entities.
  * Counts a transfer when its credit has committed. Thread-safe.
- *
- * <p>The pool is first used by a transaction or its manager, so that the starter finds the pool
- * unstarted, as in an application.
  */
 final class BankLedger implements TransactionExecutionListener {
 
@@ -54,12 +52,17 @@ final class BankLedger implements TransactionExecutionListener {
   private final Recorder latency = new Recorder(3);
   private final Map<Thread, List<BankTransfer>> uncommittedCredits = new ConcurrentHashMap<>();
 
+  private volatile BeanPostProcessor postProcessor = new BeanPostProcessor() {};
+
   /** Creates the tables in the pool's schema. */
   BankLedger(HikariDataSource pool, boolean jpa) {
     sql = new JdbcTemplate(pool);
     unpooled = new JdbcTemplate(new DriverManagerDataSource(pool.getJdbcUrl()));
     entities =
-        jpa ? SingletonSupplier.<BankEntities>of(() -> new BankEntities(pool))::obtain : null;
+        jpa
+            ? SingletonSupplier.<BankEntities>of(() -> new BankEntities(pool, postProcessor))
+                ::obtain
+            : null;
     String accounts =
         IntStream.range(0, ACCOUNTS)
             .mapToObj(owner -> "(" + owner + ", 0)")
@@ -94,6 +97,12 @@ final class BankLedger implements TransactionExecutionListener {
 
   DataSource pool() {
     return Objects.requireNonNull(sql.getDataSource());
+  }
+
+  /** Like {@link #manager()}, as the first use. JPA's factory is processed as a bean would be. */
+  PlatformTransactionManager manager(BeanPostProcessor starter) {
+    postProcessor = starter;
+    return manager();
   }
 
   PlatformTransactionManager manager() {

@@ -5,6 +5,7 @@ import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.boot.EscrowAutoConfiguration;
+import io.escrowmq.spring.setup.EscrowBeans;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -92,11 +93,7 @@ final class StarterTransferService implements TransferService {
               context.registerBean(DataSource.class, ledger::pool);
               context.registerBean(
                   PlatformTransactionManager.class,
-                  () -> {
-                    context.getBean(
-                        DataSource.class); // the starter sees the pool before Hibernate connects
-                    return ledger.manager();
-                  });
+                  () -> ledger.manager(EscrowBeans.transactions()));
             })
             .properties(
                 "spring.application.name=" + name,

@@ -32,8 +32,8 @@ class TransferCostIT {
   void onPostgres() throws Exception {
     assertThat(measure(BenchmarkDatabase.postgres()))
         .containsEntry("local", new Counts(8, 6, 2))
-        .containsEntry("outbox", new Counts(19, 10, 3))
-        .containsEntry("outbox-jpa", new Counts(21, 12, 3))
+        .containsEntry("outbox", new Counts(19, 9, 3))
+        .containsEntry("outbox-jpa", new Counts(21, 11, 3))
         .containsEntry("half", new Counts(12, 8, 2));
   }
 
@@ -43,7 +43,7 @@ class TransferCostIT {
     assertThat(measure(BenchmarkDatabase.mySql()))
         .containsEntry("local", new Counts(10, 10, 2))
         .containsEntry("outbox", new Counts(21, 21, 4))
-        .containsEntry("outbox-jpa", new Counts(25, 25, 4))
+        .containsEntry("outbox-jpa", new Counts(24, 24, 4))
         .containsEntry("half", new Counts(16, 16, 2));
   }
 
