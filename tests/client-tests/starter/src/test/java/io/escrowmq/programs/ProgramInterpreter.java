@@ -226,7 +226,8 @@ final class ProgramInterpreter {
         Map<String, Object> parameters = new HashMap<>();
         String text = statement;
         for (int i = 0; i < values.length; i++) {
-          text = text.replaceFirst("\\?", "#{p" + i + "}");
+          String type = values[i] instanceof String ? "VARCHAR" : "INTEGER";
+          text = text.replaceFirst("\\?", "#{p" + i + ",jdbcType=" + type + "}");
           parameters.put("p" + i, values[i]);
         }
         parameters.put("statement", text);
