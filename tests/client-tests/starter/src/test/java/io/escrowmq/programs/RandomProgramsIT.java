@@ -145,7 +145,9 @@ final class RandomProgramsIT {
 
   private static String withDriver(String url, String driver) {
     String[] parts = driver.split(":");
-    return url.replace("jdbc:mariadb:", "jdbc:" + parts[0] + ":") + "&" + parts[1];
+    String base =
+        parts[0].equals("mysql") ? url.replace("sslMode=disable", "sslMode=DISABLED") : url;
+    return base.replace("jdbc:mariadb:", "jdbc:" + parts[0] + ":") + "&" + parts[1];
   }
 
   @ParameterizedTest
