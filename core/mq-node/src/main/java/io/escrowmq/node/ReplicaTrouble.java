@@ -71,14 +71,16 @@ public record ReplicaTrouble(String text, String remedy) {
 
   private static Optional<ReplicaTrouble> twoReplicas(PlacementReport placement) {
     String command =
-        placement.members().size() > 2 ? "rebalance --replicas 3" : "member add HOST:PORT";
+        placement.members().size() > 2
+            ? "'./mq cluster rebalance --replicas 3'"
+            : "'./mq cluster member add HOST:PORT'";
     return placement.shards().stream()
         .filter(shard -> shard.replicas().size() == 2)
         .findFirst()
         .map(shard ->
             new ReplicaTrouble(
                 "shard %s has two replicas and needs both".formatted(shard.shard()),
-                "Stop neither %s nor %s. './mq cluster %s' adds a third replica."
+                "Stop neither %s nor %s. %s adds a third replica."
                     .formatted(shard.replicas().getFirst(), shard.replicas().getLast(), command)));
   }
 
