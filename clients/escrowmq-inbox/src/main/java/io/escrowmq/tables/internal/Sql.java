@@ -12,7 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,6 +151,11 @@ public record Sql(Connection connection, int timeoutSeconds) {
 
   /** Splits items into the parts for one statement each. */
   public static <T> List<List<T>> parts(List<T> items, int maxSize) {
-    return items.stream().gather(Gatherers.windowFixed(maxSize)).toList();
+    // Gatherers.windowFixed would allocate a full window for every single row.
+    List<List<T>> parts = new ArrayList<>();
+    for (int from = 0; from < items.size(); from += maxSize) {
+      parts.add(items.subList(from, Math.min(from + maxSize, items.size())));
+    }
+    return parts;
   }
 }

@@ -1,10 +1,12 @@
 package io.escrowmq.spring.internal.transactions;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Tells from the text of a statement what the statement can do to its transaction. */
 final class SqlText {
@@ -21,6 +23,11 @@ final class SqlText {
 
   private static final Pattern LATER_ROLLBACK = pattern(";" + COMMENTS + "(?:rollback|abort)\\b");
 
+  private static final List<String> SESSION_OR_OUTBOX =
+      Stream.of("escrow_outbox", "escrowmq_send", "set_config")
+          .flatMap(name -> Stream.of(name, name.toUpperCase(Locale.ROOT)))
+          .toList();
+
   private SqlText() {}
 
   private static Pattern pattern(String regex) {
@@ -35,13 +42,7 @@ final class SqlText {
     int end = sql.indexOf(';');
     return ROWS.matcher(sql).lookingAt()
         && (end < 0 || sql.substring(end + 1).isBlank())
-        && !contains(sql, "escrow_outbox")
-        && !contains(sql, "escrowmq_send")
-        && !contains(sql, "set_config");
-  }
-
-  private static boolean contains(String sql, String name) {
-    return sql.contains(name) || sql.contains(name.toUpperCase(Locale.ROOT));
+        && SESSION_OR_OUTBOX.stream().noneMatch(sql::contains);
   }
 
   /** Returns whether a script may have a rollback that {@link #rollbackTarget} does not find. */

@@ -123,7 +123,8 @@ public final class WatchedConnection {
     proof.rememberStart();
   }
 
-  void beforeStatement(String sql) throws SQLException {
+  /** Returns whether the statement is plain, and so needs no {@link #afterStatement}. */
+  boolean beforeStatement(String sql) throws SQLException {
     Dialect dialect = begin();
     boolean plain = SqlText.isPlain(sql);
     if (!plain) {
@@ -136,6 +137,7 @@ public final class WatchedConnection {
       writeEarly();
     }
     proof.onStatement(plain);
+    return plain;
   }
 
   void afterStatement(String sql) throws SQLException {

@@ -144,10 +144,12 @@ public final class WatchingProxy implements InvocationHandler {
       }
       // The batch of a plain statement has no text, and was reported by addBatch.
       String sql = (arguments == null ? preparedSql : arguments[0]) instanceof String it ? it : "";
-      current.beforeStatement(sql);
+      boolean plain = current.beforeStatement(sql);
       try {
         Object result = call(child, method, arguments);
-        current.afterStatement(sql);
+        if (!plain) {
+          current.afterStatement(sql);
+        }
         return result;
       } catch (SQLException e) {
         current.onError(e);
