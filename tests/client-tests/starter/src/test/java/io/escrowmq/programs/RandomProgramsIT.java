@@ -144,7 +144,7 @@ final class RandomProgramsIT {
   }
 
   private static String withDriver(String url, String driver) {
-    String[] parts = driver.split(":");
+    String[] parts = driver.split(":", 2);
     String base =
         parts[0].equals("mysql") ? url.replace("sslMode=disable", "sslMode=DISABLED") : url;
     return base.replace("jdbc:mariadb:", "jdbc:" + parts[0] + ":") + "&" + parts[1];
