@@ -106,8 +106,8 @@ public final class EscrowClient implements AutoCloseable {
    * <p>Blocks while {@link Builder#maxInFlight} messages or 32 MiB are in flight, for at most the
    * client's timeout. A call from {@link ClientEvents} may fail instead of blocking.
    *
-   * <p>A failure pauses the message's ordering key: all sends with that key are refused until the
-   * key's first failed message is sent again, or {@link #resumeKey} is called.
+   * <p>A failure pauses the message's ordering key: all sends with that key, including resends, are
+   * refused until {@link #resumeKey} is called.
    *
    * @return a future that completes on a small thread pool shared by all callbacks of this client.
    *     A failure is a {@link ClientException}, of kind {@code BUSY} if the wait has timed out
@@ -118,8 +118,9 @@ public final class EscrowClient implements AutoCloseable {
   }
 
   /**
-   * Lets an ordering key continue without the messages whose {@link #sendAsync} has failed. Has no
-   * effect on a key that is not paused.
+   * Ends the pause of an ordering key after a failed {@link #sendAsync}. To leave no gap, first
+   * stop the key's senders and wait for their futures; afterwards send the failed messages again,
+   * in their order. Has no effect on a key that is not paused.
    */
   public void resumeKey(String topic, String orderingKey) {
     messageDispatcher.resumeKey(topic, orderingKey);

@@ -1,9 +1,7 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.QueuedSend;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -47,14 +45,6 @@ final class PendingSend extends QueuedSend {
   @Override
   public boolean isAsync() {
     return async;
-  }
-
-  @Override
-  protected int identityHash() {
-    return Objects.hash(
-        message.find(PropertyCodec.TAG),
-        message.find(PropertyCodec.KEYS),
-        message.find(PropertyCodec.IDEMPOTENCY_KEY));
   }
 
   /** Returns the share of the {@link InFlightLimit} that the send takes until it ends. */
@@ -102,8 +92,8 @@ final class PendingSend extends QueuedSend {
         ClientException.Kind.REFUSED,
         ProtocolCodes.MESSAGE_ILLEGAL,
         ("%s was not sent, because its ordering key is paused since an asynchronous send failed."
-                + " Send the key's first failed message again, or call resumeKey to continue"
-                + " without that message")
+                + " Stop the key's senders, call resumeKey (with OpenMessaging, create a new"
+                + " producer), and send the failed messages again in their order")
             .formatted(message),
         null);
   }

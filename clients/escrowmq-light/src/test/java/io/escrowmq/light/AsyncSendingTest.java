@@ -103,6 +103,7 @@ final class AsyncSendingTest {
     first.join();
 
     assertPaused(ofAnn("3"));
+    client.resumeKey("orders", "ann");
     assertStored(ofAnn("2"));
     assertStored(ofAnn("3"));
   }
@@ -163,9 +164,6 @@ final class AsyncSendingTest {
     assertThat(failureOf(failed).kind()).isEqualTo(Kind.REFUSED);
 
     assertPaused(ofAnn("2"));
-    assertPaused(ofAnn("1").tag("another"));
-    assertPaused(ofAnn("1").key("another"));
-    assertPaused(ofAnn("1").idempotencyKey("another"));
     assertThatThrownBy(() -> client.send(ofAnn("2"))).hasMessageContaining("is paused");
     assertStored(ORDER.orderedBy("bob"));
     assertStored(Outgoing.to("bills", "2").orderedBy("ann"));
@@ -175,31 +173,33 @@ final class AsyncSendingTest {
   }
 
   @Test
-  void aKeyContinuesWithItsFirstFailedMessage() throws Exception {
+  void aResendLetsNoOtherSenderOvertakeTheFailedMessages() throws Exception {
     client = builder().start();
     CompletableFuture<Sent> _ = client.sendAsync(ofAnn("1"));
     CompletableFuture<Sent> second = client.sendAsync(ofAnn("2"));
     server.next().answer(ProtocolCodes.NO_PERMISSION);
     assertThat(failureOf(second).kind()).isEqualTo(Kind.UNAVAILABLE);
 
-    assertPaused(ofAnn("2"));
-    assertStored(ofAnn("1").property("trace", "of the retry"));
-    assertStored(ofAnn("2"));
+    assertPaused(ofAnn("1"));
+    assertPaused(ofAnn("3"));
+
+    client.resumeKey("orders", "ann");
+    for (String text : List.of("1", "2", "3")) {
+      assertStored(ofAnn(text));
+    }
   }
 
   @Test
-  void aBlockingResendThatFailsKeepsTheKeyPaused() throws Exception {
+  void aSendThatFailsBehindABlockingOnePausesTheKey() throws Exception {
     client = builder().start();
-    CompletableFuture<Sent> failed = client.sendAsync(ofAnn("1"));
-    server.next().answer(ProtocolCodes.NO_PERMISSION);
-    assertThat(failureOf(failed).kind()).isEqualTo(Kind.REFUSED);
+    CompletableFuture<Sent> first = CompletableFuture.supplyAsync(() -> client.send(ofAnn("1")));
+    ScriptedServer.ReceivedRequest request = server.next();
+    CompletableFuture<Sent> second = client.sendAsync(ofAnn("2"));
+    request.answer(ProtocolCodes.NO_PERMISSION);
 
-    CompletableFuture<Sent> resent = CompletableFuture.supplyAsync(() -> client.send(ofAnn("1")));
-    server.next().answer(ProtocolCodes.NO_PERMISSION);
-    assertThat(failureOf(resent).kind()).isEqualTo(Kind.REFUSED);
-
-    assertPaused(ofAnn("2"));
-    assertStored(ofAnn("1"));
+    assertThat(failureOf(first).kind()).isEqualTo(Kind.REFUSED);
+    assertThat(failureOf(second).kind()).isEqualTo(Kind.UNAVAILABLE);
+    assertPaused(ofAnn("3"));
   }
 
   @Test

@@ -294,6 +294,7 @@ final class SendingTest {
         .hasMessageContaining("an earlier message with the same ordering key failed");
     assertThat(server.waiting()).isZero();
 
+    client.resumeKey("orders", "ann");
     CompletableFuture<Sent> afterwards = client.sendAsync(ordered);
     server.next().stored(0);
     assertThat(afterwards.join().offset()).isZero();

@@ -38,8 +38,8 @@ public interface EscrowTemplate {
   OutgoingMessage to(String topic);
 
   /**
-   * Lets an ordering key continue without the messages whose {@link OutgoingMessage#sendAsync} has
-   * failed. Has no effect on a key that is not paused.
+   * Ends the pause of an ordering key after a failed {@link OutgoingMessage#sendAsync}, like {@link
+   * io.escrowmq.light.EscrowClient#resumeKey}. Has no effect on a key that is not paused.
    */
   void resumeKey(String topic, String orderingKey);
 }

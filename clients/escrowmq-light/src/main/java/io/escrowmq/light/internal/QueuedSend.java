@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +32,6 @@ public class QueuedSend {
   boolean hasDeadline;
   long deadlineNanos;
   boolean failed;
-
-  /** Whether this resend has ended a pause of its ordering key, which its failure restores. */
-  boolean endsPause;
 
   /** The state of the ordering key, or null if this send is not ordered relative to other sends. */
   SendAccumulator.@Nullable KeyState<?> keyState;
@@ -85,18 +81,6 @@ public class QueuedSend {
   /** Whether the application continues without waiting for the outcome. */
   public boolean isAsync() {
     return false;
-  }
-
-  /** Returns a hash of the properties that tell messages with the same body apart. */
-  protected int identityHash() {
-    return 0;
-  }
-
-  /** Identifies the content, so that a resend is recognized although its id and trace differ. */
-  final long fingerprint() {
-    CRC32C checksum = new CRC32C();
-    checksum.update(body);
-    return (long) identityHash() << Integer.SIZE | checksum.getValue();
   }
 
   /** Returns the message id, or an empty string before the first request is built. */

@@ -3,16 +3,13 @@ package io.escrowmq.light.internal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.SequencedMap;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * numbers.
  *
  * <p>A failed asynchronous send <em>pauses</em> its ordering key, because the application may send
- * the next message before it learns of the failure. The key then admits only a resend of its first
- * failed message, until {@link #resume}.
+ * the next message before it learns of the failure. The key then admits no send until {@link
+ * #resume}, because only the application knows which of its messages must come next.
  */
 public final class SendAccumulator<T extends QueuedSend> {
 
@@ -58,8 +55,8 @@ public final class SendAccumulator<T extends QueuedSend> {
   private final GroupCollector keyed = new GroupCollector();
   private final Map<String, KeyState<T>> keys = new HashMap<>();
 
-  /** The fingerprint of each paused key's first failed message, in the order of access. */
-  private final SequencedMap<String, Long> paused = new LinkedHashMap<>(0, 0.75f, true);
+  /** The paused keys, in the order of their last use. */
+  private final SequencedSet<String> paused = new LinkedHashSet<>();
 
   private final List<SendGroup<T>> ready = new ArrayList<>();
   private volatile boolean batching = true;
@@ -156,30 +153,21 @@ public final class SendAccumulator<T extends QueuedSend> {
       send.failed = true;
       return Admission.PREDECESSOR_FAILED;
     }
-    if (staysPaused(send)) {
+    if (!paused.isEmpty() && paused.contains(send.orderingKey)) {
+      paused.addLast(send.orderingKey);
       send.failed = true;
       return Admission.PAUSED;
     }
     return queue(send);
   }
 
-  private boolean staysPaused(T send) {
-    Long expected = paused.isEmpty() ? null : paused.get(send.orderingKey);
-    if (expected == null) {
-      return false;
-    }
-    if (expected != send.fingerprint()) {
-      return true;
-    }
-    paused.remove(send.orderingKey);
-    send.endsPause = true;
-    return false;
-  }
-
-  private void pause(String orderingKey, T firstFailed) {
-    paused.put(orderingKey, firstFailed.fingerprint());
-    if (paused.size() > MAX_PAUSED_KEYS) {
-      paused.pollFirstEntry();
+  private void markFailed(T send) {
+    send.failed = true;
+    if (send.isAsync() && send.orderingKey != null) {
+      paused.addLast(send.orderingKey);
+      if (paused.size() > MAX_PAUSED_KEYS) {
+        paused.removeFirst();
+      }
     }
   }
 
@@ -193,10 +181,7 @@ public final class SendAccumulator<T extends QueuedSend> {
    * and must be replaced.
    */
   public synchronized boolean onRejected(T send) {
-    send.failed = true;
-    if (send.isAsync() && send.orderingKey != null && !paused.containsKey(send.orderingKey)) {
-      pause(send.orderingKey, send);
-    }
+    markFailed(send);
     return !retired;
   }
 
@@ -294,31 +279,15 @@ public final class SendAccumulator<T extends QueuedSend> {
   public synchronized List<T> onFailed(SendGroup<T> group, List<T> sends) {
     List<T> successors = new ArrayList<>();
     for (T send : sends) {
-      send.failed = true;
+      markFailed(send);
       if (leaveGroup(send)) {
         successors.addAll(Objects.requireNonNull(keys.remove(send.orderingKey)).waiting);
       }
     }
-    successors.forEach(send -> send.failed = true);
+    successors.forEach(this::markFailed);
     unfinished -= sends.size() + successors.size();
-    pauseKeys(Stream.concat(sends.stream(), successors.stream()).toList());
     end(group, sends);
     return successors;
-  }
-
-  /** A key that is already paused was paused by a later message, which found no capacity. */
-  private void pauseKeys(List<T> failed) {
-    Map<String, T> firstOfKey = new HashMap<>();
-    Set<String> pausing = new HashSet<>();
-    for (T send : failed) {
-      String key = send.orderingKey;
-      if (key != null) {
-        T first = firstOfKey.computeIfAbsent(key, _ -> send);
-        if ((send.isAsync() || send.endsPause || paused.containsKey(key)) && pausing.add(key)) {
-          pause(key, first);
-        }
-      }
-    }
   }
 
   /**

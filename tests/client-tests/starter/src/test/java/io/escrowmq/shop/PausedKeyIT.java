@@ -37,6 +37,7 @@ final class PausedKeyIT {
 
             assertThat(output).containsOnlyOnce("An asynchronous send failed");
             assertThatThrownBy(send(messages, "ann", 3)::join).hasMessageContaining("resumeKey");
+            messages.resumeKey("cards", "ann");
             send(messages, "ann", 2).join();
             send(messages, "ann", 3).join();
 
