@@ -25,9 +25,11 @@ import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.deser.BasicDeserializerFactory;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.impl.SetterlessProperty;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
@@ -35,6 +37,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
+import com.fasterxml.jackson.databind.ser.VirtualBeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.ser.std.ToEmptyObjectSerializer;
 import com.fasterxml.jackson.databind.type.ArrayType;
@@ -62,6 +65,7 @@ final class Jackson2Library implements JsonLibrary {
   private final ObjectMapper mapper;
   private final Map<Type, ObjectReader> readers = new ConcurrentHashMap<>();
   private final Map<Type, ObjectWriter> writers = new ConcurrentHashMap<>();
+  private final AnySetters anySetters = new AnySetters();
 
   Jackson2Library(Object original) {
     mapper = ((ObjectMapper) original).copy();
@@ -135,7 +139,8 @@ final class Jackson2Library implements JsonLibrary {
         contentOf(property.getType()),
         !property.getType().isPrimitive() && property.willSuppressNulls(),
         include == Include.NON_DEFAULT || include == Include.CUSTOM,
-        property.isUnwrapping());
+        property.isUnwrapping(),
+        property instanceof VirtualBeanPropertyWriter ? null : property::get);
   }
 
   private static boolean isExcluded(AnnotatedMember member, SerializerProvider context) {
@@ -175,6 +180,9 @@ final class Jackson2Library implements JsonLibrary {
     List<Input> inputs = new ArrayList<>();
     bean.properties()
         .forEachRemaining(it -> {
+          if (it instanceof SetterlessProperty && bean.handledType().isRecord()) {
+            return; // Jackson lists a record's getter of a collection, but reads nothing into it
+          }
           var aliases =
               it.findAliases(context.getConfig()).stream().map(PropertyName::getSimpleName);
           inputs.add(
@@ -192,6 +200,11 @@ final class Jackson2Library implements JsonLibrary {
     return reader == null || reader instanceof BeanDeserializerBase
         ? (BeanDeserializerBase) reader
         : beanOf(reader.getDelegatee());
+  }
+
+  @Override
+  public AnySetters anySetters() {
+    return anySetters;
   }
 
   @Override
@@ -224,7 +237,8 @@ final class Jackson2Library implements JsonLibrary {
     StringBuilder path = new StringBuilder();
     if (failure instanceof JsonMappingException e) {
       e.getPath()
-          .forEach(it -> path.append(stepOf(it.getFrom(), it.getFieldName(), it.getIndex())));
+          .forEach(it ->
+              path.append(stepOf(it.getFrom(), it.getFieldName(), it.getIndex(), anySetters)));
     }
     Class<?> type = failure instanceof MismatchedInputException e ? e.getTargetType() : null;
     if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
@@ -292,7 +306,18 @@ final class Jackson2Library implements JsonLibrary {
     }
   }
 
-  private static final class Modifier extends BeanDeserializerModifier {
+  private final class Modifier extends BeanDeserializerModifier {
+    @Override
+    public BeanDeserializerBuilder updateBuilder(
+        DeserializationConfig config, BeanDescription bean, BeanDeserializerBuilder builder) {
+      if (builder.getAnySetter() != null) {
+        Set<String> members = new HashSet<>();
+        builder.getProperties().forEachRemaining(it -> members.add(it.getName()));
+        anySetters.add(bean.getBeanClass(), members);
+      }
+      return builder;
+    }
+
     @Override
     public JsonDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {

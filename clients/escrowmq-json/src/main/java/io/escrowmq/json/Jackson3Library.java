@@ -40,6 +40,7 @@ import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.CreatorProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
@@ -50,6 +51,7 @@ import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.VirtualBeanPropertyWriter;
 import tools.jackson.databind.ser.bean.BeanSerializerBase;
 import tools.jackson.databind.ser.std.ToEmptyObjectSerializer;
 import tools.jackson.databind.type.ArrayType;
@@ -61,6 +63,7 @@ final class Jackson3Library implements JsonLibrary {
   private final ObjectMapper mapper;
   private final Map<Type, ObjectReader> readers = new ConcurrentHashMap<>();
   private final Map<Type, ObjectWriter> writers = new ConcurrentHashMap<>();
+  private final AnySetters anySetters = new AnySetters();
 
   Jackson3Library(Object original) {
     var builder = ((ObjectMapper) original).rebuild();
@@ -134,7 +137,8 @@ final class Jackson3Library implements JsonLibrary {
         contentOf(property.getType()),
         !property.getType().isPrimitive() && property.willSuppressNulls(),
         include == Include.NON_DEFAULT || include == Include.CUSTOM,
-        property.isUnwrapping());
+        property.isUnwrapping(),
+        property instanceof VirtualBeanPropertyWriter ? null : property::get);
   }
 
   private static boolean isExcluded(AnnotatedMember member, SerializationContext context) {
@@ -192,6 +196,11 @@ final class Jackson3Library implements JsonLibrary {
   }
 
   @Override
+  public AnySetters anySetters() {
+    return anySetters;
+  }
+
+  @Override
   public Type parameterize(Class<?> type, Class<?>... arguments) {
     return mapper.getTypeFactory().constructParametricType(type, arguments);
   }
@@ -220,7 +229,8 @@ final class Jackson3Library implements JsonLibrary {
     StringBuilder path = new StringBuilder();
     if (failure instanceof JacksonException e) {
       e.getPath()
-          .forEach(it -> path.append(stepOf(it.from(), it.getPropertyName(), it.getIndex())));
+          .forEach(it ->
+              path.append(stepOf(it.from(), it.getPropertyName(), it.getIndex(), anySetters)));
     }
     Class<?> type = failure instanceof MismatchedInputException e ? e.getTargetType() : null;
     if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
@@ -287,7 +297,20 @@ final class Jackson3Library implements JsonLibrary {
   }
 
   @SuppressWarnings("serial") // the mapper is private, and never serialized
-  private static final class Modifier extends ValueDeserializerModifier {
+  private final class Modifier extends ValueDeserializerModifier {
+    @Override
+    public BeanDeserializerBuilder updateBuilder(
+        DeserializationConfig config,
+        BeanDescription.Supplier bean,
+        BeanDeserializerBuilder builder) {
+      if (builder.getAnySetter() != null) {
+        Set<String> members = new HashSet<>();
+        builder.getProperties().forEachRemaining(it -> members.add(it.getName()));
+        anySetters.add(bean.getBeanClass(), members);
+      }
+      return builder;
+    }
+
     @Override
     public ValueDeserializer<?> modifyDeserializer(
         DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> reader) {

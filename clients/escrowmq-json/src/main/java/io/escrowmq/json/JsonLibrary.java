@@ -31,6 +31,7 @@ interface JsonLibrary {
    * A member that the mapper writes.
    *
    * @param content the declared class of the value, or of the elements of a container
+   * @param getter null if the value does not come from the object
    */
   record Output(
       String name,
@@ -38,7 +39,13 @@ interface JsonLibrary {
       Class<?> content,
       boolean omitsNull,
       boolean omitsZero,
-      boolean unwrapped) {}
+      boolean unwrapped,
+      @Nullable Getter getter) {}
+
+  /** Returns the value of a member, or throws the exception of the application's getter. */
+  interface Getter {
+    @Nullable Object get(Object owner) throws Exception;
+  }
 
   /** A member that the mapper reads. The first name is the regular one; the others are aliases. */
   record Input(
@@ -57,6 +64,8 @@ interface JsonLibrary {
 
   /** Returns the members that a class reads; null if other code than that for beans reads it. */
   @Nullable List<Input> inputs(Class<?> type) throws IOException;
+
+  AnySetters anySetters();
 
   Type parameterize(Class<?> type, Class<?>... arguments);
 

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonView;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.escrowmq.json.JsonLibrary.Getter;
 import io.escrowmq.json.JsonLibrary.Input;
 import io.escrowmq.json.JsonLibrary.Output;
 import java.lang.annotation.Annotation;
@@ -51,6 +52,9 @@ final class MemberCheck {
   /** The fields that the mapper reads no member into, by their plain names. */
   private final Map<String, Field> unfilled = new HashMap<>();
 
+  /** The members that are written from a getter without a field, and are never read. */
+  private final Map<String, @Nullable Getter> computed = new HashMap<>();
+
   /** The names of the latest complete object. Most objects of a class have the same. */
   private volatile @Nullable List<String> complete;
 
@@ -70,12 +74,18 @@ final class MemberCheck {
         expected.add(expect(input, field, all));
       }
     }
-    type.description.outputs().forEach(it -> read.add(it.name()));
     read.addAll(type.description.excluded());
+    type.description.outputs().forEach(this::addOutput);
     // Any other field that is written may be derived from the members that are read.
     others.stream()
         .filter(it -> !type.isWritten(it) || PayloadClass.isContainer(it.getType()))
         .forEach(it -> unfilled.put(PayloadClass.plain(it.getName()), it));
+  }
+
+  private void addOutput(Output output) {
+    if (read.add(output.name()) && type.fieldOf(output.name()).isEmpty()) {
+      computed.put(output.name(), output.getter());
+    }
   }
 
   private Expected expect(Input input, @Nullable Field field, List<Input> all) {
@@ -131,12 +141,13 @@ final class MemberCheck {
         .forEach(object.absent::add);
     if (object.unwrapped && object.parent != null) {
       object.parent.absent.addAll(object.absent);
-      object.parent.settled.addAll(read);
+      ReceivedObject whole = object.parent;
+      read.stream().filter(it -> isRead(it, whole, value)).forEach(whole.settled::add);
       object.parent.settled.addAll(object.settled);
     } else if (object.absent.isEmpty()) {
       complete = ignored.isEmpty() ? object.names : null;
     } else {
-      checkAbsent(object);
+      checkAbsent(object, value);
     }
   }
 
@@ -169,18 +180,34 @@ final class MemberCheck {
   }
 
   private static boolean isEmptyContainer(Field field, @Nullable Object owner) {
-    Object value =
-        owner != null && field.trySetAccessible() ? PayloadParts.read(field, owner) : null;
+    return owner != null && field.trySetAccessible() && isEmpty(PayloadParts.read(field, owner));
+  }
+
+  private static boolean isEmpty(@Nullable Object value) {
     return value != null
         && PayloadParts.isContainer(value)
         && PayloadParts.elements(value).isEmpty();
   }
 
-  private void checkAbsent(ReceivedObject object) {
+  /** A getter that has no value for a received member may only keep the member's former name. */
+  private boolean isRead(String name, ReceivedObject object, @Nullable Object owner) {
+    Getter getter = computed.get(name);
+    if (getter == null || owner == null) {
+      return read.contains(name);
+    }
+    try {
+      Object value = getter.get(owner);
+      return value != null && (!isEmpty(value) || object.empty.contains(name));
+    } catch (Exception noValue) { // such as the unboxing of the absent member, which is reported
+      return false;
+    }
+  }
+
+  private void checkAbsent(ReceivedObject object, @Nullable Object value) {
     Origin origin = object.reading.origin;
     List<String> unread =
         object.names.stream()
-            .filter(it -> !read.contains(it) && !object.settled.contains(it))
+            .filter(it -> !object.settled.contains(it) && !isRead(it, object, value))
             .limit(MAX_REPORTED)
             .toList();
     List<String> missing =
@@ -196,7 +223,9 @@ final class MemberCheck {
           "the members %s are required by %s, but absent%s. Accept a former name with @JsonAlias, or declare an optional member as @Nullable and not as a primitive",
           missing,
           type.type.getName(),
-          unread.isEmpty() ? "" : ", and nothing reads the members " + unread);
+          unread.isEmpty()
+              ? ""
+              : ", and nothing reads the members " + (object.hasKeys ? "[*]" : unread));
     }
   }
 

@@ -41,10 +41,14 @@ public final class PayloadException extends IllegalArgumentException {
     return replacement;
   }
 
-  /** Returns one step of a path. The key of a map is a value, and so is left out. */
-  static String stepOf(@Nullable Object owner, @Nullable String name, int index) {
+  /** Returns one step of a path. A key is a value, and so is left out. */
+  static String stepOf(
+      @Nullable Object owner, @Nullable String name, int index, AnySetters anySetters) {
+    if (name == null) {
+      return "[" + index + "]";
+    }
     Class<?> type =
         owner instanceof Class<?> it ? it : owner == null ? Map.class : owner.getClass();
-    return name == null ? "[" + index + "]" : Map.class.isAssignableFrom(type) ? ".*" : "." + name;
+    return Map.class.isAssignableFrom(type) || anySetters.isKey(type, name) ? ".*" : "." + name;
   }
 }

@@ -45,6 +45,9 @@ final class ReceivedObject {
   /** Whether the members belong to the JSON object of the parent. */
   final boolean unwrapped;
 
+  /** Whether the names may be values, because the object or an unwrapped part takes any member. */
+  boolean hasKeys;
+
   private int depth;
   private int last;
 
@@ -112,6 +115,10 @@ final class ReceivedObject {
     Class<?> type = value == null || handled.isInstance(value) ? handled : value.getClass();
     MemberCheck check =
         known == null ? new MemberCheck(reading.json.classOf(type), inputs.get()) : known;
+    hasKeys |= reading.json.library.anySetters().contains(handled);
+    if (unwrapped && parent != null) {
+      parent.hasKeys |= hasKeys;
+    }
     check.check(this, value);
     return check;
   }

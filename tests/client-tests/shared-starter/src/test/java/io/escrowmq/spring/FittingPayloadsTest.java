@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
@@ -19,6 +20,7 @@ import java.lang.classfile.ClassFile;
 import java.lang.constant.ClassDesc;
 import java.lang.invoke.MethodHandles;
 import java.time.DayOfWeek;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -121,6 +123,60 @@ class FittingPayloadsTest {
     assertThatThrownBy(
             () -> fixture.read(described(json.replace("?", "'payee':'b'")), Nested.class))
         .hasMessageContaining("[to] are required");
+  }
+
+  /** Keeps the getters of its members' former names, and has a computed member. */
+  record Kept(String payee, Long cents, List<String> labels) {
+    public String getTo() {
+      return payee;
+    }
+
+    public long getAmount() {
+      return cents;
+    }
+
+    public List<String> getTags() {
+      return labels == null ? List.of() : labels;
+    }
+
+    public boolean isLarge() {
+      return cents != null && cents > 1000;
+    }
+  }
+
+  static final class KeptPart {
+    public String payee;
+
+    public String getTo() {
+      return payee;
+    }
+  }
+
+  static final class KeptWhole {
+    @JsonUnwrapped public KeptPart part;
+    public String note;
+  }
+
+  @Test
+  void aGetterWithTheFormerNameHidesNoRename() {
+    Map.of(
+            "{'to':'bob','cents':1,'labels':[]}", "[payee]",
+            "{'payee':'bob','amount':1,'labels':[]}", "[cents]",
+            "{'payee':'bob','cents':1,'tags':['a']}", "[labels]")
+        .forEach((json, absent) ->
+            assertThatThrownBy(() -> fixture.read(described(json), Kept.class), json)
+                .hasMessageContaining(absent + " are required"));
+    assertThatThrownBy(() -> fixture.read(described("{'to':'bob','note':'a'}"), KeptWhole.class))
+        .hasMessageContainingAll("[payee] are required", "[to]");
+  }
+
+  @Test
+  void aComputedMemberIsNoRenameOfAnAddedOne() {
+    String earlier = "{'payee':'bob','to':'bob','cents':1,'amount':1,'large':false,'tags':[]}";
+
+    assertThat(fixture.read(described(earlier), Kept.class)).isEqualTo(new Kept("bob", 1L, null));
+    assertThat(fixture.read(described("{'payee':'bob','to':'bob'}"), KeptWhole.class))
+        .hasFieldOrPropertyWithValue("part.payee", "bob");
   }
 
   record Optionals(@Nullable String note, @JsonAlias("payee") String to) {}
@@ -277,8 +333,32 @@ class FittingPayloadsTest {
     }
   }
 
+  static class Balances {
+    public long total;
+    private final Map<String, Long> byAccount = new HashMap<>();
+
+    @JsonAnySetter
+    void put(String account, long cents) {
+      byAccount.put(account, cents);
+    }
+  }
+
+  record Limits(long total, @JsonAnySetter Map<String, Long> byAccount) {}
+
+  static final class Report {
+    @JsonUnwrapped public Balances balances;
+  }
+
   record Typed(
-      Long cents, UUID id, DayOfWeek day, Map<String, Long> map, Means means, Validated own) {}
+      Long cents,
+      UUID id,
+      DayOfWeek day,
+      Map<String, Long> map,
+      Means means,
+      Validated own,
+      Balances balances,
+      Limits limits,
+      Report report) {}
 
   static Stream<Arguments> secrets() {
     return Stream.of(
@@ -288,6 +368,13 @@ class FittingPayloadsTest {
         arguments("{'id':'4711'}", "$.id"),
         arguments("{'day':'D4711'}", "$.day"),
         arguments("{'map':{'4711':'x'}}", "$.map.*"),
+        arguments("{'balances':{'total':1,'4711':'x'}}", "$.balances.*"),
+        arguments("{'balances':{'4711':1,'total':'x'}}", "$.balances.total"),
+        arguments("{'balances':{'4711':1}}", "$.balances"),
+        arguments("{'limits':{'4711':'x','total':1}}", "$.limits.*"),
+        arguments("{'limits':{'4711':1}}", "$.limits"),
+        arguments("{'report':{'total':1,'4711':'x'}}", "$.report.*"),
+        arguments("{'report':{'4711':1}}", "$.report"),
         arguments("{'means':{'@type':'4711'}}", "$.means"),
         arguments("{'own':{'iban':'4711'}}", "$.own"),
         arguments("x4711", "$"));
