@@ -61,7 +61,9 @@ final class ShippedLibrariesIT {
     List<String> compared = new ArrayList<>();
     for (MatchResult module : find("<module>(.+?)<", root)) {
       String pom = pom(module.group(1));
-      if (!shipped.containsKey(find("\n  <artifactId>(.+?)<", pom).getFirst().group(1))) {
+      // A module without tests may be compiled against the oldest version that it supports.
+      if (!shipped.containsKey(find("\n  <artifactId>(.+?)<", pom).getFirst().group(1))
+          || !Files.exists(Commands.tree().resolve(module.group(1)).resolve("src/test"))) {
         continue;
       }
       for (MatchResult library : find(DECLARED_VERSION, pom + root)) {

@@ -46,7 +46,6 @@ final class LinksIT {
       Set.of(
           "io/escrowmq/spring/boot/EscrowAutoConfiguration$WithHealth",
           "io/escrowmq/spring/boot/EscrowAutoConfiguration$SagasWithJackson3",
-          "io/escrowmq/spring/boot/EscrowAutoConfiguration$SagasWithJackson3$Jackson3Json",
           "io/escrowmq/spring/boot/EscrowAutoConfiguration$WithJackson3");
 
   private final Map<String, Optional<ClassModel>> known = new HashMap<>();
