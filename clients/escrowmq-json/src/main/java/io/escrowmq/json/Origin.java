@@ -11,7 +11,7 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a reader knows about the writer of a payload. JSON alone does not show whether an absent
+ * The facts that a message states about its writer. JSON alone does not show whether an absent
  * member is an omitted null, or is missing from the writer's class. Immutable.
  */
 public final class Origin {

@@ -3,8 +3,8 @@ package io.escrowmq.tables.internal;
 import java.util.List;
 
 /**
- * A statement on PostgreSQL whose result nobody needs to read, so that a commit can follow it in
- * the same round trip: an insert that fails unless it reaches the expected table, or its lock.
+ * A statement on PostgreSQL whose result need not be read, so that a commit can follow it in the
+ * same round trip: an insert that fails unless it reaches the expected table, or its lock.
  *
  * @param values the values of the statement's parameters
  */

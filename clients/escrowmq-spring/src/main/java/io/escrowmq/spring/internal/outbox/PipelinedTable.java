@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Knows the table that an insert on PostgreSQL must reach if it shares the round trip of the
- * commit, where nobody reads its result in time. Thread-safe.
+ * commit, where its result arrives too late to check. Thread-safe.
  */
 final class PipelinedTable {
   private static final Logger log = LoggerFactory.getLogger(PipelinedTable.class);
