@@ -33,7 +33,7 @@ public final class CheckedJson {
   /**
    * A payload's JSON.
    *
-   * @param header the value of {@link Origin#HEADER}; null if no class describes the payload
+   * @param header the value of {@link PayloadOrigin#HEADER}; null if no class describes the payload
    */
   @SuppressWarnings("ArrayRecordComponent") // the caller owns the array
   public record Written(byte[] body, @Nullable String header) {}
@@ -89,7 +89,7 @@ public final class CheckedJson {
     byte[] plain = emit(value, Object.class, check);
     Type type = prove(value, check);
     byte[] body = type == Object.class ? plain : emit(value, type, _ -> {});
-    String header = Origin.headerOf(body, check.classes);
+    String header = PayloadOrigin.headerOf(body, check.classes);
     boolean described = !check.classes.isEmpty() && header.length() <= MAX_HEADER_CHARS;
     return new Written(body, described ? header : null);
   }
@@ -147,7 +147,8 @@ public final class CheckedJson {
    *
    * @param view the active {@code JsonView}, if any
    */
-  public @Nullable Object read(byte[] json, Type type, Origin origin, @Nullable Class<?> view) {
+  public @Nullable Object read(
+      byte[] json, Type type, PayloadOrigin origin, @Nullable Class<?> view) {
     try {
       return ScopedValue.where(ReceivedObject.READING, new ReceivedObject.Reading(this, origin))
           .call(() -> library.read(json, type, view));
@@ -170,7 +171,7 @@ public final class CheckedJson {
 
   Object readBack(byte[] json, Type type) {
     try {
-      return Objects.requireNonNullElse(read(json, type, Origin.UNKNOWN, null), "");
+      return Objects.requireNonNullElse(read(json, type, PayloadOrigin.UNKNOWN, null), "");
     } catch (PayloadException e) {
       throw new PayloadException(
           "%s cannot read its own JSON (%s). Use a record, or add a @JsonCreator or setters",

@@ -204,7 +204,7 @@ final class MemberCheck {
   }
 
   private void checkAbsent(ReceivedObject object, @Nullable Object value) {
-    Origin origin = object.reading.origin;
+    PayloadOrigin origin = object.reading.origin;
     List<String> unread =
         object.names.stream()
             .filter(it -> !object.settled.contains(it) && !isRead(it, object, value))
@@ -235,9 +235,9 @@ final class MemberCheck {
         && PayloadClass.plain(name).equals(PayloadClass.plain(member.fieldName()));
   }
 
-  private static boolean isRequired(Expected member, Origin origin) {
+  private static boolean isRequired(Expected member, PayloadOrigin origin) {
     return member.primitive()
         && !member.omitted()
-        && (origin != Origin.STORED_STATE || member.input().inCreator());
+        && (origin != PayloadOrigin.STORED_STATE || member.input().inCreator());
   }
 }

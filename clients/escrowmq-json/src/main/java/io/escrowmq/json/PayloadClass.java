@@ -32,7 +32,7 @@ final class PayloadClass {
   /** The declared classes of the members that are written, or of their elements. */
   final List<Class<?>> contents;
 
-  /** The entries of this class for {@link Origin#HEADER}. */
+  /** The entries of this class for {@link PayloadOrigin#HEADER}. */
   final String entries;
 
   /** Whether the mapper may omit a member. */
@@ -60,7 +60,7 @@ final class PayloadClass {
     this.contents = description.outputs().stream().<Class<?>>map(Output::content).toList();
     this.entries =
         description.outputs().stream()
-            .map(it -> Origin.entry(it.name(), it.omitsZero() || it.omitsNull()))
+            .map(it -> PayloadOrigin.entry(it.name(), it.omitsZero() || it.omitsNull()))
             .collect(joining());
     this.omits = description.outputs().stream().anyMatch(it -> it.omitsZero() || it.omitsNull());
     this.unwraps = description.outputs().stream().anyMatch(Output::unwrapped);

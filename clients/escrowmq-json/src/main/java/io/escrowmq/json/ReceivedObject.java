@@ -20,10 +20,10 @@ final class ReceivedObject {
   /** The reading of one payload. */
   static final class Reading {
     final CheckedJson json;
-    final Origin origin;
+    final PayloadOrigin origin;
     private @Nullable ReceivedObject current;
 
-    Reading(CheckedJson json, Origin origin) {
+    Reading(CheckedJson json, PayloadOrigin origin) {
       this.json = json;
       this.origin = origin;
     }

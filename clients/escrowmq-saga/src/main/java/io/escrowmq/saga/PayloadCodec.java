@@ -3,7 +3,7 @@ package io.escrowmq.saga;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.escrowmq.json.CheckedJson;
-import io.escrowmq.json.Origin;
+import io.escrowmq.json.PayloadOrigin;
 import java.lang.reflect.Type;
 import java.util.Collections;
 import java.util.Set;
@@ -29,7 +29,7 @@ record PayloadCodec(SagaJson json) {
     @Override
     @SuppressWarnings("NullAway") // the application's deserializer may return null
     public Object read(String text, Type type) {
-      return json.read(text.getBytes(UTF_8), type, Origin.SHARED_CLASS, null);
+      return json.read(text.getBytes(UTF_8), type, PayloadOrigin.SHARED_CLASS, null);
     }
   }
 

@@ -2,8 +2,8 @@ package io.escrowmq.streams;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.escrowmq.json.CheckedJson;
-import io.escrowmq.json.Origin;
 import io.escrowmq.json.PayloadException;
+import io.escrowmq.json.PayloadOrigin;
 import io.escrowmq.light.internal.PropertyCodec;
 import java.lang.reflect.Type;
 import java.util.List;
@@ -19,7 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class JsonFormat<V> implements Format<V> {
   private final Binding binding;
   private final Format<V> forState =
-      Format.of(this::encode, bytes -> decode(bytes, Origin.STORED_STATE));
+      Format.of(this::encode, bytes -> decode(bytes, PayloadOrigin.STORED_STATE));
 
   /** The mapper of one Jackson version, and the type as that version describes it. */
   private record Binding(CheckedJson json, Type type, Class<?> element) {}
@@ -108,11 +108,11 @@ final class JsonFormat<V> implements Format<V> {
 
   @Override
   public V decode(byte[] bytes) {
-    return decode(bytes, Origin.UNKNOWN);
+    return decode(bytes, PayloadOrigin.UNKNOWN);
   }
 
   @SuppressWarnings({"unchecked", "NullAway"}) // the callers refuse the JSON literal null
-  V decode(byte[] bytes, Origin origin) {
+  V decode(byte[] bytes, PayloadOrigin origin) {
     try {
       return (V) binding.json().read(bytes, binding.type(), origin, null);
     } catch (PayloadException e) {
@@ -128,13 +128,14 @@ final class JsonFormat<V> implements Format<V> {
 
   /** Returns the format that reads a message with the given properties. */
   Format<V> forMessage(String properties) {
-    String header = PropertyCodec.find(properties, Origin.HEADER).orElse(null);
-    return Format.of(this::encode, bytes -> decode(bytes, Origin.of(header, bytes)));
+    String header = PropertyCodec.find(properties, PayloadOrigin.HEADER).orElse(null);
+    return Format.of(this::encode, bytes -> decode(bytes, PayloadOrigin.of(header, bytes)));
   }
 
   /** Checks a table's row against its sender's header, which the repartitioned row lacks. */
   void checkDescribed(byte[] row, String properties) {
-    PropertyCodec.find(properties, Origin.HEADER).ifPresent(it -> decode(row, Origin.of(it, row)));
+    PropertyCodec.find(properties, PayloadOrigin.HEADER)
+        .ifPresent(it -> decode(row, PayloadOrigin.of(it, row)));
   }
 
   @Override

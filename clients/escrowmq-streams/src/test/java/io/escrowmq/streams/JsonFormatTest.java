@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.escrowmq.json.Origin;
+import io.escrowmq.json.PayloadOrigin;
 import java.nio.charset.Charset;
 import java.time.Instant;
 import java.util.List;
@@ -200,12 +200,12 @@ class JsonFormatTest {
     topology.table("rows", Format.text(), Format.json(Drifting.class));
     TestStreams test = TestStreams.of(topology, Instant.EPOCH, OnPoison.DEAD_LETTER);
     StreamMessage<Drifting> foreign = StreamMessage.of(new Drifting());
-    String header = Origin.checksum(Format.json(Drifting.class).encode(new Drifting()));
+    String header = PayloadOrigin.checksum(Format.json(Drifting.class).encode(new Drifting()));
 
     test.send("events", "bob", foreign);
     assertThat(test.deadLetters()).isEmpty();
-    test.send("events", "bob", foreign.withProperty(Origin.HEADER, header));
-    test.send("rows", "bob", foreign.withProperty(Origin.HEADER, header));
+    test.send("events", "bob", foreign.withProperty(PayloadOrigin.HEADER, header));
+    test.send("rows", "bob", foreign.withProperty(PayloadOrigin.HEADER, header));
 
     assertThat(test.deadLetters()).hasSize(2).allMatch(it -> it.contains("[to] are required"));
   }

@@ -13,7 +13,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import io.escrowmq.json.Origin;
+import io.escrowmq.json.PayloadOrigin;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.classfile.ClassFile;
@@ -105,7 +105,8 @@ class FittingPayloadsTest {
 
   /** Returns JSON as the starter of a sender sends it, whose classes omit no member. */
   private IncomingMessage described(String json) {
-    return fixture.json(json, Origin.HEADER, Origin.checksum(fixture.json(json).body()));
+    return fixture.json(
+        json, PayloadOrigin.HEADER, PayloadOrigin.checksum(fixture.json(json).body()));
   }
 
   @ParameterizedTest
@@ -228,13 +229,13 @@ class FittingPayloadsTest {
   @Test
   void aSenderWithoutTheHeaderMayOmitNulls() throws Exception {
     String json = "{'cents':1,'via':'web'}";
-    String copied = fixture.sent(new Transfer("a", 2)).header(Origin.HEADER).orElseThrow();
+    String copied = fixture.sent(new Transfer("a", 2)).header(PayloadOrigin.HEADER).orElseThrow();
 
     for (IncomingMessage message :
         List.of(
             fixture.json(json),
             fixture.json(json, "ESCROW_TYPE", "Transfer"),
-            fixture.json(json, Origin.HEADER, copied))) {
+            fixture.json(json, PayloadOrigin.HEADER, copied))) {
       assertThat(call("single", message)).isEqualTo(new Transfer(null, 1));
     }
   }

@@ -3,7 +3,7 @@ package io.escrowmq.spring.internal.messages;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import io.escrowmq.json.Origin;
+import io.escrowmq.json.PayloadOrigin;
 import io.escrowmq.json.PayloadParts;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
@@ -65,7 +65,7 @@ public final class TypeArguments {
     }
     Map<String, Set<Class<?>>> found = new LinkedHashMap<>();
     addArguments("", payload, 1, found);
-    StringBuilder header = new StringBuilder(Origin.checksum(body));
+    StringBuilder header = new StringBuilder(PayloadOrigin.checksum(body));
     found.forEach((path, classes) ->
         classes.stream()
             .map(
@@ -77,7 +77,7 @@ public final class TypeArguments {
 
   /** Returns the entries of a header; empty if the header does not belong to the body. */
   public static String entriesOf(String header, byte[] body) {
-    String prefix = Origin.checksum(body) + " ";
+    String prefix = PayloadOrigin.checksum(body) + " ";
     return header.startsWith(prefix) ? header.substring(prefix.length()) : "";
   }
 

@@ -2,7 +2,7 @@ package io.escrowmq.spring.internal.messages;
 
 import static io.escrowmq.spring.internal.messages.TypeHeaders.simpleName;
 
-import io.escrowmq.json.Origin;
+import io.escrowmq.json.PayloadOrigin;
 import io.escrowmq.spring.EscrowHandler;
 import io.escrowmq.spring.internal.messages.ExpectedArguments.Fit;
 import java.lang.reflect.Modifier;
@@ -40,7 +40,7 @@ final class TypeCheck {
     this.hasTypeId = hasTypeId;
   }
 
-  void check(MessageHeaders headers, byte[] body, Origin origin, PayloadType wanted) {
+  void check(MessageHeaders headers, byte[] body, PayloadOrigin origin, PayloadType wanted) {
     if (headers.get(PayloadType.HEADER) instanceof String type) {
       String className = Objects.toString(headers.get(PayloadType.CLASS_HEADER), "");
       String arguments =

@@ -3,7 +3,7 @@ package io.escrowmq.spring.internal.messages;
 import static io.escrowmq.spring.internal.messages.PayloadType.CLASS_HEADER;
 import static io.escrowmq.spring.internal.messages.PayloadType.HEADER;
 
-import io.escrowmq.json.Origin;
+import io.escrowmq.json.PayloadOrigin;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ import java.util.Map;
  */
 public final class TypeHeaders {
   static final List<String> NAMES =
-      List.of(HEADER, CLASS_HEADER, TypeArguments.HEADER, Origin.HEADER);
+      List.of(HEADER, CLASS_HEADER, TypeArguments.HEADER, PayloadOrigin.HEADER);
 
   /** Starts a class header that only repeats a declared name. No receiver takes it for a class. */
   private static final String DECLARED = "@";
@@ -32,7 +32,7 @@ public final class TypeHeaders {
     if (!headers.isEmpty()) {
       headers.putIfAbsent(CLASS_HEADER, DECLARED + headers.get(HEADER));
       TypeArguments.headerOf(payload, body).ifPresent(it -> headers.put(TypeArguments.HEADER, it));
-      headers.compute(Origin.HEADER, (name, none) -> converted.get(name));
+      headers.compute(PayloadOrigin.HEADER, (name, none) -> converted.get(name));
     }
     return headers;
   }

@@ -6,8 +6,8 @@ import static org.springframework.util.ReflectionUtils.findMethod;
 import static org.springframework.util.ReflectionUtils.invokeMethod;
 
 import io.escrowmq.json.CheckedJson;
-import io.escrowmq.json.Origin;
 import io.escrowmq.json.PayloadException;
+import io.escrowmq.json.PayloadOrigin;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.Map;
@@ -103,7 +103,8 @@ public final class VerifyingJsonConverter implements SmartMessageConverter {
     byte[] body = payload instanceof byte[] bytes ? bytes : payload.toString().getBytes(UTF_8);
     PayloadType wanted =
         hint instanceof MethodParameter it ? PayloadType.of(it) : PayloadType.of(type);
-    Origin origin = Origin.of(message.getHeaders().get(Origin.HEADER, String.class), body);
+    PayloadOrigin origin =
+        PayloadOrigin.of(message.getHeaders().get(PayloadOrigin.HEADER, String.class), body);
     types.check(message.getHeaders(), body, origin, wanted);
     try {
       Class<?> active = (Class<?>) invokeMethod(view, converter, hint);
@@ -125,7 +126,7 @@ public final class VerifyingJsonConverter implements SmartMessageConverter {
       converter.getSupportedMimeTypes().stream()
           .findFirst()
           .ifPresent(type -> all.putIfAbsent(MessageHeaders.CONTENT_TYPE, type));
-      all.compute(Origin.HEADER, (name, copied) -> written.header());
+      all.compute(PayloadOrigin.HEADER, (name, copied) -> written.header());
       return new GenericMessage<>(written.body(), all);
     } catch (PayloadException e) {
       throw new MessageConversionException(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The facts that a message states about its writer. JSON alone does not show whether an absent
  * member is an omitted null, or is missing from the writer's class. Immutable.
  */
-public final class Origin {
+public final class PayloadOrigin {
   /**
    * The header with the body's CRC-32, which exposes a header that another program has copied to a
    * new body. If the sender's mapper may omit a member, the members of each class follow, as in
@@ -24,25 +24,25 @@ public final class Origin {
   public static final String HEADER = "ESCROW_OMITS";
 
   /** A sender that may omit any null. */
-  public static final Origin UNKNOWN = new Origin(null);
+  public static final PayloadOrigin UNKNOWN = new PayloadOrigin(null);
 
   /** A version of the reader's class, which omits the same members as the reader's. */
-  public static final Origin SHARED_CLASS = new Origin(null);
+  public static final PayloadOrigin SHARED_CLASS = new PayloadOrigin(null);
 
   /** Like {@link #SHARED_CLASS}, but a field that the class has gained keeps its initial value. */
-  public static final Origin STORED_STATE = new Origin(null);
+  public static final PayloadOrigin STORED_STATE = new PayloadOrigin(null);
 
   /** The header of this body, with a trailing space. */
   private final @Nullable String header;
 
-  private Origin(@Nullable String header) {
+  private PayloadOrigin(@Nullable String header) {
     this.header = header;
   }
 
   /** Returns the origin of a message with this value of {@link #HEADER}. */
-  public static Origin of(@Nullable String header, byte[] body) {
+  public static PayloadOrigin of(@Nullable String header, byte[] body) {
     return header != null && (header + " ").startsWith(checksum(body) + " ")
-        ? new Origin(header + " ")
+        ? new PayloadOrigin(header + " ")
         : UNKNOWN;
   }
 
