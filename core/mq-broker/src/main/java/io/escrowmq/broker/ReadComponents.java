@@ -2,7 +2,7 @@ package io.escrowmq.broker;
 
 import io.escrowmq.broker.checkpoints.CheckpointService;
 import io.escrowmq.broker.checkpoints.GroupRewinder;
-import io.escrowmq.broker.checkpoints.HoldService;
+import io.escrowmq.broker.checkpoints.QuarantineService;
 import io.escrowmq.broker.checkpoints.ReplayTracker;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.consuming.ResentMessageMover;
@@ -16,7 +16,7 @@ import io.escrowmq.broker.offsets.StartOffsets;
 import io.escrowmq.broker.operating.StoredRequestModes;
 import io.escrowmq.broker.outbox.SenderStates;
 import io.escrowmq.broker.pop.PopService;
-import io.escrowmq.broker.recovery.QueueHoldRow;
+import io.escrowmq.broker.recovery.QueueQuarantineRow;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.topics.GroupRateLimiter;
@@ -37,7 +37,7 @@ public final class ReadComponents {
   final MembershipService membershipService;
   final BrokerOffsetService offsetService;
   final ResentMessageMover resentMessageMover;
-  final HoldService holds;
+  final QuarantineService holds;
   private final BrokerCore core;
   final StartOffsets startOffsets;
   final StoredRequestModes modes;
@@ -53,7 +53,8 @@ public final class ReadComponents {
     ReplayTracker replays =
         new ReplayTracker(core.storage(), time, core.failed(), core.offsets(), core.recovery());
     holds =
-        new HoldService(core.storage(), time, core.offsets(), core.recovery(), replays, senders);
+        new QuarantineService(
+            core.storage(), time, core.offsets(), core.recovery(), replays, senders);
     checks =
         new ReadChecks(
             core.registry().table(),
@@ -93,7 +94,7 @@ public final class ReadComponents {
   }
 
   private static Map<QueueId, Long> finishedOffsets(Tables tables, String group, String topic) {
-    return QueueHoldRow.belowBlocking(
+    return QueueQuarantineRow.belowBlocking(
         tables, group, topic, () -> GroupCursors.storedIn(tables, group, topic));
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restored consumer's event reports the messages that a topic's deletion keeps from it. */
-final class DeletedTopicReplayTest extends HeldMessagesFixture {
+final class DeletedTopicReplayTest extends QuarantineFixture {
 
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})

@@ -7,8 +7,8 @@ import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.forwarding.ForwardWriter;
 import io.escrowmq.broker.forwarding.ForwardedMessage;
-import io.escrowmq.broker.recovery.HeldDelivery;
-import io.escrowmq.broker.recovery.HoldDecision;
+import io.escrowmq.broker.recovery.QuarantineDecision;
+import io.escrowmq.broker.recovery.QuarantinedMessage;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -78,7 +78,8 @@ final class RestoredHomeIntakeTest {
     enqueue("new", 0);
     move();
     assertThat(consume()).containsExactly("kept", "new");
-    assertThat(senderEvent().held()).isEqualTo(Map.of(HeldDelivery.Reason.NO_TRANSACTION, 2L));
+    assertThat(senderEvent().held())
+        .isEqualTo(Map.of(QuarantinedMessage.Reason.NO_TRANSACTION, 2L));
     assertThat(senderEvent().loss())
         .as("the messages that were stored at home are on no list")
         .isEqualTo(RecoveryEvent.Loss.UNKNOWN);
@@ -200,7 +201,8 @@ final class RestoredHomeIntakeTest {
     move();
 
     assertThat(consume()).contains("new").doesNotContain("lost");
-    assertThat(senderEvent().held()).isEqualTo(Map.of(HeldDelivery.Reason.NO_TRANSACTION, 1L));
+    assertThat(senderEvent().held())
+        .isEqualTo(Map.of(QuarantinedMessage.Reason.NO_TRANSACTION, 1L));
   }
 
   @Test
@@ -289,8 +291,8 @@ final class RestoredHomeIntakeTest {
     RecoveryEvents home = BrokerAdmin.of(cluster.broker(0)).recovery();
     String id = senderEvent().id();
     var discard =
-        new HoldDecision(
-            HoldDecision.Action.DISCARD,
+        new QuarantineDecision(
+            QuarantineDecision.Action.DISCARD,
             Optional.empty(),
             Optional.empty(),
             Set.of(),

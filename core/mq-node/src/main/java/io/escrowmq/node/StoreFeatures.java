@@ -1,7 +1,7 @@
 package io.escrowmq.node;
 
 import io.escrowmq.broker.catalog.ClusterCatalog;
-import io.escrowmq.broker.recovery.HoldDecisionTable;
+import io.escrowmq.broker.recovery.QuarantineDecisionTable;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -40,7 +40,7 @@ public record StoreFeatures(Map<String, String> descriptions) {
               "the catalog of a cluster with several shards",
               MovedTransactionRows.TABLE,
               "transactions that were routed or moved between shards",
-              HoldDecisionTable.TABLE,
+              QuarantineDecisionTable.TABLE,
               "messages that were held after a restore",
               "topic-layouts",
               "the queue ends of resized topics"));

@@ -3,7 +3,7 @@ package io.escrowmq.server.overview;
 import static io.escrowmq.server.overview.BrokerInspection.countOf;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
-import io.escrowmq.broker.recovery.HeldDelivery;
+import io.escrowmq.broker.recovery.QuarantinedMessage;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryReport;
@@ -82,7 +82,7 @@ public final class RecoveryInspection {
 
   /** Returns the work that no automatic repair does. */
   public static String adviceFor(RecoveryEvent event) {
-    if (event.held().containsKey(HeldDelivery.Reason.SENDER_UNKNOWN)) {
+    if (event.held().containsKey(QuarantinedMessage.Reason.SENDER_UNKNOWN)) {
       return "Start the senders: an intact one releases its held messages. For a sender that will not return, compare them with its records, and release or discard them";
     }
     if (event.kind() == RecoveryKind.SENDER_REWOUND

@@ -1,6 +1,6 @@
 package io.escrowmq.simulation;
 
-import io.escrowmq.broker.recovery.HoldDecision;
+import io.escrowmq.broker.recovery.QuarantineDecision;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.simulation.cluster.ClusterStep;
 import io.escrowmq.simulation.cluster.RestoreStep;
@@ -78,7 +78,8 @@ final class Campaign {
             Stream.concat(
                 Stream.of(RestoreStep.Kind.values()).map(Enum::name),
                 Stream.<Enum<?>>concat(
-                        Stream.of(RecoveryKind.values()), Stream.of(HoldDecision.Action.values()))
+                        Stream.of(RecoveryKind.values()),
+                        Stream.of(QuarantineDecision.Action.values()))
                     .map(Enum::name));
       };
     }

@@ -135,7 +135,7 @@ final class RecoveryCommand extends ParentCommand {
   int release(
       @Mixin AdminApiClient api,
       @Parameters(paramLabel = "EVENT", description = EVENT_HELP) String id,
-      @Mixin HoldDecisionOptions decision) {
+      @Mixin QuarantineDecisionOptions decision) {
     return decision.decide(
         api, path(id), "release", "released", "A credit without a debit creates money.");
   }
@@ -149,7 +149,7 @@ final class RecoveryCommand extends ParentCommand {
   int discard(
       @Mixin AdminApiClient api,
       @Parameters(paramLabel = "EVENT", description = EVENT_HELP) String id,
-      @Mixin HoldDecisionOptions decision) {
+      @Mixin QuarantineDecisionOptions decision) {
     return decision.decide(
         api, path(id), "discard", "discarded", "A debit without a credit destroys money.");
   }

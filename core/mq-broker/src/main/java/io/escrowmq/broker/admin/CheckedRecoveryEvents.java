@@ -1,6 +1,6 @@
 package io.escrowmq.broker.admin;
 
-import io.escrowmq.broker.recovery.HoldDecision;
+import io.escrowmq.broker.recovery.QuarantineDecision;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.spi.protocol.access.PermissionChecker;
@@ -66,7 +66,7 @@ final class CheckedRecoveryEvents implements RecoveryEvents {
   }
 
   @Override
-  public long decide(String id, HoldDecision decision) {
+  public long decide(String id, QuarantineDecision decision) {
     permissionChecker.requireRole(Role.OPERATE, "decide on held messages");
     requireAllMessages(id);
     return permissionChecker.asAuthor(() -> events.decide(id, decision));

@@ -43,7 +43,7 @@ public final class CheckpointService {
   private final ReadChecks checks;
   private final RecoveryLog recovery;
   private final ReplayTracker replays;
-  private final HoldService holds;
+  private final QuarantineService holds;
   private final GroupRewinder rewinder;
   private final boolean disposable;
 
@@ -57,7 +57,7 @@ public final class CheckpointService {
       ReadChecks checks,
       RecoveryLog recovery,
       ReplayTracker replays,
-      HoldService holds,
+      QuarantineService holds,
       GroupRewinder rewinder) {
     this.storage = storage;
     this.time = time;

@@ -47,7 +47,7 @@ public final class GroupRewinder {
   private final ShardHistory history;
   private final RecoveryLog recovery;
   private final ReplayTracker replays;
-  private final HoldService holds;
+  private final QuarantineService holds;
   private final BiConsumer<String, String> onLostIncarnation;
 
   public GroupRewinder(
@@ -58,7 +58,7 @@ public final class GroupRewinder {
       ShardHistory history,
       RecoveryLog recovery,
       ReplayTracker replays,
-      HoldService holds,
+      QuarantineService holds,
       BiConsumer<String, String> onLostIncarnation) {
     this.log = storage.log();
     this.tables = storage.tables();

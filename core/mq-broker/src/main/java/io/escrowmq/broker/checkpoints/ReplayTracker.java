@@ -4,8 +4,8 @@ import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ReplayFilter;
 import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.offsets.GroupCursors;
-import io.escrowmq.broker.recovery.HoldRow;
-import io.escrowmq.broker.recovery.QueueHoldRow;
+import io.escrowmq.broker.recovery.QuarantineRow;
+import io.escrowmq.broker.recovery.QueueQuarantineRow;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
@@ -109,7 +109,7 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
     Map<QueueId, Long> current = new HashMap<>(offsets.all(group));
     Map<Bytes, QueueResets> changed = new HashMap<>();
     List<Mutation> rows = new ArrayList<>();
-    for (QueueHoldRow holds : QueueHoldRow.ofGroup(storage.tables(), group)) {
+    for (QueueQuarantineRow holds : QueueQuarantineRow.ofGroup(storage.tables(), group)) {
       Long to = targets.get(holds.queue());
       if (to != null && holds.pass().isPresent()) {
         long committed = current.getOrDefault(holds.queue(), 0L);
@@ -128,12 +128,13 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
     return rows;
   }
 
-  private List<Mutation> rowsOfSkippedReleases(QueueHoldRow holds, long from, long to) {
+  private List<Mutation> rowsOfSkippedReleases(QueueQuarantineRow holds, long from, long to) {
     List<Mutation> rows = new ArrayList<>();
-    HoldRow.pages(storage.tables(), holds.group(), holds.queue(), from, HoldBatch.MAX_MESSAGES)
+    QuarantineRow.pages(
+            storage.tables(), holds.group(), holds.queue(), from, QuarantineBatch.MAX_MESSAGES)
         .flatMap(List::stream)
         .takeWhile(it -> it.offset() < to)
-        .filter(it -> it.state() == HoldRow.State.RELEASED)
+        .filter(it -> it.state() == QuarantineRow.State.RELEASED)
         .forEach(it -> {
           rows.addAll(recovery.unrepaired(it, RELEASE_SKIPPED));
           rows.add(it.discardedWithDebit(time.nowMs()).put());
@@ -145,7 +146,7 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
    * Returns the offset below which a release pass skips the finished messages, or 0. An operator's
    * later reset repeats those too.
    */
-  long finishedBelow(QueueHoldRow holds) {
+  long finishedBelow(QueueQuarantineRow holds) {
     return holds
         .pass()
         .map(it ->
@@ -323,13 +324,16 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
   /** The release of a held message overrides an earlier reset. */
   private Predicate<Message> skippedBy(QueueResets resets, String group) {
     boolean hasHolds =
-        !resets.recent().isEmpty() && !QueueHoldRow.ofGroup(storage.tables(), group).isEmpty();
+        !resets.recent().isEmpty()
+            && !QueueQuarantineRow.ofGroup(storage.tables(), group).isEmpty();
     return it -> resets.skips(it.queueOffset()) && !(hasHolds && isReleased(group, it));
   }
 
   private boolean isReleased(String group, Message message) {
-    return HoldRow.find(storage.tables(), group, message.queueId(), message.queueOffset())
-        .filter(it -> it.state() == HoldRow.State.RELEASED || it.state() == HoldRow.State.DELIVERED)
+    return QuarantineRow.find(storage.tables(), group, message.queueId(), message.queueOffset())
+        .filter(it ->
+            it.state() == QuarantineRow.State.RELEASED
+                || it.state() == QuarantineRow.State.DELIVERED)
         .isPresent();
   }
 

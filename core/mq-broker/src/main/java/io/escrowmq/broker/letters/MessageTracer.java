@@ -14,7 +14,7 @@ import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.offsets.PopDeliveryStatus;
 import io.escrowmq.broker.offsets.RangeEvidence;
-import io.escrowmq.broker.recovery.HoldRow;
+import io.escrowmq.broker.recovery.QuarantineRow;
 import io.escrowmq.broker.runtime.DelayedMessageLookups;
 import io.escrowmq.broker.runtime.IdGenerator;
 import io.escrowmq.broker.runtime.MessageLookups;
@@ -298,12 +298,12 @@ final class MessageTracer {
 
   /** Returns the state of a message in its own queue, regardless of its copies. */
   private Course progress(String group, Message message) {
-    return HoldRow.find(storage.tables(), group, message.queueId(), message.queueOffset())
+    return QuarantineRow.find(storage.tables(), group, message.queueId(), message.queueOffset())
         .flatMap(it -> withheld(group, it))
         .orElseGet(() -> progressInQueue(group, message));
   }
 
-  private static Optional<Course> withheld(String group, HoldRow row) {
+  private static Optional<Course> withheld(String group, QuarantineRow row) {
     return switch (row.state()) {
       case HELD -> Optional.of(course(group, State.WAITING));
       case SENT_AGAIN -> Optional.of(course(group, State.PASSED));

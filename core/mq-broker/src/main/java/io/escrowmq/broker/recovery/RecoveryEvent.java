@@ -57,8 +57,8 @@ public record RecoveryEvent(
    *     senders' transactions
    */
   public record Replays(
-      Map<HeldDelivery.Reason, Long> held,
-      Map<HoldDecision.Action, Long> decided,
+      Map<QuarantinedMessage.Reason, Long> held,
+      Map<QuarantineDecision.Action, Long> decided,
       long unchecked,
       boolean running) {}
 
@@ -100,7 +100,7 @@ public record RecoveryEvent(
     return reports.stream().mapToLong(RecoveryReport::toMs).max().orElseThrow();
   }
 
-  public Map<HeldDelivery.Reason, Long> held() {
+  public Map<QuarantinedMessage.Reason, Long> held() {
     return replays.held();
   }
 
@@ -130,7 +130,7 @@ public record RecoveryEvent(
         || unrepairedPeriods > 0
         || replaying()
         || uncheckedMessages() > 0
-        || held().containsKey(HeldDelivery.Reason.SENDER_UNKNOWN)) {
+        || held().containsKey(QuarantinedMessage.Reason.SENDER_UNKNOWN)) {
       return Loss.UNKNOWN;
     }
     return unresolvedMessages > 0 || !held().isEmpty() ? Loss.MESSAGES : Loss.NONE;

@@ -127,11 +127,7 @@ public final class RecoveryEventService implements RecoveryEvents, BrokerFeature
   public HoldPage held(String id, String cursor, int limit) {
     return BrokerExceptions.translate(() -> {
       List<ListedHold> found =
-          heldIn(id)
-              .after(cursor)
-              .limit(limit + 1L)
-              .map(HeldMessageList.HeldCopies::shown)
-              .toList();
+          heldIn(id).after(cursor).limit(limit + 1L).map(QuarantineList.HeldCopies::shown).toList();
       return found.size() <= limit
           ? new HoldPage(found, Optional.empty())
           : new HoldPage(
@@ -140,16 +136,16 @@ public final class RecoveryEventService implements RecoveryEvents, BrokerFeature
     });
   }
 
-  private HeldMessageList heldIn(String id) {
+  private QuarantineList heldIn(String id) {
     ReportIndex index = log.index();
-    return new HeldMessageList(
+    return new QuarantineList(
         index, index.find(id).map(ReportGroup::details).orElse(List.of()), log.decisions());
   }
 
   @Override
-  public synchronized long decide(String id, HoldDecision decision) {
+  public synchronized long decide(String id, QuarantineDecision decision) {
     return BrokerExceptions.translate(() ->
-        new HoldDecisionWriter(log, audit, decision)
+        new QuarantineDecisionWriter(log, audit, decision)
             .write(
                 new RecoveryId(find(id).map(RecoveryEvent::id).orElse(id)),
                 heldIn(id),
@@ -261,12 +257,12 @@ public final class RecoveryEventService implements RecoveryEvents, BrokerFeature
   }
 
   private RecoveryEvent.Replays replaysOf(ReportIndex index, ReportGroup group) {
-    Map<HoldDecision.Action, Long> decided = new EnumMap<>(HoldDecision.Action.class);
+    Map<QuarantineDecision.Action, Long> decided = new EnumMap<>(QuarantineDecision.Action.class);
     rows(index, group, RecoveryRows.DECISION)
         .map(RecoveryRows::decision)
         .forEach(it -> decided.merge(it.getKey(), it.getValue(), Long::sum));
     return new RecoveryEvent.Replays(
-        new HeldMessageList(index, group.details(), log.decisions()).countByReason(),
+        new QuarantineList(index, group.details(), log.decisions()).countByReason(),
         Collections.unmodifiableMap(decided),
         rows(index, group, RecoveryRows.UNCHECKED)
             .mapToLong(it -> RecoveryRows.tally(it).count())

@@ -17,7 +17,7 @@ public interface RecoveryEvents {
   record MessagePage(List<ListedMessage> messages, Optional<String> next) {}
 
   /** A held message, with the shard that holds it. */
-  record ListedHold(int shard, HeldDelivery message) {}
+  record ListedHold(int shard, QuarantinedMessage message) {}
 
   /**
    * A page of held messages, in no meaningful order.
@@ -62,7 +62,7 @@ public interface RecoveryEvents {
    * @throws io.escrowmq.spi.protocol.BrokerException if a named message is not held, or if the
    *     number is not the expected one
    */
-  long decide(String id, HoldDecision decision);
+  long decide(String id, QuarantineDecision decision);
 
   /**
    * Closes an event in the name of the current author. Idempotent; returns empty for an unknown

@@ -45,7 +45,7 @@ public final class RecoveryLog {
   private final TimeSource time;
   private final RecoveryEventService events;
   private final ReplayLog replays;
-  private final HoldDecisionTable decisions;
+  private final QuarantineDecisionTable decisions;
   private final AtomicLong revision = new AtomicLong();
   private final Map<RecoveryId, RecoveryReport> reports = new ConcurrentHashMap<>();
 
@@ -60,7 +60,7 @@ public final class RecoveryLog {
     this.events =
         new RecoveryEventService(this, audit, time, StoreIds.isDisposable(storage.tables()));
     this.replays = new ReplayLog(storage.tables(), peers.self(), this::reports);
-    this.decisions = new HoldDecisionTable(storage, peers);
+    this.decisions = new QuarantineDecisionTable(storage, peers);
     new ReportIndex(storage.tables(), PeerShards.none()).reports().forEach(this::remember);
   }
 
@@ -272,13 +272,13 @@ public final class RecoveryLog {
   }
 
   /** Returns the report of a hold's cause. A message that was never listed has none so far. */
-  public RecoveryId reportOf(HoldRow row) {
+  public RecoveryId reportOf(QuarantineRow row) {
     return existing(
         row.reports().stream().findFirst().orElse(new RecoveryId("")), row.message().group());
   }
 
   /** Adds the second in which a message was stored to the report of its hold. */
-  public List<Mutation> unrepaired(HoldRow row, String reason) {
+  public List<Mutation> unrepaired(QuarantineRow row, String reason) {
     String group = row.message().group();
     long fromMs = row.message().storedAtMs() / 1_000 * 1_000;
     return unrepaired(
@@ -289,7 +289,7 @@ public final class RecoveryLog {
     return replays;
   }
 
-  public HoldDecisionTable decisions() {
+  public QuarantineDecisionTable decisions() {
     return decisions;
   }
 

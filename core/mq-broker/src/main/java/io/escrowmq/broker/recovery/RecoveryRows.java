@@ -83,11 +83,11 @@ final class RecoveryRows {
   }
 
   /** The copies that a group holds of one message have adjacent keys. */
-  static Bytes heldKey(RecoveryId id, HeldDelivery it) {
+  static Bytes heldKey(RecoveryId id, QuarantinedMessage it) {
     return key(id, HELD, heldMessageOf(it) + digest(it.queue() + "@" + it.offset()));
   }
 
-  static String heldMessageOf(HeldDelivery it) {
+  static String heldMessageOf(QuarantinedMessage it) {
     return digest(it.group(), it.messageId());
   }
 
@@ -178,16 +178,17 @@ final class RecoveryRows {
 
   static ListedHold held(TableRow row) {
     ByteReader in = reader(row);
-    return new ListedHold(in.count(), HeldDelivery.read(in));
+    return new ListedHold(in.count(), QuarantinedMessage.read(in));
   }
 
-  static Mutation.Put put(RecoveryId id, HoldDecision.Action action, String step, long count) {
+  static Mutation.Put put(
+      RecoveryId id, QuarantineDecision.Action action, String step, long count) {
     return detailRow(stepKey(id, DECISION, step), writer().text(action.name()).number(count));
   }
 
-  static Map.Entry<HoldDecision.Action, Long> decision(TableRow row) {
+  static Map.Entry<QuarantineDecision.Action, Long> decision(TableRow row) {
     ByteReader in = reader(row);
-    return Map.entry(constant(in, HoldDecision.Action.class), in.number());
+    return Map.entry(constant(in, QuarantineDecision.Action.class), in.number());
   }
 
   /** A count of messages, with the offset at which the counting continues. */

@@ -71,12 +71,12 @@ public final class ReplayLog {
   }
 
   /** Lists a held message. The batch also needs {@link #revision}. */
-  public Mutation held(RecoveryId id, HeldDelivery message) {
+  public Mutation held(RecoveryId id, QuarantinedMessage message) {
     return RecoveryRows.put(id, new RecoveryEvents.ListedHold(shard, message));
   }
 
   /** Removes a message that is no longer held. The batch also needs {@link #revision}. */
-  public Mutation notHeld(RecoveryId id, HeldDelivery message) {
+  public Mutation notHeld(RecoveryId id, QuarantinedMessage message) {
     return new Mutation.Delete(RecoveryRows.DETAILS_TABLE, RecoveryRows.heldKey(id, message));
   }
 
@@ -86,11 +86,11 @@ public final class ReplayLog {
   }
 
   /** Looks messages up in this shard's lists of the restored senders. Blocks. */
-  public SenderListings listingsOf(List<HeldDelivery> messages) {
+  public SenderListings listingsOf(List<QuarantinedMessage> messages) {
     SenderListings found = new SenderListings(new HashMap<>(), new HashMap<>());
     for (RecoveryReport report : senderReports()) {
       Map<Bytes, String> ids = new HashMap<>();
-      for (HeldDelivery message : messages) {
+      for (QuarantinedMessage message : messages) {
         // A message without a stamp is the listed one only if it was stored before the restore.
         if (!message.stamp().isEmpty() || message.storedAtMs() <= report.noticedAtMs()) {
           ids.put(RecoveryRows.messageKey(report.id(), message.messageId()), message.messageId());

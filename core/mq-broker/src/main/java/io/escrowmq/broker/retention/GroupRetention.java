@@ -6,7 +6,7 @@ import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.messages.MessageStateMachine;
 import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.offsets.GroupCursors;
-import io.escrowmq.broker.recovery.QueueHoldRow;
+import io.escrowmq.broker.recovery.QueueQuarantineRow;
 import io.escrowmq.broker.runtime.BrokerRuntime;
 import io.escrowmq.broker.runtime.GroupTopic;
 import io.escrowmq.broker.runtime.MessageLookups;
@@ -123,7 +123,7 @@ public final class GroupRetention {
       return Map.of();
     }
     spareUnread(deletedBelow);
-    QueueHoldRow.neededOffsets(storage.tables())
+    QueueQuarantineRow.neededOffsets(storage.tables())
         .forEach(
             (queue, held) -> deletedBelow.computeIfPresent(queue, (_, end) -> Math.min(end, held)));
     // A copy may be deleted together with its original. If the original is itself a copy, whose

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.topics;
 
-import io.escrowmq.broker.recovery.QueueHoldRow;
+import io.escrowmq.broker.recovery.QueueQuarantineRow;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.spi.protocol.RetentionReport;
 import io.escrowmq.spi.protocol.TopicChanges.Effect;
@@ -153,7 +153,7 @@ final class TopicChangePlanner {
             .mapToObj(it -> new QueueId(topic.name(), it))
             .toList();
     Map<QueueId, Long> devices = readByDevices.apply(Set.copyOf(queues));
-    Map<QueueId, Long> held = QueueHoldRow.neededOffsets(storage.tables());
+    Map<QueueId, Long> held = QueueQuarantineRow.neededOffsets(storage.tables());
     return queues.stream()
         .map(it ->
             visible(

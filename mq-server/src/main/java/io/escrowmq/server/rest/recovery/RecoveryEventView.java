@@ -1,8 +1,8 @@
 package io.escrowmq.server.rest.recovery;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.broker.recovery.HeldDelivery;
-import io.escrowmq.broker.recovery.HoldDecision;
+import io.escrowmq.broker.recovery.QuarantineDecision;
+import io.escrowmq.broker.recovery.QuarantinedMessage;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RepairKind;
@@ -46,9 +46,9 @@ record RecoveryEventView(
     long unrepairedPeriods,
     long unresolvedMessages,
     RecoveryEvent.Loss loss,
-    Map<HeldDelivery.Reason, Long> held,
+    Map<QuarantinedMessage.Reason, Long> held,
     long heldMessages,
-    Map<HoldDecision.Action, Long> decided,
+    Map<QuarantineDecision.Action, Long> decided,
     long uncheckedMessages,
     boolean replaying,
     String advice,

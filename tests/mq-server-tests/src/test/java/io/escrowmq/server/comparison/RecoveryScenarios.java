@@ -3,7 +3,7 @@ package io.escrowmq.server.comparison;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.MessageBroker;
-import io.escrowmq.broker.recovery.HeldDelivery;
+import io.escrowmq.broker.recovery.QuarantinedMessage;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryLog;
@@ -37,8 +37,8 @@ record RecoveryScenarios(ComparedSite site, int size) {
                       1_500,
                       "hash",
                       UnresolvedMessage.Reason.NO_TRANSACTION))));
-      HeldDelivery held =
-          new HeldDelivery(
+      QuarantinedMessage held =
+          new QuarantinedMessage(
               "ledger",
               "m" + i,
               i == 0 ? "salaries" : "credits",
@@ -47,7 +47,9 @@ record RecoveryScenarios(ComparedSite site, int size) {
               i,
               1_500,
               "",
-              i < 2 ? HeldDelivery.Reason.NO_TRANSACTION : HeldDelivery.Reason.SENDER_UNKNOWN);
+              i < 2
+                  ? QuarantinedMessage.Reason.NO_TRANSACTION
+                  : QuarantinedMessage.Reason.SENDER_UNKNOWN);
       log.write(List.of(log.replays().held(id, held), log.replays().revision(id)));
     }
   }

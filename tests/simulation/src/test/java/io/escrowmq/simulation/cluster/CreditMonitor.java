@@ -1,6 +1,6 @@
 package io.escrowmq.simulation.cluster;
 
-import io.escrowmq.broker.recovery.HoldDecision.Action;
+import io.escrowmq.broker.recovery.QuarantineDecision.Action;
 import io.escrowmq.simulation.cluster.TransferService.Role;
 import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.spi.storage.TimeSource;

@@ -6,7 +6,7 @@ import io.escrowmq.broker.catalog.CatalogImage;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogReader;
 import io.escrowmq.broker.catalog.CatalogResult;
-import io.escrowmq.broker.recovery.HoldDecision.Action;
+import io.escrowmq.broker.recovery.QuarantineDecision.Action;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -65,7 +65,7 @@ public final class RestoreRun implements AutoCloseable {
   private final SimulatedCluster cluster;
   private final SimulatedProcess clients;
   private final ClusterClient operator;
-  private final HoldOperator holds;
+  private final QuarantineOperator holds;
   private final OfficialConsumer official;
   private final DatabaseOperator databases;
   private final DatabaseRestoreMonitor monitor;
@@ -80,7 +80,7 @@ public final class RestoreRun implements AutoCloseable {
     clients = cluster.clients();
     credits = new CreditMonitor(clients, this::mayAdmitSendersCopy);
     ledger = new TransferLedger(configuration, history, credits);
-    holds = new HoldOperator(cluster, ledger, credits);
+    holds = new QuarantineOperator(cluster, ledger, credits);
     operator = new ClusterClient(cluster, "operator");
     official = new OfficialConsumer(cluster, configuration);
     databases = new DatabaseOperator(cluster);
@@ -421,7 +421,9 @@ public final class RestoreRun implements AutoCloseable {
             .flatMap(it -> recovery.messages(it.id(), "", MAX_LISTED_MESSAGES).messages().stream())
             .map(RecoveryEvents.ListedMessage::message)
             .toList(),
-        events.stream().flatMap(it -> HoldOperator.heldIn(recovery, it.id()).stream()).toList());
+        events.stream()
+            .flatMap(it -> QuarantineOperator.heldIn(recovery, it.id()).stream())
+            .toList());
   }
 
   private Optional<Violation> recount(TransferLedger.Reports reports) {

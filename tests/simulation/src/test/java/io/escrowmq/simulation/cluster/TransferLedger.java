@@ -1,7 +1,7 @@
 package io.escrowmq.simulation.cluster;
 
-import io.escrowmq.broker.recovery.HeldDelivery;
-import io.escrowmq.broker.recovery.HoldDecision.Action;
+import io.escrowmq.broker.recovery.QuarantineDecision.Action;
+import io.escrowmq.broker.recovery.QuarantinedMessage;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.UnrepairedPeriod;
@@ -51,7 +51,7 @@ final class TransferLedger {
 
   /** Everything that an operator is told. */
   record Reports(
-      List<RecoveryEvent> events, List<UnresolvedMessage> messages, List<HeldDelivery> held) {
+      List<RecoveryEvent> events, List<UnresolvedMessage> messages, List<QuarantinedMessage> held) {
     Stream<UnrepairedPeriod> periods() {
       return events.stream().flatMap(it -> it.unrepaired().stream());
     }

@@ -1,9 +1,9 @@
 package io.escrowmq.simulation.cluster;
 
 import io.escrowmq.broker.MessageBroker;
-import io.escrowmq.broker.recovery.HeldDelivery;
-import io.escrowmq.broker.recovery.HeldDelivery.Reason;
-import io.escrowmq.broker.recovery.HoldDecision;
+import io.escrowmq.broker.recovery.QuarantineDecision;
+import io.escrowmq.broker.recovery.QuarantinedMessage;
+import io.escrowmq.broker.recovery.QuarantinedMessage.Reason;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.simulation.threads.SimulatedProcess;
@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** An operator who releases or discards held messages. */
-final class HoldOperator {
+final class QuarantineOperator {
   private static final int MAX_MESSAGES = 1_000;
   private static final long POLL_INTERVAL_MS = 3_000;
 
@@ -29,9 +29,9 @@ final class HoldOperator {
   private final TransferLedger ledger;
   private final CreditMonitor credits;
 
-  private record Selection(String event, List<HeldDelivery> messages) {}
+  private record Selection(String event, List<QuarantinedMessage> messages) {}
 
-  HoldOperator(SimulatedCluster cluster, TransferLedger ledger, CreditMonitor credits) {
+  QuarantineOperator(SimulatedCluster cluster, TransferLedger ledger, CreditMonitor credits) {
     this.cluster = cluster;
     this.process = cluster.clients();
     this.client = new ClusterClient(cluster, "operator");
@@ -43,14 +43,14 @@ final class HoldOperator {
     return broker.recovery().events();
   }
 
-  static List<HeldDelivery> heldIn(RecoveryEvents recovery, String event) {
+  static List<QuarantinedMessage> heldIn(RecoveryEvents recovery, String event) {
     return recovery.held(event, "", MAX_MESSAGES).messages().stream()
         .map(RecoveryEvents.ListedHold::message)
         .toList();
   }
 
   /** Waits for an event with held messages, and decides on some of them, or on all. */
-  void decide(HoldDecision.Action action, RestoreStep step) {
+  void decide(QuarantineDecision.Action action, RestoreStep step) {
     int limit = step.subject() % 2 == 0 ? MAX_MESSAGES : step.amount();
     long deadlineMs = process.steadyMs() + MAX_WAIT_MS;
     Optional<Selection> found = Optional.empty();
@@ -64,7 +64,7 @@ final class HoldOperator {
   /** Releases the messages that wait for a sender. */
   void releaseUnconfirmed() {
     select(Reason.SENDER_UNKNOWN::equals, MAX_MESSAGES)
-        .ifPresent(it -> decide(HoldDecision.Action.RELEASE, it));
+        .ifPresent(it -> decide(QuarantineDecision.Action.RELEASE, it));
   }
 
   private Optional<Selection> select(Predicate<Reason> reasons, int limit) {
@@ -81,18 +81,19 @@ final class HoldOperator {
                 event.id(),
                 heldIn(recovery, event.id()).stream()
                     .filter(it -> reasons.test(it.reason()))
-                    .sorted(Comparator.comparing(HeldDelivery::messageId))
+                    .sorted(Comparator.comparing(QuarantinedMessage::messageId))
                     .limit(limit)
                     .toList()))
         .filter(it -> !it.messages().isEmpty())
         .findFirst();
   }
 
-  private void decide(HoldDecision.Action action, Selection selection) {
-    List<HeldDelivery> messages = selection.messages();
-    Set<String> ids = messages.stream().map(HeldDelivery::messageId).collect(Collectors.toSet());
-    HoldDecision decision =
-        new HoldDecision(
+  private void decide(QuarantineDecision.Action action, Selection selection) {
+    List<QuarantinedMessage> messages = selection.messages();
+    Set<String> ids =
+        messages.stream().map(QuarantinedMessage::messageId).collect(Collectors.toSet());
+    QuarantineDecision decision =
+        new QuarantineDecision(
             action, Optional.empty(), Optional.empty(), ids, OptionalLong.of(messages.size()));
     List<Credit> decided = messages.stream().map(it -> ledger.creditOf(it.messageId())).toList();
     // A request without a response may have taken effect.

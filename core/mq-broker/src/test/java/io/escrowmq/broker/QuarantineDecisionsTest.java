@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.audit.StoredAuditLog;
-import io.escrowmq.broker.recovery.HoldDecision;
-import io.escrowmq.broker.recovery.HoldDecision.Action;
+import io.escrowmq.broker.recovery.QuarantineDecision;
+import io.escrowmq.broker.recovery.QuarantineDecision.Action;
 import io.escrowmq.broker.recovery.RecoveryEvent.Loss;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.runtime.TableScan;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Operators' decisions on held messages, and the passes that deliver released ones. */
-final class HoldDecisionsTest extends HeldMessagesFixture {
+final class QuarantineDecisionsTest extends QuarantineFixture {
   @ParameterizedTest
   @EnumSource
   void decisionsAreAuditedAndOutlastAFurtherRestore(Mode mode) {
@@ -41,7 +41,7 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     assertThatThrownBy(() -> events().decide(id, decision(Action.DISCARD, 1, "d1")))
         .hasMessageContaining("await no decision");
     assertThat(events().decide(id, decision(Action.RELEASE, 1, "b1"))).isEqualTo(1);
-    assertThat(events().decide(id, HoldDecision.all(Action.DISCARD))).isEqualTo(2);
+    assertThat(events().decide(id, QuarantineDecision.all(Action.DISCARD))).isEqualTo(2);
     fixture.restart();
     pass(4);
 
@@ -72,7 +72,7 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     pass(20);
 
     String id = event(RecoveryKind.RECEIVER_REWOUND).id();
-    assertThat(events().decide(id, HoldDecision.all(Action.DISCARD))).isEqualTo(1);
+    assertThat(events().decide(id, QuarantineDecision.all(Action.DISCARD))).isEqualTo(1);
     bank.start("bank");
     pass(8);
 
@@ -90,7 +90,8 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     receiver.restore(backup);
     pass(20);
 
-    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.RELEASE));
+    events()
+        .decide(event(RecoveryKind.SENDER_REWOUND).id(), QuarantineDecision.all(Action.RELEASE));
     pass(4);
 
     assertThat(receiver.credits).containsExactly("a1", "a2");
@@ -101,7 +102,8 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
   @Test
   void aDiscardDoesNotApplyToAMessageThatIsSentAgainWithItsDebit() {
     holdLostDebits("a1");
-    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.DISCARD));
+    events()
+        .decide(event(RecoveryKind.SENDER_REWOUND).id(), QuarantineDecision.all(Action.DISCARD));
 
     bank.send("a1");
     pass(4);
@@ -113,7 +115,8 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
   void aReaderThatIgnoresTheReturnCannotOvertakeAReleasedMessage() {
     holdLostDebits("a1");
     receiver.running = false;
-    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.RELEASE));
+    events()
+        .decide(event(RecoveryKind.SENDER_REWOUND).id(), QuarantineDecision.all(Action.RELEASE));
     pass(2);
     bank.send("a2");
 
@@ -146,7 +149,8 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
   @Test
   void aDiscardedMessageWhoseDebitReturnsIsALoss() {
     holdLostDebits("a1");
-    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.DISCARD));
+    events()
+        .decide(event(RecoveryKind.SENDER_REWOUND).id(), QuarantineDecision.all(Action.DISCARD));
     pass(2);
 
     bank.start("bank");
@@ -185,7 +189,8 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     pass(2);
     Backup backup = receiver.backUp();
     receiver.running = false;
-    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.RELEASE));
+    events()
+        .decide(event(RecoveryKind.SENDER_REWOUND).id(), QuarantineDecision.all(Action.RELEASE));
     pass(2);
 
     receiver.restore(backup);
@@ -215,7 +220,8 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     pass(2);
     assertThat(receiver.credits).containsExactly("d1", "d2");
     receiver.running = false;
-    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.RELEASE));
+    events()
+        .decide(event(RecoveryKind.SENDER_REWOUND).id(), QuarantineDecision.all(Action.RELEASE));
     pass(2);
     fixture.broker.operations().groups().progress().move(GROUP, Map.of(QUEUE, 3L));
     receiver.running = true;
@@ -245,7 +251,8 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
       }
     }
     receiver.running = false;
-    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.RELEASE));
+    events()
+        .decide(event(RecoveryKind.SENDER_REWOUND).id(), QuarantineDecision.all(Action.RELEASE));
     pass(2);
     bank.send("n1");
     long lag = 3_002 - fixture.broker.offsets().committed(GROUP, QUEUE, false).orElse(0);
@@ -265,7 +272,8 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     bank.send("d1", "d2");
     receiver.running = false;
     long position = pullAndCredit(1);
-    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.RELEASE));
+    events()
+        .decide(event(RecoveryKind.SENDER_REWOUND).id(), QuarantineDecision.all(Action.RELEASE));
     pass(2);
 
     // The client gave this pull up before it read further, and ignores the response.
@@ -335,7 +343,7 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     Backup backup = receiver.backUp();
     holdLostDebits("a1");
     String id = event(RecoveryKind.SENDER_REWOUND).id();
-    events().decide(id, HoldDecision.all(Action.RELEASE));
+    events().decide(id, QuarantineDecision.all(Action.RELEASE));
     pass(4);
     events().close(id);
 
@@ -364,7 +372,8 @@ final class HoldDecisionsTest extends HeldMessagesFixture {
     pass(2);
     assertThat(held(RecoveryKind.SENDER_REWOUND)).containsOnlyKeys("a1");
 
-    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.RELEASE));
+    events()
+        .decide(event(RecoveryKind.SENDER_REWOUND).id(), QuarantineDecision.all(Action.RELEASE));
     pass(8);
 
     assertThat(receiver.deliveries).as("%s", summary()).containsExactly("a1");

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Held messages stay readable and in order, whatever happens to their topic. */
-final class HeldMessagesOfTopicsTest {
+final class QuarantineOfTopicsTest {
 
   private final BrokerFixture fixture =
       new BrokerFixture(

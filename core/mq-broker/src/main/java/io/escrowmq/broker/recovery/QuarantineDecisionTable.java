@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * names a group, a message id and an outbox batch, so it covers the message's retries, but not a
  * message that the sender sends again. Thread-safe; blocks.
  */
-public final class HoldDecisionTable {
+public final class QuarantineDecisionTable {
 
   /** The table of the decisions, and of each shard's held messages. */
   public static final String TABLE = "held-deliveries";
@@ -36,9 +36,9 @@ public final class HoldDecisionTable {
   private final PeerShards peers;
 
   /** The decision on one message. */
-  public record StoredDecision(HoldDecision.Action action, long atMs) {}
+  public record StoredDecision(QuarantineDecision.Action action, long atMs) {}
 
-  HoldDecisionTable(Storage storage, PeerShards peers) {
+  QuarantineDecisionTable(Storage storage, PeerShards peers) {
     this.storage = storage;
     this.peers = peers;
   }
@@ -53,22 +53,25 @@ public final class HoldDecisionTable {
   }
 
   /** Returns a lookup of the decisions on these messages. */
-  public Function<HeldDelivery, Optional<StoredDecision>> find(List<HeldDelivery> messages) {
+  public Function<QuarantinedMessage, Optional<StoredDecision>> find(
+      List<QuarantinedMessage> messages) {
     Map<Bytes, TableRow> rows =
         messages.isEmpty()
             ? Map.of()
             : tables()
-                .getAll(TABLE, messages.stream().map(HoldDecisionTable::keyOf).distinct().toList());
+                .getAll(
+                    TABLE,
+                    messages.stream().map(QuarantineDecisionTable::keyOf).distinct().toList());
     return held ->
         Optional.ofNullable(rows.isEmpty() ? null : rows.get(keyOf(held)))
-            .map(HoldDecisionTable::decode);
+            .map(QuarantineDecisionTable::decode);
   }
 
-  static Bytes keyOf(HeldDelivery held) {
+  static Bytes keyOf(QuarantinedMessage held) {
     return Bytes.utf8(PREFIX + RecoveryRows.digest(held.group(), held.messageId(), held.stamp()));
   }
 
-  List<Mutation> rowsOf(List<Bytes> keys, HoldDecision.Action action, long nowMs) {
+  List<Mutation> rowsOf(List<Bytes> keys, QuarantineDecision.Action action, long nowMs) {
     if (peers.self() != 0) {
       throw new IllegalStateException("only shard 0 stores decisions on held messages");
     }
@@ -98,6 +101,7 @@ public final class HoldDecisionTable {
 
   private static StoredDecision decode(TableRow row) {
     ByteReader in = ByteReader.ofRow("a decision on a held message", row.value().toArray(), FORMAT);
-    return new StoredDecision(RecoveryRows.constant(in, HoldDecision.Action.class), in.number());
+    return new StoredDecision(
+        RecoveryRows.constant(in, QuarantineDecision.Action.class), in.number());
   }
 }

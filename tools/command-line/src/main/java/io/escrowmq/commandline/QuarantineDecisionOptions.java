@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /** The options of {@code mq recovery release} and {@code discard}, and their confirmed request. */
-final class HoldDecisionOptions {
+final class QuarantineDecisionOptions {
 
   private static final List<String> REASONS = List.of("NO_TRANSACTION", "SENDER_UNKNOWN");
 

@@ -11,7 +11,7 @@ import io.escrowmq.spi.storage.QueueId;
  * @param storedAtMs milliseconds since the epoch
  * @param stamp names the outbox batch that brought the message; empty if there is none
  */
-public record HeldDelivery(
+public record QuarantinedMessage(
     String group,
     String messageId,
     String topic,
@@ -32,12 +32,12 @@ public record HeldDelivery(
     NO_TRANSACTION
   }
 
-  public HeldDelivery {
+  public QuarantinedMessage {
     keys = RecoveryRows.bounded(keys);
   }
 
-  public HeldDelivery withReason(Reason changed) {
-    return new HeldDelivery(
+  public QuarantinedMessage withReason(Reason changed) {
+    return new QuarantinedMessage(
         group, messageId, topic, keys, queue, offset, storedAtMs, stamp, changed);
   }
 
@@ -54,8 +54,8 @@ public record HeldDelivery(
         .text(reason.name());
   }
 
-  public static HeldDelivery read(ByteReader in) {
-    return new HeldDelivery(
+  public static QuarantinedMessage read(ByteReader in) {
+    return new QuarantinedMessage(
         in.text(),
         in.text(),
         in.text(),

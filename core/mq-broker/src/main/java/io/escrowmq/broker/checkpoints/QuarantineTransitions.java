@@ -1,15 +1,15 @@
 package io.escrowmq.broker.checkpoints;
 
-import io.escrowmq.broker.checkpoints.HoldRules.Hold;
-import io.escrowmq.broker.checkpoints.HoldRules.Outcome;
-import io.escrowmq.broker.checkpoints.HoldRules.SentAgain;
-import io.escrowmq.broker.checkpoints.HoldRules.Verdict;
+import io.escrowmq.broker.checkpoints.QuarantineRules.Hold;
+import io.escrowmq.broker.checkpoints.QuarantineRules.Outcome;
+import io.escrowmq.broker.checkpoints.QuarantineRules.SentAgain;
+import io.escrowmq.broker.checkpoints.QuarantineRules.Verdict;
 import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.broker.outbox.BatchStamp;
-import io.escrowmq.broker.recovery.HeldDelivery;
-import io.escrowmq.broker.recovery.HeldDelivery.Reason;
-import io.escrowmq.broker.recovery.HoldRow;
-import io.escrowmq.broker.recovery.HoldRow.State;
+import io.escrowmq.broker.recovery.QuarantineRow;
+import io.escrowmq.broker.recovery.QuarantineRow.State;
+import io.escrowmq.broker.recovery.QuarantinedMessage;
+import io.escrowmq.broker.recovery.QuarantinedMessage.Reason;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryLog;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * Applies verdicts to the records of one queue, and keeps each ordering key behind its first
  * blocking message. Not thread-safe; may block.
  */
-final class HoldTransitions {
+final class QuarantineTransitions {
 
   private final TimeSource time;
   private final RecoveryLog recovery;
@@ -37,17 +37,17 @@ final class HoldTransitions {
 
   private record Blocker(long offset, RecoveryId report) {}
 
-  HoldTransitions(TimeSource time, RecoveryLog recovery) {
+  QuarantineTransitions(TimeSource time, RecoveryLog recovery) {
     this.time = time;
     this.recovery = recovery;
   }
 
   /** Returns the record of a message that nothing holds so far. */
-  HoldRow rowOf(String group, Message message, Optional<RecoveryId> replay) {
+  QuarantineRow rowOf(String group, Message message, Optional<RecoveryId> replay) {
     String topic = OriginalReference.topicOf(message).orElse(message.topic());
-    return new HoldRow(
+    return new QuarantineRow(
         State.RELEASED,
-        new HeldDelivery(
+        new QuarantinedMessage(
             group,
             message.uniqueKey().orElse(""),
             topic,
@@ -60,13 +60,13 @@ final class HoldTransitions {
         message
             .property(PropertyNames.ORDERING_KEY)
             .map(key -> ByteBuffer.wrap(HashFunctions.sha256(topic + " " + key)).getLong() | 1)
-            .orElse(HoldRow.UNORDERED),
+            .orElse(QuarantineRow.UNORDERED),
         replay.stream().toList(),
         time.nowMs());
   }
 
   /** Returns the record after a verdict; the same record if nothing changes. */
-  HoldRow apply(Verdict verdict, HoldRow row) {
+  QuarantineRow apply(Verdict verdict, QuarantineRow row) {
     return switch (verdict) {
       case Hold(Reason reason, RecoveryId report) -> held(row, reason, report);
       case Outcome.DELIVER, Outcome.DELIVER_UNCHECKED -> inKeyOrder(row);
@@ -81,7 +81,7 @@ final class HoldTransitions {
     };
   }
 
-  private HoldRow inKeyOrder(HoldRow row) {
+  private QuarantineRow inKeyOrder(QuarantineRow row) {
     Blocker blocker = blockers.get(row.orderingHash());
     return blocker != null && blocker.offset() < row.offset()
         ? held(row, Reason.KEY_ORDER, blocker.report())
@@ -89,7 +89,7 @@ final class HoldTransitions {
   }
 
   /** A message appears in the event of its cause, and in that of the replay that has met it. */
-  private HoldRow held(HoldRow row, Reason reason, RecoveryId cause) {
+  private QuarantineRow held(QuarantineRow row, Reason reason, RecoveryId cause) {
     Stream<RecoveryId> replay =
         row.reports().stream()
             .filter(id ->
@@ -103,15 +103,16 @@ final class HoldTransitions {
         row, State.HELD, reason, Stream.concat(Stream.of(first), replay).distinct().toList());
   }
 
-  private HoldRow changed(HoldRow row, State state, Reason reason, List<RecoveryId> reports) {
+  private QuarantineRow changed(
+      QuarantineRow row, State state, Reason reason, List<RecoveryId> reports) {
     return state == row.state() && reason == row.message().reason() && reports.equals(row.reports())
         ? row
-        : new HoldRow(
+        : new QuarantineRow(
             state, row.message().withReason(reason), row.orderingHash(), reports, time.nowMs());
   }
 
   /** Takes a stored record, which may block its key. */
-  void onRecorded(HoldRow row) {
+  void onRecorded(QuarantineRow row) {
     if (row.blocksKey()) {
       blockers.merge(
           row.orderingHash(),

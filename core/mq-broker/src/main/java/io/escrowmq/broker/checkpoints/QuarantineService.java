@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Owns the held messages of all groups with checkpoints, and serializes each group's reads with its
  * returns and releases. Thread-safe; blocks, except where {@link ReplayGate} says otherwise.
  */
-public final class HoldService implements ReplayGate, BrokerFeature {
+public final class QuarantineService implements ReplayGate, BrokerFeature {
 
   private static final long UPDATE_INTERVAL_MS = 1_000;
 
@@ -59,7 +59,7 @@ public final class HoldService implements ReplayGate, BrokerFeature {
      */
     private final Queue<Map<QueueId, Long>> resets = new ArrayDeque<>();
 
-    private @Nullable GroupHolds holds;
+    private @Nullable GroupQuarantine holds;
     private boolean failed;
 
     /** Whether the state is loaded, and has no rows. */
@@ -67,7 +67,7 @@ public final class HoldService implements ReplayGate, BrokerFeature {
   }
 
   /** Finds the groups with checkpoints. */
-  public HoldService(
+  public QuarantineService(
       Storage storage,
       TimeSource time,
       GroupCursors offsets,
@@ -118,7 +118,7 @@ public final class HoldService implements ReplayGate, BrokerFeature {
     if (slot == null || messages.isEmpty() || !screens(group, queue)) {
       return new Screening(NO_LIMIT, 0, filter);
     }
-    QueueHolds.Result result =
+    QueueQuarantine.Result result =
         call(group, slot, holds -> holds.in(queue).screen(fromOffset, messages, filter));
     if (result.limit() != NO_LIMIT) {
       slot.limits.put(queue, result.limit());
@@ -140,7 +140,7 @@ public final class HoldService implements ReplayGate, BrokerFeature {
     if (slot == null || !screens(group, queue)) {
       return Redelivery.DELIVER;
     }
-    QueueHolds.Result result =
+    QueueQuarantine.Result result =
         call(group, slot, holds -> holds.in(queue).screenRedelivery(message));
     if (result.limit() != NO_LIMIT) {
       slot.limits.putIfAbsent(queue, NO_LIMIT);
@@ -160,10 +160,12 @@ public final class HoldService implements ReplayGate, BrokerFeature {
    */
   Map<QueueId, Long> finishedBelow(String group) {
     GroupSlot slot = groups.get(group);
-    return slot == null || slot.empty ? Map.of() : call(group, slot, GroupHolds::finishedBelow);
+    return slot == null || slot.empty
+        ? Map.of()
+        : call(group, slot, GroupQuarantine::finishedBelow);
   }
 
-  /** See {@link GroupHolds#returnTo}. */
+  /** See {@link GroupQuarantine#returnTo}. */
   void returnTo(
       String group, Map<QueueId, Long> checkpoint, long deliveredAfterMs, RecoveryId report) {
     GroupSlot slot = groups.computeIfAbsent(group, _ -> new GroupSlot());
@@ -187,7 +189,7 @@ public final class HoldService implements ReplayGate, BrokerFeature {
     groups.forEach((group, slot) -> {
       try {
         if (!slot.empty || replays.isReplaying(group)) {
-          run(group, slot, GroupHolds::update);
+          run(group, slot, GroupQuarantine::update);
         }
       } catch (RuntimeException e) {
         failures.add(e);
@@ -225,13 +227,13 @@ public final class HoldService implements ReplayGate, BrokerFeature {
   void forget(String group) {
     GroupSlot slot = groups.get(group);
     if (slot != null) {
-      run(group, slot, GroupHolds::deleteAll);
+      run(group, slot, GroupQuarantine::deleteAll);
       groups.remove(group);
     }
   }
 
   /** A reset waits for the queue's running pop, which may itself wait for the slot's lock. */
-  private void run(String group, GroupSlot slot, Consumer<GroupHolds> action) {
+  private void run(String group, GroupSlot slot, Consumer<GroupQuarantine> action) {
     synchronized (slot.resets) {
       try {
         boolean _ =
@@ -264,9 +266,9 @@ public final class HoldService implements ReplayGate, BrokerFeature {
     }
   }
 
-  private <T> T call(String group, GroupSlot slot, Function<GroupHolds, T> action) {
+  private <T> T call(String group, GroupSlot slot, Function<GroupQuarantine, T> action) {
     synchronized (slot) {
-      GroupHolds holds = slot.holds == null ? load(group, slot) : slot.holds;
+      GroupQuarantine holds = slot.holds == null ? load(group, slot) : slot.holds;
       slot.holds = holds;
       try {
         T result = action.apply(holds);
@@ -281,11 +283,11 @@ public final class HoldService implements ReplayGate, BrokerFeature {
     }
   }
 
-  private GroupHolds load(String group, GroupSlot slot) {
+  private GroupQuarantine load(String group, GroupSlot slot) {
     if (slot.failed) {
       StoreWrites.awaitVisibility(storage); // The failed write may still be applied.
     }
-    return new GroupHolds(
+    return new GroupQuarantine(
         storage,
         time,
         offsets,

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
  * @param orderingHash of the message's topic and ordering key; {@link #UNORDERED} without a key
  * @param reports the reports that list the message while it is held, beginning with the cause
  */
-public record HoldRow(
+public record QuarantineRow(
     State state,
-    HeldDelivery message,
+    QuarantinedMessage message,
     long orderingHash,
     List<RecoveryId> reports,
     long changedAtMs) {
@@ -47,15 +47,15 @@ public record HoldRow(
     return message.offset();
   }
 
-  public HoldRow withState(State changed, long nowMs) {
-    return new HoldRow(changed, message, orderingHash, reports, nowMs);
+  public QuarantineRow withState(State changed, long nowMs) {
+    return new QuarantineRow(changed, message, orderingHash, reports, nowMs);
   }
 
   /** Returns the record of an undelivered message whose debit may exist, which is reported. */
-  public HoldRow discardedWithDebit(long nowMs) {
-    return new HoldRow(
+  public QuarantineRow discardedWithDebit(long nowMs) {
+    return new QuarantineRow(
         State.DISCARDED,
-        message.withReason(HeldDelivery.Reason.SENDER_UNKNOWN),
+        message.withReason(QuarantinedMessage.Reason.SENDER_UNKNOWN),
         orderingHash,
         reports,
         nowMs);
@@ -65,24 +65,27 @@ public record HoldRow(
   public boolean blocksKey() {
     return state == State.HELD
         && orderingHash != UNORDERED
-        && message.reason() != HeldDelivery.Reason.NO_TRANSACTION;
+        && message.reason() != QuarantinedMessage.Reason.NO_TRANSACTION;
   }
 
   /** Returns the row of one message. Blocks. */
-  public static Optional<HoldRow> find(Tables tables, String group, QueueId queue, long offset) {
-    return tables.get(HoldDecisionTable.TABLE, key(group, queue, offset)).map(HoldRow::decode);
+  public static Optional<QuarantineRow> find(
+      Tables tables, String group, QueueId queue, long offset) {
+    return tables
+        .get(QuarantineDecisionTable.TABLE, key(group, queue, offset))
+        .map(QuarantineRow::decode);
   }
 
   /** Returns a queue's rows from an offset. Later pages are read on demand. */
-  public static Stream<List<HoldRow>> pages(
+  public static Stream<List<QuarantineRow>> pages(
       Tables tables, String group, QueueId queue, long fromOffset, int pageSize) {
     return TableScan.pages(
             tables,
-            HoldDecisionTable.TABLE,
+            QuarantineDecisionTable.TABLE,
             Bytes.utf8(prefix(group, queue)),
             fromOffset == 0 ? Optional.empty() : Optional.of(key(group, queue, fromOffset - 1)),
             pageSize)
-        .map(page -> page.stream().map(HoldRow::decode).toList());
+        .map(page -> page.stream().map(QuarantineRow::decode).toList());
   }
 
   private static String prefix(String group, QueueId queue) {
@@ -103,18 +106,18 @@ public record HoldRow(
     out.int64(orderingHash)
         .texts(reports.stream().map(RecoveryId::text).toList())
         .number(changedAtMs);
-    return new Mutation.Put(HoldDecisionTable.TABLE, key(), Bytes.wrap(out.toArray()));
+    return new Mutation.Put(QuarantineDecisionTable.TABLE, key(), Bytes.wrap(out.toArray()));
   }
 
   public Mutation delete() {
-    return new Mutation.Delete(HoldDecisionTable.TABLE, key());
+    return new Mutation.Delete(QuarantineDecisionTable.TABLE, key());
   }
 
-  static HoldRow decode(TableRow row) {
+  static QuarantineRow decode(TableRow row) {
     ByteReader in = ByteReader.ofRow("a held message", row.value().toArray(), FORMAT);
-    return new HoldRow(
+    return new QuarantineRow(
         RecoveryRows.constant(in, State.class),
-        HeldDelivery.read(in),
+        QuarantinedMessage.read(in),
         in.int64(),
         in.texts().stream().map(RecoveryId::new).toList(),
         in.number());

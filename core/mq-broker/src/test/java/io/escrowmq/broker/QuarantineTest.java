@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
-import io.escrowmq.broker.recovery.HeldDelivery.Reason;
-import io.escrowmq.broker.recovery.HoldDecision;
-import io.escrowmq.broker.recovery.HoldDecision.Action;
-import io.escrowmq.broker.recovery.HoldDecisionTable;
-import io.escrowmq.broker.recovery.QueueHoldRow;
+import io.escrowmq.broker.recovery.QuarantineDecision;
+import io.escrowmq.broker.recovery.QuarantineDecision.Action;
+import io.escrowmq.broker.recovery.QuarantineDecisionTable;
+import io.escrowmq.broker.recovery.QuarantinedMessage.Reason;
+import io.escrowmq.broker.recovery.QueueQuarantineRow;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvent.Loss;
 import io.escrowmq.broker.recovery.RecoveryEvent.State;
@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The messages that a group holds after restores. */
-final class HeldMessagesTest extends HeldMessagesFixture {
+final class QuarantineTest extends QuarantineFixture {
   @ParameterizedTest
   @EnumSource
   void aBalancedRestoreCreditsNoLostDebitWhileLaterMessagesContinue(Mode mode) {
@@ -190,7 +190,7 @@ final class HeldMessagesTest extends HeldMessagesFixture {
 
     assertThat(receiver.deliveries).containsExactly("a1", "a2");
     assertThat(event(RecoveryKind.RECEIVER_REWOUND).state()).isEqualTo(State.REPAIRED);
-    assertThat(fixture.storage.tables().names()).doesNotContain(HoldDecisionTable.TABLE);
+    assertThat(fixture.storage.tables().names()).doesNotContain(QuarantineDecisionTable.TABLE);
   }
 
   @Test
@@ -293,7 +293,8 @@ final class HeldMessagesTest extends HeldMessagesFixture {
     pass(2);
     assertThat(receiver.deliveries).isEmpty();
 
-    events().decide(event(RecoveryKind.SENDER_REWOUND).id(), HoldDecision.all(Action.RELEASE));
+    events()
+        .decide(event(RecoveryKind.SENDER_REWOUND).id(), QuarantineDecision.all(Action.RELEASE));
     pass(3);
     assertThat(receiver.deliveries).containsExactly("a1");
   }
@@ -336,7 +337,7 @@ final class HeldMessagesTest extends HeldMessagesFixture {
     pass(20);
 
     assertThat(
-            QueueHoldRow.belowBlocking(
+            QueueQuarantineRow.belowBlocking(
                 fixture.storage.tables(), GROUP, QUEUE.topic(), () -> Map.of(QUEUE, 2L)))
         .isEqualTo(Map.of(QUEUE, 1L));
   }
@@ -413,7 +414,7 @@ final class HeldMessagesTest extends HeldMessagesFixture {
       receiver.consume();
       RecoveryEvents events = BrokerAdmin.of(cluster.broker(0)).recovery();
       String id = events.list().getFirst().id();
-      assertThat(events.decide(id, HoldDecision.all(Action.DISCARD))).isEqualTo(1);
+      assertThat(events.decide(id, QuarantineDecision.all(Action.DISCARD))).isEqualTo(1);
       cluster.settle();
       events.close(id);
       bank.send("b1");

@@ -3,9 +3,9 @@ package io.escrowmq.broker.checkpoints;
 import io.escrowmq.broker.outbox.BatchStamp;
 import io.escrowmq.broker.outbox.SenderLosses;
 import io.escrowmq.broker.outbox.SenderStates;
-import io.escrowmq.broker.recovery.HeldDelivery;
-import io.escrowmq.broker.recovery.HeldDelivery.Reason;
-import io.escrowmq.broker.recovery.HoldDecisionTable;
+import io.escrowmq.broker.recovery.QuarantineDecisionTable;
+import io.escrowmq.broker.recovery.QuarantinedMessage;
+import io.escrowmq.broker.recovery.QuarantinedMessage.Reason;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.recovery.ReplayLog;
@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * Decides whether one group may receive messages: only if the delivery cannot create money, or if
  * an operator has released the message. Not thread-safe; blocks.
  */
-final class HoldRules {
+final class QuarantineRules {
 
   /** The decision on one message, regardless of the order of its key. */
   sealed interface Verdict {}
@@ -43,7 +43,7 @@ final class HoldRules {
   private final SenderChecks checks;
   private final RecoveryLog recovery;
 
-  HoldRules(SenderStates senders, SenderChecks checks, RecoveryLog recovery) {
+  QuarantineRules(SenderStates senders, SenderChecks checks, RecoveryLog recovery) {
     this.senders = senders;
     this.checks = checks;
     this.recovery = recovery;
@@ -55,7 +55,7 @@ final class HoldRules {
    * @param recorded whether the messages have records, on which operators may have decided. For the
    *     others, shard 0 is read only if they would be withheld
    */
-  List<Verdict> verdictsOn(List<HeldDelivery> messages, boolean recorded) {
+  List<Verdict> verdictsOn(List<QuarantinedMessage> messages, boolean recorded) {
     SenderLosses losses = senders.losses();
     ReplayLog.SenderListings listings =
         recovery
@@ -65,8 +65,8 @@ final class HoldRules {
                     .filter(it -> senders.known(it.stamp()).map(losses::mayBeListed).orElse(true))
                     .toList());
     List<Verdict> verdicts = new ArrayList<>();
-    List<HeldDelivery> decidable = new ArrayList<>();
-    for (HeldDelivery message : messages) {
+    List<QuarantinedMessage> decidable = new ArrayList<>();
+    for (QuarantinedMessage message : messages) {
       Verdict verdict = bySender(message, losses, listings);
       verdicts.add(verdict);
       if (recorded || (verdict != Outcome.DELIVER && verdict != Outcome.DELIVER_UNCHECKED)) {
@@ -75,11 +75,12 @@ final class HoldRules {
     }
     var decisions = recovery.decisions().find(decidable);
     return IntStream.range(0, messages.size())
-        .mapToObj(i -> decisions.apply(messages.get(i)).map(HoldRules::of).orElse(verdicts.get(i)))
+        .mapToObj(
+            i -> decisions.apply(messages.get(i)).map(QuarantineRules::of).orElse(verdicts.get(i)))
         .toList();
   }
 
-  private static Verdict of(HoldDecisionTable.StoredDecision decision) {
+  private static Verdict of(QuarantineDecisionTable.StoredDecision decision) {
     return switch (decision.action()) {
       case RELEASE -> Outcome.DELIVER_UNCHECKED;
       case DISCARD -> Outcome.DISCARD;
@@ -87,7 +88,7 @@ final class HoldRules {
   }
 
   /** Whether the sender's database has a transaction again that it had lost. */
-  boolean hasReturned(HeldDelivery lost) {
+  boolean hasReturned(QuarantinedMessage lost) {
     SenderLosses losses = senders.losses();
     return senders
         .known(lost.stamp())
@@ -96,7 +97,7 @@ final class HoldRules {
   }
 
   private Verdict bySender(
-      HeldDelivery message, SenderLosses losses, ReplayLog.SenderListings listings) {
+      QuarantinedMessage message, SenderLosses losses, ReplayLog.SenderListings listings) {
     RecoveryId listedIn = listings.listed().get(message.messageId());
     Optional<BatchStamp> stamp = senders.known(message.stamp());
     if (listedIn != null && stamp.map(losses::mayBeListed).orElse(true)) {
@@ -123,7 +124,7 @@ final class HoldRules {
             .orElse(Outcome.UNDECIDED);
   }
 
-  private Verdict unlessLost(HeldDelivery message, BatchStamp stamp, SenderLosses losses) {
+  private Verdict unlessLost(QuarantinedMessage message, BatchStamp stamp, SenderLosses losses) {
     // The expiry of a loss does not bring its transactions back.
     boolean lossExpired = message.reason() == Reason.NO_TRANSACTION && !losses.hasRestoreOf(stamp);
     if (lossExpired || losses.isSuspected(stamp)) {

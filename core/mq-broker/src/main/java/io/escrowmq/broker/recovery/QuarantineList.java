@@ -12,11 +12,11 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /** Reads the undecided held messages of one event from all shards. Blocks. */
-final class HeldMessageList {
+final class QuarantineList {
 
   private final ReportIndex index;
   private final List<ReportIndex.Details> lists;
-  private final HoldDecisionTable decisions;
+  private final QuarantineDecisionTable decisions;
 
   /** The stored copies that a group holds of one message: at least one. */
   record HeldCopies(List<ListedHold> all) {
@@ -31,7 +31,8 @@ final class HeldMessageList {
     }
   }
 
-  HeldMessageList(ReportIndex index, List<ReportIndex.Details> lists, HoldDecisionTable decisions) {
+  QuarantineList(
+      ReportIndex index, List<ReportIndex.Details> lists, QuarantineDecisionTable decisions) {
     this.index = index;
     this.lists = lists;
     this.decisions = decisions;
@@ -56,13 +57,14 @@ final class HeldMessageList {
 
   /** A released message can still wait behind another one. */
   private static boolean isOpen(
-      HeldDelivery message,
-      Function<HeldDelivery, Optional<HoldDecisionTable.StoredDecision>> decided) {
-    return message.reason() == HeldDelivery.Reason.KEY_ORDER || decided.apply(message).isEmpty();
+      QuarantinedMessage message,
+      Function<QuarantinedMessage, Optional<QuarantineDecisionTable.StoredDecision>> decided) {
+    return message.reason() == QuarantinedMessage.Reason.KEY_ORDER
+        || decided.apply(message).isEmpty();
   }
 
-  Map<HeldDelivery.Reason, Long> countByReason() {
-    Map<HeldDelivery.Reason, Long> counts = new EnumMap<>(HeldDelivery.Reason.class);
+  Map<QuarantinedMessage.Reason, Long> countByReason() {
+    Map<QuarantinedMessage.Reason, Long> counts = new EnumMap<>(QuarantinedMessage.Reason.class);
     after("").forEach(it -> counts.merge(it.shown().message().reason(), 1L, Long::sum));
     return Collections.unmodifiableMap(counts);
   }

@@ -1,8 +1,8 @@
 package io.escrowmq.server.rest.recovery;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.escrowmq.broker.recovery.HeldDelivery;
-import io.escrowmq.broker.recovery.HoldDecision;
+import io.escrowmq.broker.recovery.QuarantineDecision;
+import io.escrowmq.broker.recovery.QuarantinedMessage;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.server.rest.AnsweredBy;
@@ -37,7 +37,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequiresRole(Role.LOOK)
 @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
 @RequestMapping("/api/v1/recovery-events/{id}")
-record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
+record QuarantineController(BrokerResolver brokers, RestCaller caller) {
 
   private static final int MAX_NAMED_MESSAGES = 1_000;
 
@@ -52,7 +52,7 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
       String group,
       String topic,
       String keys,
-      HeldDelivery.Reason reason,
+      QuarantinedMessage.Reason reason,
       Instant storedAt,
       String broker,
       String storedIn,
@@ -96,7 +96,7 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
       @Nullable String reason,
       @Nullable Long expected,
       @Nullable Boolean preview,
-      HeldDelivery.@Nullable Reason only,
+      QuarantinedMessage.@Nullable Reason only,
       @Nullable String group,
       @Nullable List<String> messageIds) {}
 
@@ -106,7 +106,7 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
    * @param byReason in a preview, the counts by the reason for holding
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record HoldDecisionResult(long count, @Nullable Map<HeldDelivery.Reason, Long> byReason) {}
+  record HoldDecisionResult(long count, @Nullable Map<QuarantinedMessage.Reason, Long> byReason) {}
 
   /** Lists the held messages of a recovery event. */
   @GetMapping("/held")
@@ -148,22 +148,22 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
   @PostMapping("/release")
   @RequiresRole(Role.OPERATE)
   HoldDecisionResult release(@PathVariable String id, @RequestBody HoldDecisionRequest request) {
-    return decide(id, HoldDecision.Action.RELEASE, request);
+    return decide(id, QuarantineDecision.Action.RELEASE, request);
   }
 
   /** Keeps held messages from their groups for good. The messages stay in their topics. */
   @PostMapping("/discard")
   @RequiresRole(Role.OPERATE)
   HoldDecisionResult discard(@PathVariable String id, @RequestBody HoldDecisionRequest request) {
-    return decide(id, HoldDecision.Action.DISCARD, request);
+    return decide(id, QuarantineDecision.Action.DISCARD, request);
   }
 
   private HoldDecisionResult decide(
-      String id, HoldDecision.Action action, HoldDecisionRequest request) {
+      String id, QuarantineDecision.Action action, HoldDecisionRequest request) {
     RecoveryEvent _ = access().require(id);
-    HoldDecision decision = decisionOf(action, request);
+    QuarantineDecision decision = decisionOf(action, request);
     if (Boolean.TRUE.equals(request.preview())) {
-      Map<HeldDelivery.Reason, Long> counts = new EnumMap<>(HeldDelivery.Reason.class);
+      Map<QuarantinedMessage.Reason, Long> counts = new EnumMap<>(QuarantinedMessage.Reason.class);
       all(id)
           .map(RecoveryEvents.ListedHold::message)
           .filter(decision::selects)
@@ -180,7 +180,8 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
     return new HoldDecisionResult(access().events().decide(id, decision), null);
   }
 
-  private static HoldDecision decisionOf(HoldDecision.Action action, HoldDecisionRequest request) {
+  private static QuarantineDecision decisionOf(
+      QuarantineDecision.Action action, HoldDecisionRequest request) {
     List<String> ids = request.messageIds();
     if (ids != null
         && (ids.isEmpty()
@@ -190,13 +191,13 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
           "'messageIds' must have 1 to " + MAX_NAMED_MESSAGES + " ids",
           "Omit it to decide on all messages, or divide the ids among several requests.");
     }
-    if (request.only() == HeldDelivery.Reason.KEY_ORDER) {
+    if (request.only() == QuarantinedMessage.Reason.KEY_ORDER) {
       throw ApiException.invalid(
           "the messages that are held for KEY_ORDER need no decision",
           "Start the silent sender, or decide on the messages that are held for SENDER_UNKNOWN.");
     }
     Long expected = request.expected();
-    return new HoldDecision(
+    return new QuarantineDecision(
         action,
         Optional.ofNullable(request.only()),
         Optional.ofNullable(request.group()),
@@ -213,7 +214,7 @@ record HeldMessageController(BrokerResolver brokers, RestCaller caller) {
   }
 
   private HeldMessageView viewOf(RecoveryEvents.ListedHold listed) {
-    HeldDelivery it = listed.message();
+    QuarantinedMessage it = listed.message();
     return new HeldMessageView(
         it.messageId(),
         it.group(),

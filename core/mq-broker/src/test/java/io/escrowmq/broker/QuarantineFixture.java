@@ -4,9 +4,9 @@ import static io.escrowmq.broker.BrokerFixture.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
-import io.escrowmq.broker.recovery.HeldDelivery.Reason;
-import io.escrowmq.broker.recovery.HoldDecision;
-import io.escrowmq.broker.recovery.HoldDecision.Action;
+import io.escrowmq.broker.recovery.QuarantineDecision;
+import io.escrowmq.broker.recovery.QuarantineDecision.Action;
+import io.escrowmq.broker.recovery.QuarantinedMessage.Reason;
 import io.escrowmq.broker.recovery.RecoveryEvent;
 import io.escrowmq.broker.recovery.RecoveryEvents;
 import io.escrowmq.broker.recovery.RecoveryKind;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
  * A receiver with checkpoints and its two senders, on a manual clock. A message's id and body are
  * its ordering key and a number.
  */
-abstract class HeldMessagesFixture {
+abstract class QuarantineFixture {
   static final String GROUP = "credits";
   static final QueueId QUEUE = new QueueId("transfers", 0);
   static final long KEEP_MS = Duration.ofDays(1).toMillis();
@@ -219,8 +219,8 @@ abstract class HeldMessagesFixture {
     pass(18);
   }
 
-  static HoldDecision decision(Action action, long expected, String... ids) {
-    return new HoldDecision(
+  static QuarantineDecision decision(Action action, long expected, String... ids) {
+    return new QuarantineDecision(
         action, Optional.empty(), Optional.of(GROUP), Set.of(ids), OptionalLong.of(expected));
   }
 

@@ -12,21 +12,21 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Checks and stores one decision of an operator. Blocks; for one use. */
-final class HoldDecisionWriter {
+final class QuarantineDecisionWriter {
 
   private static final int DECISIONS_PER_BATCH = 1_000;
   private static final int MAX_NAMED_IDS = 5;
 
   private final RecoveryLog log;
   private final StoredAuditLog audit;
-  private final HoldDecision decision;
+  private final QuarantineDecision decision;
   private final List<Selection> selected = new ArrayList<>();
   private final Set<String> notFound;
 
   /** One message of one group, with the keys of the decisions on its copies. */
   private record Selection(List<Bytes> keys, boolean unchecked) {}
 
-  HoldDecisionWriter(RecoveryLog log, StoredAuditLog audit, HoldDecision decision) {
+  QuarantineDecisionWriter(RecoveryLog log, StoredAuditLog audit, QuarantineDecision decision) {
     this.log = log;
     this.audit = audit;
     this.decision = decision;
@@ -34,7 +34,7 @@ final class HoldDecisionWriter {
   }
 
   /** Returns the number of decided messages. If a write fails, a repetition decides the rest. */
-  long write(RecoveryId event, HeldMessageList held, long nowMs) {
+  long write(RecoveryId event, QuarantineList held, long nowMs) {
     held.after("").forEach(this::select);
     check(event);
     for (int from = 0; from < selected.size(); from += DECISIONS_PER_BATCH) {
@@ -55,8 +55,8 @@ final class HoldDecisionWriter {
     return selected.size();
   }
 
-  private void select(HeldMessageList.HeldCopies copies) {
-    HeldDelivery shown = copies.shown().message();
+  private void select(QuarantineList.HeldCopies copies) {
+    QuarantinedMessage shown = copies.shown().message();
     if (decision.selects(shown)) {
       notFound.remove(shown.messageId());
       selected.add(
@@ -64,12 +64,12 @@ final class HoldDecisionWriter {
               copies.all().stream()
                   .map(RecoveryEvents.ListedHold::message)
                   .filter(it -> it.reason() == shown.reason())
-                  .map(HoldDecisionTable::keyOf)
+                  .map(QuarantineDecisionTable::keyOf)
                   .distinct()
                   .toList(),
               // A released message is counted when it is delivered.
-              decision.action() == HoldDecision.Action.DISCARD
-                  && shown.reason() == HeldDelivery.Reason.SENDER_UNKNOWN));
+              decision.action() == QuarantineDecision.Action.DISCARD
+                  && shown.reason() == QuarantinedMessage.Reason.SENDER_UNKNOWN));
     }
   }
 

@@ -3,8 +3,8 @@ package io.escrowmq.broker.checkpoints;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.outbox.SenderLosses;
 import io.escrowmq.broker.outbox.SenderStates;
-import io.escrowmq.broker.recovery.HoldRow;
-import io.escrowmq.broker.recovery.QueueHoldRow;
+import io.escrowmq.broker.recovery.QuarantineRow;
+import io.escrowmq.broker.recovery.QueueQuarantineRow;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryLog;
 import io.escrowmq.broker.runtime.StoreWrites;
@@ -27,9 +27,9 @@ import org.slf4j.LoggerFactory;
  * The held messages and the unconfirmed senders of one group, and the returns of its offsets. Not
  * thread-safe; blocks. After an exception the object must be replaced.
  */
-final class GroupHolds {
+final class GroupQuarantine {
 
-  private static final Logger LOG = LoggerFactory.getLogger(GroupHolds.class);
+  private static final Logger LOG = LoggerFactory.getLogger(GroupQuarantine.class);
 
   private final Storage storage;
   private final TimeSource time;
@@ -40,7 +40,7 @@ final class GroupHolds {
   private final String group;
   private final Consumer<Map<QueueId, Long>> afterReset;
   private final SenderChecks checks;
-  private final Map<QueueId, QueueHolds> queues = new TreeMap<>();
+  private final Map<QueueId, QueueQuarantine> queues = new TreeMap<>();
   private @Nullable Facts considered;
 
   /** Changes whenever a verdict on a held message can. */
@@ -48,7 +48,7 @@ final class GroupHolds {
       SenderLosses losses, boolean recentChecks, long listRevision, long decisionRevision) {}
 
   /** Loads the group's rows. */
-  GroupHolds(
+  GroupQuarantine(
       Storage storage,
       TimeSource time,
       GroupCursors offsets,
@@ -66,17 +66,17 @@ final class GroupHolds {
     this.group = group;
     this.afterReset = afterReset;
     this.checks = new SenderChecks(storage, time, senders, group);
-    QueueHoldRow.ofGroup(storage.tables(), group)
+    QueueQuarantineRow.ofGroup(storage.tables(), group)
         .forEach(it -> queues.put(it.queue(), load(it, true)));
   }
 
-  private QueueHolds load(QueueHoldRow summary, boolean stored) {
-    return new QueueHolds(
+  private QueueQuarantine load(QueueQuarantineRow summary, boolean stored) {
+    return new QueueQuarantine(
         storage,
         time,
         recovery,
         replays,
-        new HoldRules(senders, checks, recovery),
+        new QuarantineRules(senders, checks, recovery),
         summary,
         stored);
   }
@@ -86,17 +86,17 @@ final class GroupHolds {
     return checks.isEmpty() && withRows().isEmpty();
   }
 
-  private List<QueueHolds> withRows() {
-    return queues.values().stream().filter(QueueHolds::hasRows).toList();
+  private List<QueueQuarantine> withRows() {
+    return queues.values().stream().filter(QueueQuarantine::hasRows).toList();
   }
 
-  QueueHolds in(QueueId queue) {
-    return queues.computeIfAbsent(queue, _ -> load(QueueHoldRow.empty(group, queue), false));
+  QueueQuarantine in(QueueId queue) {
+    return queues.computeIfAbsent(queue, _ -> load(QueueQuarantineRow.empty(group, queue), false));
   }
 
   Map<QueueId, Long> finishedBelow() {
     return withRows().stream()
-        .collect(Collectors.toMap(QueueHolds::queue, QueueHolds::finishedBelow));
+        .collect(Collectors.toMap(QueueQuarantine::queue, QueueQuarantine::finishedBelow));
   }
 
   /**
@@ -108,7 +108,7 @@ final class GroupHolds {
     checks.beginAll(report);
     Map<QueueId, Long> targets = new TreeMap<>(checkpoint);
     List<Mutation> rows = new ArrayList<>();
-    for (QueueHolds it : withRows()) {
+    for (QueueQuarantine it : withRows()) {
       targets.computeIfPresent(
           it.queue(), (_, offset) -> it.beforeReturn(offset, deliveredAfterMs, rows));
     }
@@ -126,19 +126,19 @@ final class GroupHolds {
     if (checks.endConfirmed()) {
       considered = null;
     }
-    List<QueueHolds> active = withRows();
+    List<QueueQuarantine> active = withRows();
     if (!active.isEmpty()) {
       reconsider(active);
     }
     replays.endFinished(group, queue -> !in(queue).awaitsReturn());
-    for (QueueHolds it : active) {
+    for (QueueQuarantine it : active) {
       it.updatePass(() -> committed(it.queue()))
           .ifPresent(offset -> reset(Map.of(it.queue(), offset), List.of()));
     }
   }
 
-  private void reconsider(List<QueueHolds> active) {
-    boolean held = active.stream().anyMatch(QueueHolds::hasHeldMessages);
+  private void reconsider(List<QueueQuarantine> active) {
+    boolean held = active.stream().anyMatch(QueueQuarantine::hasHeldMessages);
     Facts facts =
         new Facts(
             senders.losses(),
@@ -151,7 +151,7 @@ final class GroupHolds {
     }
   }
 
-  private void beginPass(QueueHolds holds, HoldRow first) {
+  private void beginPass(QueueQuarantine holds, QuarantineRow first) {
     QueueId queue = holds.queue();
     long committed = committed(queue);
     long from = Math.max(Math.min(first.offset(), committed), storage.log().bounds(queue).min());
@@ -174,12 +174,13 @@ final class GroupHolds {
   /** Deletes the rows that no replay needs. A check stays while it can hold messages. */
   void deleteSettledBefore(long timeMs) {
     withRows().forEach(it -> it.deleteSettledBefore(timeMs));
-    if (!replays.isReplaying(group) && withRows().stream().noneMatch(QueueHolds::hasHeldMessages)) {
+    if (!replays.isReplaying(group)
+        && withRows().stream().noneMatch(QueueQuarantine::hasHeldMessages)) {
       checks.endBefore(timeMs);
     }
   }
 
   void deleteAll() {
-    withRows().forEach(QueueHolds::deleteAll);
+    withRows().forEach(QueueQuarantine::deleteAll);
   }
 }

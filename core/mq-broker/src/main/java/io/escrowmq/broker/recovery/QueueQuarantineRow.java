@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The summary of one group's {@link HoldRow}s in one queue. The row exists while they do.
+ * The summary of one group's {@link QuarantineRow}s in one queue. The row exists while they do.
  *
  * @param firstHeld the lowest offset of a held message, or {@link #NONE}
  * @param firstBlocking the lowest offset of a message that blocks its key, or {@link #NONE}
  */
-public record QueueHoldRow(
+public record QueueQuarantineRow(
     String group, QueueId queue, long firstHeld, long firstBlocking, Optional<ReleasePass> pass) {
 
   public static final long NONE = Long.MAX_VALUE;
@@ -42,33 +42,33 @@ public record QueueHoldRow(
     }
   }
 
-  public static QueueHoldRow empty(String group, QueueId queue) {
-    return new QueueHoldRow(group, queue, NONE, NONE, Optional.empty());
+  public static QueueQuarantineRow empty(String group, QueueId queue) {
+    return new QueueQuarantineRow(group, queue, NONE, NONE, Optional.empty());
   }
 
   /** Returns the summary that includes a further row. */
-  public QueueHoldRow including(HoldRow row) {
-    return new QueueHoldRow(
+  public QueueQuarantineRow including(QuarantineRow row) {
+    return new QueueQuarantineRow(
         group,
         queue,
-        row.state() == HoldRow.State.HELD ? Math.min(firstHeld, row.offset()) : firstHeld,
+        row.state() == QuarantineRow.State.HELD ? Math.min(firstHeld, row.offset()) : firstHeld,
         row.blocksKey() ? Math.min(firstBlocking, row.offset()) : firstBlocking,
         pass);
   }
 
-  public QueueHoldRow withPass(Optional<ReleasePass> changed) {
-    return new QueueHoldRow(group, queue, firstHeld, firstBlocking, changed);
+  public QueueQuarantineRow withPass(Optional<ReleasePass> changed) {
+    return new QueueQuarantineRow(group, queue, firstHeld, firstBlocking, changed);
   }
 
   /** Returns a group's rows. Blocks. */
-  public static List<QueueHoldRow> ofGroup(Tables tables, String group) {
+  public static List<QueueQuarantineRow> ofGroup(Tables tables, String group) {
     return scan(tables, PREFIX + group + "@");
   }
 
   /** Returns the first offset of each queue that retention must keep for a release. Blocks. */
   public static Map<QueueId, Long> neededOffsets(Tables tables) {
     Map<QueueId, Long> needed = new HashMap<>();
-    for (QueueHoldRow row : scan(tables, PREFIX)) {
+    for (QueueQuarantineRow row : scan(tables, PREFIX)) {
       long first = Math.min(row.firstHeld, row.pass.map(ReleasePass::fromOffset).orElse(NONE));
       needed.merge(row.queue, first, Math::min);
     }
@@ -83,18 +83,18 @@ public record QueueHoldRow(
       Tables tables, String group, String topic, Supplier<Map<QueueId, Long>> committed) {
     // A release lowers the offset before its row changes, and a hold writes its row first.
     String prefix = PREFIX + group + "@" + topic + "@";
-    List<QueueHoldRow> rows = new ArrayList<>(scan(tables, prefix));
+    List<QueueQuarantineRow> rows = new ArrayList<>(scan(tables, prefix));
     Map<QueueId, Long> lowered = new HashMap<>(committed.get());
     rows.addAll(scan(tables, prefix));
-    for (QueueHoldRow row : rows) {
+    for (QueueQuarantineRow row : rows) {
       lowered.computeIfPresent(row.queue, (_, offset) -> Math.min(offset, row.firstBlocking));
     }
     return lowered;
   }
 
-  private static List<QueueHoldRow> scan(Tables tables, String prefix) {
-    return TableScan.all(tables, HoldDecisionTable.TABLE, Bytes.utf8(prefix)).stream()
-        .map(QueueHoldRow::decode)
+  private static List<QueueQuarantineRow> scan(Tables tables, String prefix) {
+    return TableScan.all(tables, QuarantineDecisionTable.TABLE, Bytes.utf8(prefix)).stream()
+        .map(QueueQuarantineRow::decode)
         .toList();
   }
 
@@ -118,16 +118,16 @@ public record QueueHoldRow(
                         .number(it.finishedBelow())
                         .number(it.resetCount())
                         .flag(it.begun()));
-    return new Mutation.Put(HoldDecisionTable.TABLE, key(), Bytes.wrap(out.toArray()));
+    return new Mutation.Put(QuarantineDecisionTable.TABLE, key(), Bytes.wrap(out.toArray()));
   }
 
   public Mutation delete() {
-    return new Mutation.Delete(HoldDecisionTable.TABLE, key());
+    return new Mutation.Delete(QuarantineDecisionTable.TABLE, key());
   }
 
-  static QueueHoldRow decode(TableRow row) {
+  static QueueQuarantineRow decode(TableRow row) {
     ByteReader in = ByteReader.ofRow("the held messages of a queue", row.value().toArray(), FORMAT);
-    return new QueueHoldRow(
+    return new QueueQuarantineRow(
         in.text(),
         new QueueId(in.text(), in.count()),
         in.int64(),

@@ -1,6 +1,6 @@
 package io.escrowmq.broker.checkpoints;
 
-import io.escrowmq.broker.recovery.HoldRow;
+import io.escrowmq.broker.recovery.QuarantineRow;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.ReplayLog;
 import io.escrowmq.broker.runtime.StoreWrites;
@@ -15,9 +15,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of {@link HoldRow}s for one write, with those of the events' lists. Not thread-safe.
+ * The changes of {@link QuarantineRow}s for one write, with those of the events' lists. Not
+ * thread-safe.
  */
-final class HoldBatch {
+final class QuarantineBatch {
 
   /** Keeps the rows and the list entries of the messages within one atomic write. */
   static final int MAX_MESSAGES = 500;
@@ -26,28 +27,28 @@ final class HoldBatch {
   private final List<Mutation> changes = new ArrayList<>();
   private final Set<RecoveryId> reports = new LinkedHashSet<>();
 
-  HoldBatch(ReplayLog log) {
+  QuarantineBatch(ReplayLog log) {
     this.log = log;
   }
 
-  void replace(@Nullable HoldRow before, HoldRow after) {
+  void replace(@Nullable QuarantineRow before, QuarantineRow after) {
     if (before != null) {
       unlist(before);
     }
     changes.add(after.put());
-    if (after.state() == HoldRow.State.HELD) {
+    if (after.state() == QuarantineRow.State.HELD) {
       after.reports().forEach(it -> changes.add(log.held(it, after.message())));
       reports.addAll(after.reports());
     }
   }
 
-  void delete(HoldRow row) {
+  void delete(QuarantineRow row) {
     unlist(row);
     changes.add(row.delete());
   }
 
-  private void unlist(HoldRow row) {
-    if (row.state() == HoldRow.State.HELD) {
+  private void unlist(QuarantineRow row) {
+    if (row.state() == QuarantineRow.State.HELD) {
       row.reports().forEach(it -> changes.add(log.notHeld(it, row.message())));
       reports.addAll(row.reports());
     }

@@ -1,14 +1,14 @@
 package io.escrowmq.broker.checkpoints;
 
-import io.escrowmq.broker.checkpoints.HoldRules.Outcome;
-import io.escrowmq.broker.checkpoints.HoldRules.Verdict;
+import io.escrowmq.broker.checkpoints.QuarantineRules.Outcome;
+import io.escrowmq.broker.checkpoints.QuarantineRules.Verdict;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ReplayGate;
-import io.escrowmq.broker.recovery.HeldDelivery.Reason;
-import io.escrowmq.broker.recovery.HoldRow;
-import io.escrowmq.broker.recovery.HoldRow.State;
-import io.escrowmq.broker.recovery.QueueHoldRow;
-import io.escrowmq.broker.recovery.QueueHoldRow.ReleasePass;
+import io.escrowmq.broker.recovery.QuarantineRow;
+import io.escrowmq.broker.recovery.QuarantineRow.State;
+import io.escrowmq.broker.recovery.QuarantinedMessage.Reason;
+import io.escrowmq.broker.recovery.QueueQuarantineRow;
+import io.escrowmq.broker.recovery.QueueQuarantineRow.ReleasePass;
 import io.escrowmq.broker.recovery.RecoveryId;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.broker.recovery.RecoveryLog;
@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * messages that it has finished. Not thread-safe; blocks. After an exception the object must be
  * replaced, because the store may differ from it.
  */
-final class QueueHolds {
+final class QueueQuarantine {
 
   private static final String MESSAGE_DELETED =
       "A held message was deleted from its topic before its release. Send it again from the sender's records.";
@@ -53,12 +53,12 @@ final class QueueHolds {
   private final TimeSource time;
   private final RecoveryLog recovery;
   private final ReplayTracker replays;
-  private final HoldRules rules;
-  private final HoldTransitions transitions;
+  private final QuarantineRules rules;
+  private final QuarantineTransitions transitions;
   private final String group;
   private final QueueId queue;
 
-  private QueueHoldRow summary;
+  private QueueQuarantineRow summary;
   private boolean stored;
   private boolean passBegun;
   private boolean passIgnored;
@@ -71,25 +71,25 @@ final class QueueHolds {
    */
   record Result(long limit, long skipTo, Set<Long> withheld) {}
 
-  QueueHolds(
+  QueueQuarantine(
       Storage storage,
       TimeSource time,
       RecoveryLog recovery,
       ReplayTracker replays,
-      HoldRules rules,
-      QueueHoldRow summary,
+      QuarantineRules rules,
+      QueueQuarantineRow summary,
       boolean stored) {
     this.storage = storage;
     this.time = time;
     this.recovery = recovery;
     this.replays = replays;
     this.rules = rules;
-    this.transitions = new HoldTransitions(time, recovery);
+    this.transitions = new QuarantineTransitions(time, recovery);
     this.group = summary.group();
     this.queue = summary.queue();
     this.summary = summary;
     this.stored = stored;
-    if (summary.firstBlocking() != QueueHoldRow.NONE) {
+    if (summary.firstBlocking() != QueueQuarantineRow.NONE) {
       rowsFrom(summary.firstBlocking()).forEach(transitions::onRecorded);
     }
   }
@@ -103,7 +103,7 @@ final class QueueHolds {
   }
 
   boolean hasHeldMessages() {
-    return summary.firstHeld() != QueueHoldRow.NONE;
+    return summary.firstHeld() != QueueQuarantineRow.NONE;
   }
 
   /** Decides on the messages of a read that began at an offset. */
@@ -126,8 +126,9 @@ final class QueueHolds {
     long limit = ReplayGate.NO_LIMIT;
     for (int from = 0;
         from < open.size() && limit == ReplayGate.NO_LIMIT;
-        from += HoldBatch.MAX_MESSAGES) {
-      List<Message> part = open.subList(from, Math.min(open.size(), from + HoldBatch.MAX_MESSAGES));
+        from += QuarantineBatch.MAX_MESSAGES) {
+      List<Message> part =
+          open.subList(from, Math.min(open.size(), from + QuarantineBatch.MAX_MESSAGES));
       limit = decide(part, filter, withheld);
     }
     return new Result(limit, 0, withheld);
@@ -146,7 +147,7 @@ final class QueueHolds {
         .takeWhile(it -> it.offset() < endOffset)
         .filter(it -> it.state() == State.RELEASED)
         .findFirst()
-        .map(HoldRow::offset)
+        .map(QuarantineRow::offset)
         .orElse(endOffset);
   }
 
@@ -155,7 +156,7 @@ final class QueueHolds {
     Map<Long, State> states = new HashMap<>();
     if (stored) {
       long last = messages.getLast().queueOffset();
-      HoldRow.pages(
+      QuarantineRow.pages(
               storage.tables(),
               group,
               queue,
@@ -182,14 +183,16 @@ final class QueueHolds {
   /** Stores the records of the messages to withhold, and returns the offset to wait at. */
   private long decide(List<Message> messages, MessageFilter filter, Set<Long> withheld) {
     Optional<RecoveryId> replay = replays.reportOf(group, queue);
-    List<HoldRow> rows = messages.stream().map(it -> transitions.rowOf(group, it, replay)).toList();
-    List<Verdict> verdicts = rules.verdictsOn(rows.stream().map(HoldRow::message).toList(), false);
-    HoldBatch batch = new HoldBatch(recovery.replays());
+    List<QuarantineRow> rows =
+        messages.stream().map(it -> transitions.rowOf(group, it, replay)).toList();
+    List<Verdict> verdicts =
+        rules.verdictsOn(rows.stream().map(QuarantineRow::message).toList(), false);
+    QuarantineBatch batch = new QuarantineBatch(recovery.replays());
     long limit = ReplayGate.NO_LIMIT;
     int decided = 0;
     for (; decided < rows.size() && limit == ReplayGate.NO_LIMIT; decided++) {
       Message message = messages.get(decided);
-      HoldRow next = transitions.apply(verdicts.get(decided), rows.get(decided));
+      QuarantineRow next = transitions.apply(verdicts.get(decided), rows.get(decided));
       if (verdicts.get(decided) == Outcome.UNDECIDED) {
         limit = filter.matches(message) ? message.queueOffset() : limit;
       } else if (next.state() != State.RELEASED && filter.matches(message)) {
@@ -227,21 +230,22 @@ final class QueueHolds {
    *
    * @param beforeRelease receives the first released message, and must return the group to it
    */
-  void reconsider(Consumer<HoldRow> beforeRelease) {
+  void reconsider(Consumer<QuarantineRow> beforeRelease) {
     transitions.clear();
-    QueueHoldRow remaining = QueueHoldRow.empty(group, queue);
+    QueueQuarantineRow remaining = QueueQuarantineRow.empty(group, queue);
     boolean released = false;
-    for (Iterator<List<HoldRow>> pages = pages(0).iterator(); pages.hasNext(); ) {
-      List<HoldRow> page = pages.next();
-      List<HoldRow> rows =
+    for (Iterator<List<QuarantineRow>> pages = pages(0).iterator(); pages.hasNext(); ) {
+      List<QuarantineRow> page = pages.next();
+      List<QuarantineRow> rows =
           page.stream()
               .filter(it -> it.state() == State.HELD || it.state() == State.SENT_AGAIN)
               .toList();
-      List<Verdict> verdicts = rules.verdictsOn(rows.stream().map(HoldRow::message).toList(), true);
-      HoldBatch batch = new HoldBatch(recovery.replays());
+      List<Verdict> verdicts =
+          rules.verdictsOn(rows.stream().map(QuarantineRow::message).toList(), true);
+      QuarantineBatch batch = new QuarantineBatch(recovery.replays());
       for (int i = 0; i < rows.size(); i++) {
-        HoldRow row = rows.get(i);
-        HoldRow next = transitions.apply(verdicts.get(i), row);
+        QuarantineRow row = rows.get(i);
+        QuarantineRow next = transitions.apply(verdicts.get(i), row);
         if (next.state() == State.RELEASED) {
           if (!released) {
             beforeRelease.accept(row);
@@ -263,8 +267,8 @@ final class QueueHolds {
   }
 
   /** A discard is final, so a person must send the message again. */
-  private void reportReturnedDebits(List<HoldRow> rows, HoldBatch batch) {
-    for (HoldRow row : rows) {
+  private void reportReturnedDebits(List<QuarantineRow> rows, QuarantineBatch batch) {
+    for (QuarantineRow row : rows) {
       if (row.state() == State.DISCARDED
           && row.message().reason() == Reason.NO_TRANSACTION
           && rules.hasReturned(row.message())) {
@@ -275,7 +279,7 @@ final class QueueHolds {
   }
 
   /** Retention keeps held messages, but not against a topic's own limits or its deletion. */
-  private List<Mutation> reportIfDeleted(HoldRow row) {
+  private List<Mutation> reportIfDeleted(QuarantineRow row) {
     return row.offset() < firstStoredOffset()
         ? recovery.unrepaired(row, MESSAGE_DELETED)
         : List.of();
@@ -391,18 +395,20 @@ final class QueueHolds {
   private void deleteSummaryIfEmpty() {
     if (pages(0).findAny().isEmpty()) {
       StoreWrites.atomic(storage, summary.delete());
-      summary = QueueHoldRow.empty(group, queue);
+      summary = QueueQuarantineRow.empty(group, queue);
       stored = false;
     }
   }
 
   /** Changes the selected records below an offset, with one write for each page. */
   private void update(
-      long endOffset, Predicate<HoldRow> selected, BiConsumer<HoldRow, HoldBatch> change) {
+      long endOffset,
+      Predicate<QuarantineRow> selected,
+      BiConsumer<QuarantineRow, QuarantineBatch> change) {
     pages(0)
         .takeWhile(page -> page.getFirst().offset() < endOffset)
         .forEach(page -> {
-          HoldBatch batch = new HoldBatch(recovery.replays());
+          QuarantineBatch batch = new QuarantineBatch(recovery.replays());
           page.stream()
               .filter(it -> it.offset() < endOffset && selected.test(it))
               .forEach(it -> change.accept(it, batch));
@@ -411,7 +417,7 @@ final class QueueHolds {
   }
 
   /** Takes a summary, and returns the mutation that the caller must write. */
-  private List<Mutation> change(QueueHoldRow next) {
+  private List<Mutation> change(QueueQuarantineRow next) {
     if (stored && next.equals(summary)) {
       return List.of();
     }
@@ -420,11 +426,12 @@ final class QueueHolds {
     return List.of(next.put());
   }
 
-  private Stream<HoldRow> rowsFrom(long offset) {
+  private Stream<QuarantineRow> rowsFrom(long offset) {
     return pages(offset).flatMap(List::stream);
   }
 
-  private Stream<List<HoldRow>> pages(long fromOffset) {
-    return HoldRow.pages(storage.tables(), group, queue, fromOffset, HoldBatch.MAX_MESSAGES);
+  private Stream<List<QuarantineRow>> pages(long fromOffset) {
+    return QuarantineRow.pages(
+        storage.tables(), group, queue, fromOffset, QuarantineBatch.MAX_MESSAGES);
   }
 }

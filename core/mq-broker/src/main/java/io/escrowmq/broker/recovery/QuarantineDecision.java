@@ -13,9 +13,9 @@ import java.util.Set;
  * @param messageIds selects these messages; empty for all
  * @param expectedMessages the count that the operator has confirmed
  */
-public record HoldDecision(
+public record QuarantineDecision(
     Action action,
-    Optional<HeldDelivery.Reason> reason,
+    Optional<QuarantinedMessage.Reason> reason,
     Optional<String> group,
     Set<String> messageIds,
     OptionalLong expectedMessages) {
@@ -28,19 +28,19 @@ public record HoldDecision(
     DISCARD
   }
 
-  public HoldDecision {
+  public QuarantineDecision {
     messageIds = Set.copyOf(messageIds);
   }
 
   /** Returns the decision on all held messages, whatever their count. */
-  public static HoldDecision all(Action action) {
-    return new HoldDecision(
+  public static QuarantineDecision all(Action action) {
+    return new QuarantineDecision(
         action, Optional.empty(), Optional.empty(), Set.of(), OptionalLong.empty());
   }
 
   /** Whether the decision applies to a message. */
-  public boolean selects(HeldDelivery held) {
-    return held.reason() != HeldDelivery.Reason.KEY_ORDER
+  public boolean selects(QuarantinedMessage held) {
+    return held.reason() != QuarantinedMessage.Reason.KEY_ORDER
         && reason.map(held.reason()::equals).orElse(true)
         && group.map(held.group()::equals).orElse(true)
         && (messageIds.isEmpty() || messageIds.contains(held.messageId()));
