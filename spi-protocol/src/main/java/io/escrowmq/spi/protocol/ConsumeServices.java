@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.readers.ProgressReport;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Collection;
 import java.util.Set;
@@ -21,6 +22,17 @@ public interface ConsumeServices {
    */
   default CompletionStage<PullAnswer> pullRecordBatches(PullRequest request) {
     return pull(request);
+  }
+
+  /**
+   * Records a reader's position, and its failed, returned and long-running messages. Blocks until
+   * the changes are durable.
+   */
+  default ProgressReport.Result report(ProgressReport report) {
+    throw new BrokerException(
+        ErrorCode.ILLEGAL_OPERATION,
+        "this server takes no progress reports",
+        "Send the request to a broker.");
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.readers.ReaderOptions;
 import java.util.Optional;
 
 /**
@@ -33,7 +34,8 @@ public record PopRequest(
     Optional<Subscription> subscription,
     boolean ordered,
     String attemptId,
-    Batching batching) {
+    Batching batching,
+    ReaderOptions reader) {
 
   /** How the consumer processes a response, which decides the messages that one crash affects. */
   public enum Batching {
@@ -76,6 +78,57 @@ public record PopRequest(
         ordered,
         attemptId,
         Batching.PREFETCHED);
+  }
+
+  /** Creates the request of a consumer that ignores ordering keys. */
+  public PopRequest(
+      ClientConnection connection,
+      String consumerGroup,
+      String topic,
+      int queue,
+      QueueStride stride,
+      int maxMessages,
+      long invisibleMs,
+      long waitMs,
+      boolean fromEnd,
+      Optional<Subscription> subscription,
+      boolean ordered,
+      String attemptId,
+      Batching batching) {
+    this(
+        connection,
+        consumerGroup,
+        topic,
+        queue,
+        stride,
+        maxMessages,
+        invisibleMs,
+        waitMs,
+        fromEnd,
+        subscription,
+        ordered,
+        attemptId,
+        batching,
+        ReaderOptions.NONE);
+  }
+
+  /** Returns this request with other options. A request that is {@link #ordered} ignores them. */
+  public PopRequest with(ReaderOptions changed) {
+    return new PopRequest(
+        connection,
+        consumerGroup,
+        topic,
+        queue,
+        stride,
+        maxMessages,
+        invisibleMs,
+        waitMs,
+        fromEnd,
+        subscription,
+        ordered,
+        attemptId,
+        batching,
+        changed);
   }
 
   /** Any queue of the topic. */

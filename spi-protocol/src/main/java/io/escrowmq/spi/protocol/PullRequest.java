@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.readers.ReaderOptions;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,4 +29,34 @@ public record PullRequest(
     OptionalLong commitOffset,
     long suspendMs,
     Optional<Subscription> subscription,
-    long subscriptionVersion) {}
+    long subscriptionVersion,
+    ReaderOptions reader) {
+
+  /** Creates the request of a consumer that commits offsets, and ignores ordering keys. */
+  public PullRequest(
+      ClientConnection connection,
+      String clientId,
+      String consumerGroup,
+      QueueId queue,
+      long offset,
+      int maxMessages,
+      int maxBytes,
+      OptionalLong commitOffset,
+      long suspendMs,
+      Optional<Subscription> subscription,
+      long subscriptionVersion) {
+    this(
+        connection,
+        clientId,
+        consumerGroup,
+        queue,
+        offset,
+        maxMessages,
+        maxBytes,
+        commitOffset,
+        suspendMs,
+        subscription,
+        subscriptionVersion,
+        ReaderOptions.NONE);
+  }
+}

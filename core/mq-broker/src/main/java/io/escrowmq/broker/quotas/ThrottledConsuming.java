@@ -7,6 +7,7 @@ import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.QueueHandover;
+import io.escrowmq.spi.protocol.readers.ProgressReport;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.batch.RecordBatch;
@@ -71,7 +72,8 @@ record ThrottledConsuming(ConsumeServices consuming, QuotaScope scope, RequestTh
         request.commitOffset(),
         request.suspendMs(),
         request.subscription(),
-        request.subscriptionVersion());
+        request.subscriptionVersion(),
+        request.reader());
   }
 
   private static long charge(RateQuota quota, PullRequest request, PullAnswer answer) {
@@ -84,6 +86,11 @@ record ThrottledConsuming(ConsumeServices consuming, QuotaScope scope, RequestTh
       bytes += record.size();
     }
     return messages == 0 ? 0 : quota.charge(messages, bytes);
+  }
+
+  @Override
+  public ProgressReport.Result report(ProgressReport report) {
+    return consuming.report(report);
   }
 
   @Override

@@ -54,7 +54,8 @@ record ThrottledPopping(PopServices popping, QuotaScope scope, RequestThrottler 
         request.subscription(),
         request.ordered(),
         request.attemptId(),
-        request.batching());
+        request.batching(),
+        request.reader());
   }
 
   private static PopAnswer charged(RateQuota quota, PopAnswer answer) {

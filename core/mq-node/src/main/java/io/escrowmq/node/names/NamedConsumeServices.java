@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.PopServices;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.QueueHandover;
+import io.escrowmq.spi.protocol.readers.ProgressReport;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Collection;
 import java.util.Set;
@@ -43,19 +44,31 @@ record NamedConsumeServices(BrokerServices broker, QueueNumberMapping queueNumbe
                 request.commitOffset(),
                 request.suspendMs(),
                 request.subscription(),
-                request.subscriptionVersion()))
+                request.subscriptionVersion(),
+                request.reader()))
         .thenApply(answer ->
             new PullAnswer(
                 answer.status(),
                 queueNumberMapping.toExternal(answer.messages()),
                 answer.nextOffset(),
                 answer.bounds(),
-                answer.source()));
+                answer.source(),
+                answer.flags()));
   }
 
   @Override
   public PopServices popping() {
     return new NamedPopServices(broker.consuming().popping(), queueNumberMapping);
+  }
+
+  @Override
+  public ProgressReport.Result report(ProgressReport report) {
+    return broker
+        .consuming()
+        .report(
+            report.withQueue(
+                new NamedConnection(report.connection(), queueNumberMapping),
+                queueNumberMapping.toInternal(report.queue())));
   }
 
   @Override

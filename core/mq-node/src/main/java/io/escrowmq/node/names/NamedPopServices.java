@@ -116,7 +116,8 @@ record NamedPopServices(PopServices delegate, QueueNumberMapping queueNumberMapp
         request.subscription(),
         request.ordered(),
         request.attemptId(),
-        request.batching());
+        request.batching(),
+        request.reader());
   }
 
   private Delivery toInternal(Delivery delivery) {

@@ -6,6 +6,7 @@ import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.QueueHandover;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import io.escrowmq.spi.protocol.readers.ProgressReport;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Collection;
@@ -73,14 +74,30 @@ record CheckedConsuming(
     return new PullAnswer(
         answer.status(),
         allowed,
-        messages.get(allowed.size()).queueOffset(),
+        answer.flags().contains(PullAnswer.Flag.LEASED)
+            ? answer.nextOffset()
+            : messages.get(allowed.size()).queueOffset(),
         answer.bounds(),
-        answer.source());
+        answer.source(),
+        answer.flags());
   }
 
   private void require(PullRequest request) {
     permissionChecker.requireTopicAndGroup(
         request.queue().topic(), request.consumerGroup(), PermissionChecker.SUB);
+  }
+
+  @Override
+  public ProgressReport.Result report(ProgressReport report) {
+    permissionChecker.requireTopicAndGroup(
+        report.queue().topic(), report.consumerGroup(), PermissionChecker.SUB);
+    if (report.position() != ProgressReport.NO_POSITION) {
+      retryOffsetGuard.require(report.consumerGroup(), report.queue(), report.position());
+    }
+    for (ProgressReport.Entry entry : report.entries()) {
+      retryOffsetGuard.require(report.queue(), entry.offset(), entry.offset() + 1);
+    }
+    return consuming.report(report);
   }
 
   @Override

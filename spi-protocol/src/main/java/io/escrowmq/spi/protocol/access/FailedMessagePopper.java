@@ -54,6 +54,7 @@ record FailedMessagePopper(PopServices popping, PermissionChecker permissionChec
         request.subscription(),
         request.ordered(),
         request.attemptId(),
-        request.batching());
+        request.batching(),
+        request.reader());
   }
 }

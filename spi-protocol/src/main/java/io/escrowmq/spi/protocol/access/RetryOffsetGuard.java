@@ -27,14 +27,18 @@ record RetryOffsetGuard(OffsetServices offsets, PermissionChecker permissionChec
       return;
     }
     long at = offsets.committed(group, queue, true).orElse(0);
-    if (at == to) {
+    require(queue, Math.min(at, to), Math.max(at, to));
+  }
+
+  /** Rejects the caller if it lacks permission on a retry from an offset up to an end. */
+  void require(QueueId queue, long from, long end) {
+    if (from == end || !MessageOrigin.isRetry(queue.topic())) {
       return;
     }
-    long end = Math.max(at, to);
-    long next = Math.max(Math.min(at, to), offsets.bounds(queue).min());
+    long next = Math.max(from, offsets.bounds(queue).min());
     MessagePermissions permissions = permissionChecker.messages(PermissionChecker.SUB_OR_UPDATE);
     while (next < end) {
-      List<Message> page = offsets.look(queue, next, PAGE_SIZE);
+      List<Message> page = offsets.look(queue, next, Math.clamp(end - next, 1, PAGE_SIZE));
       for (Message message : page) {
         Optional<String> refusal =
             message.queueOffset() < end ? permissions.refusal(message) : Optional.empty();
