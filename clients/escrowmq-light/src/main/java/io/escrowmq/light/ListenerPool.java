@@ -250,7 +250,7 @@ final class ListenerPool {
   private Runnable queuedTask(ListenerJob job) {
     prefetchLimiter.onQueued(job.remaining(), job.bytesEach());
     boolean merges = batchListener.options().mergesFetches() && !listening.isOrdered();
-    return new ListenerTask(this, job, merges ? threads.getQueue() : null);
+    return new ListenerJob.ListenerTask(this, job, merges ? threads.getQueue() : null);
   }
 
   /** Records that a job, which was queued with {@code count} messages, has run. */

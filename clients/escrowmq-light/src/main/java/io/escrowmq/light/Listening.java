@@ -3,6 +3,7 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.DelayLevels;
 import io.escrowmq.light.internal.GroupDefaults;
+import io.escrowmq.light.internal.KeyOrder;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.SubscriptionFilter;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,28 +49,55 @@ public final class Listening {
   record FailurePolicy(
       List<Duration> backoffs, OptionalInt attempts, Optional<FailureHandler> handler) {}
 
-  private final ConsumerGroupSpec consumerGroupSpec;
-  private final ConsumerGroupSpec groupWithRetries;
-  private final boolean ordered;
-  private final int threads;
-  private final Duration lease;
-  private final FailurePolicy failurePolicy;
+  /** A limit of {@code calls} listener calls in each period. */
+  record Rate(int calls, Duration per) {}
 
-  private Listening(
-      ConsumerGroupSpec consumerGroupSpec,
-      boolean ordered,
-      int threads,
-      Duration lease,
-      FailurePolicy failurePolicy) {
-    this.consumerGroupSpec = consumerGroupSpec;
+  /** The settings while a method changes them. A {@code Listening} never changes its own. */
+  private static final class Settings {
+    ConsumerGroupSpec group;
+    KeyOrder order = KeyOrder.KEY;
+    int threads = 8;
+    Duration lease = Duration.ofMinutes(1);
+    Duration timeout = Duration.ofMinutes(30);
+    FailurePolicy failurePolicy =
+        new FailurePolicy(List.of(), OptionalInt.empty(), Optional.empty());
+    Optional<Boolean> keyWaits = Optional.empty();
+    Optional<Rate> rate = Optional.empty();
+    List<Class<? extends Throwable>> pauseOn = List.of();
+
+    Settings(ConsumerGroupSpec group) {
+      this.group = group;
+    }
+
+    Settings copy() {
+      Settings copy = new Settings(group);
+      copy.order = order;
+      copy.threads = threads;
+      copy.lease = lease;
+      copy.timeout = timeout;
+      copy.failurePolicy = failurePolicy;
+      copy.keyWaits = keyWaits;
+      copy.rate = rate;
+      copy.pauseOn = pauseOn;
+      return copy;
+    }
+  }
+
+  private final Settings settings;
+  private final ConsumerGroupSpec groupWithRetries;
+
+  private Listening(Settings settings) {
+    this.settings = settings;
     this.groupWithRetries =
-        consumerGroupSpec.mode() == ConsumerGroupSpec.ConsumeMode.PULL
-            ? consumerGroupSpec.withRetries()
-            : consumerGroupSpec;
-    this.ordered = ordered;
-    this.threads = threads;
-    this.lease = lease;
-    this.failurePolicy = failurePolicy;
+        settings.group.mode() == ConsumerGroupSpec.ConsumeMode.PULL
+            ? settings.group.withRetries()
+            : settings.group;
+  }
+
+  private Listening with(Consumer<Settings> change) {
+    Settings changed = settings.copy();
+    change.accept(changed);
+    return new Listening(changed);
   }
 
   /**
@@ -86,13 +115,8 @@ public final class Listening {
             List.of(all)));
   }
 
-  static Listening of(ConsumerGroupSpec consumerGroupSpec) {
-    return new Listening(
-        consumerGroupSpec,
-        false,
-        8,
-        Duration.ofMinutes(1),
-        new FailurePolicy(List.of(), OptionalInt.empty(), Optional.empty()));
+  static Listening of(ConsumerGroupSpec group) {
+    return new Listening(new Settings(group));
   }
 
   /**
@@ -100,27 +124,20 @@ public final class Listening {
    * to that topic.
    */
   public Listening and(String topic) {
-    if (consumerGroupSpec.subscriptionFilters().stream().anyMatch(it -> it.topic().equals(topic))) {
+    if (settings.group.subscriptionFilters().stream().anyMatch(it -> it.topic().equals(topic))) {
       throw new IllegalArgumentException(
           "topic " + topic + " is already part of this subscription");
     }
-    List<SubscriptionFilter> all = new ArrayList<>(consumerGroupSpec.subscriptionFilters());
+    List<SubscriptionFilter> all = new ArrayList<>(settings.group.subscriptionFilters());
     all.add(SubscriptionFilter.all(PropertyCodec.checked("the topic", topic)));
-    return with(consumerGroupSpec.mode(), all);
+    return withGroup(settings.group.mode(), all);
   }
 
-  private Listening with(
-      ConsumerGroupSpec.ConsumeMode consumeMode, List<SubscriptionFilter> subscriptionFilters) {
-    return new Listening(
-        new ConsumerGroupSpec(
-            consumerGroupSpec.name(),
-            consumeMode,
-            subscriptionFilters,
-            consumerGroupSpec.keepsUnfinished()),
-        ordered,
-        threads,
-        lease,
-        failurePolicy);
+  private Listening withGroup(
+      ConsumerGroupSpec.ConsumeMode mode, List<SubscriptionFilter> filters) {
+    return with(it ->
+        it.group =
+            new ConsumerGroupSpec(it.group.name(), mode, filters, it.group.keepsUnfinished()));
   }
 
   /**
@@ -150,7 +167,7 @@ public final class Listening {
   }
 
   private Listening withFilter(Function<String, SubscriptionFilter> subscriptionFilter) {
-    List<SubscriptionFilter> all = new ArrayList<>(consumerGroupSpec.subscriptionFilters());
+    List<SubscriptionFilter> all = new ArrayList<>(settings.group.subscriptionFilters());
     SubscriptionFilter last = all.remove(all.size() - 1);
     SubscriptionFilter some = subscriptionFilter.apply(last.topic());
     if (some.isAll() || !last.isAll()) {
@@ -159,7 +176,7 @@ public final class Listening {
               + " to TAGS");
     }
     all.add(some);
-    return with(consumerGroupSpec.mode(), all);
+    return withGroup(settings.group.mode(), all);
   }
 
   /**
@@ -172,7 +189,7 @@ public final class Listening {
    * time.
    */
   public Listening byQueue() {
-    return with(ConsumerGroupSpec.ConsumeMode.PULL, consumerGroupSpec.subscriptionFilters());
+    return withGroup(ConsumerGroupSpec.ConsumeMode.PULL, settings.group.subscriptionFilters());
   }
 
   /**
@@ -181,18 +198,69 @@ public final class Listening {
    * requests a retry.
    */
   public Listening broadcast() {
-    return with(ConsumerGroupSpec.ConsumeMode.BROADCAST, consumerGroupSpec.subscriptionFilters());
+    return withGroup(ConsumerGroupSpec.ConsumeMode.BROADCAST, settings.group.subscriptionFilters());
   }
 
   /**
-   * Processes the messages of each queue sequentially, and therefore also those of each {@link
-   * Outgoing#orderedBy ordering key}. A message on which the listener fails is retried until the
-   * subscription closes or {@link #attempts} is reached, and blocks the rest of its queue. If the
-   * subscription closes during the retries, each of its in-flight messages uses up one of the
-   * delivery attempts that the group allows, except with {@link #byQueue}.
+   * Also processes the messages of each queue that have no {@link Outgoing#orderedBy ordering key}
+   * one after another. A message on which the listener fails is retried until {@link #attempts} is
+   * reached, by default without a limit. With {@link #byQueue}, the client locks its queues, as the
+   * ordered consumers of the official clients do.
    */
   public Listening ordered() {
-    return new Listening(consumerGroupSpec, true, threads, lease, failurePolicy);
+    return with(it -> it.order = KeyOrder.KEY_OR_QUEUE);
+  }
+
+  /**
+   * Ignores {@link Outgoing#orderedBy ordering keys}. By default, the messages of a key are
+   * processed one after another, and wait while an earlier message of the key is retried.
+   */
+  public Listening unordered() {
+    return with(it -> it.order = KeyOrder.NONE);
+  }
+
+  /**
+   * Sets whether a dead letter keeps the later messages of its ordering key waiting until the
+   * letter is resent, handled or purged. By default it does, unless the application has given up
+   * explicitly, with {@link #attempts} or {@link Verdict#deadLetter}.
+   */
+  public Listening keyWaits(boolean waits) {
+    return with(it -> it.keyWaits = Optional.of(waits));
+  }
+
+  /**
+   * Sets the time after which a listener call is aborted: its thread is interrupted, and the
+   * attempt has failed. The default is 30 minutes.
+   *
+   * @param time 1 ms or more
+   */
+  public Listening timeout(Duration time) {
+    if (time.compareTo(Duration.ofMillis(1)) < 0) {
+      throw new IllegalArgumentException("the timeout must be 1 ms or more, not " + time);
+    }
+    return with(it -> it.timeout = time);
+  }
+
+  /** Limits the listener calls of all clients of the group together to {@code calls} per period. */
+  public Listening rate(int calls, Duration per) {
+    if (calls < 1) {
+      throw new IllegalArgumentException("a rate must allow 1 call or more, not " + calls);
+    }
+    Rate rate = new Rate(calls, checkRange(Duration.ofMillis(1), "rate's period", per));
+    return with(it -> it.rate = Optional.of(rate));
+  }
+
+  /**
+   * Names the exceptions that mean that a dependency is down. Such a failure pauses the
+   * subscription, and uses up no attempt.
+   */
+  @SafeVarargs
+  public final Listening pauseOn(Class<? extends Throwable>... exceptions) {
+    List<Class<? extends Throwable>> all = new ArrayList<>();
+    for (Class<? extends Throwable> exception : exceptions) {
+      all.add(exception);
+    }
+    return with(it -> it.pauseOn = List.copyOf(all));
   }
 
   /** Sets the number of threads that call the listener: 1 to 1,024. The default is 8. */
@@ -201,7 +269,7 @@ public final class Listening {
       throw new IllegalArgumentException(
           "the concurrency must be 1 to " + MAX_THREADS + ", not " + count);
     }
-    return new Listening(consumerGroupSpec, ordered, count, lease, failurePolicy);
+    return with(it -> it.threads = count);
   }
 
   /**
@@ -210,12 +278,7 @@ public final class Listening {
    * leases. Leases are not used with {@link #byQueue}.
    */
   public Listening lease(Duration time) {
-    return new Listening(
-        consumerGroupSpec,
-        ordered,
-        threads,
-        checkRange(Duration.ofSeconds(1), "lease", time),
-        failurePolicy);
+    return with(it -> it.lease = checkRange(Duration.ofSeconds(1), "lease", time));
   }
 
   /**
@@ -232,7 +295,8 @@ public final class Listening {
     }
     List<Duration> all =
         Stream.of(times).map(it -> checkRange(Duration.ofMillis(1), "pause", it)).toList();
-    return with(new FailurePolicy(all, failurePolicy.attempts(), failurePolicy.handler()));
+    return withPolicy(
+        new FailurePolicy(all, failurePolicy().attempts(), failurePolicy().handler()));
   }
 
   /**
@@ -247,20 +311,20 @@ public final class Listening {
       throw new IllegalArgumentException(
           "the number of attempts must be 1 or more, not " + maxAttempts);
     }
-    return with(
+    return withPolicy(
         new FailurePolicy(
-            failurePolicy.backoffs(), OptionalInt.of(maxAttempts), failurePolicy.handler()));
+            failurePolicy().backoffs(), OptionalInt.of(maxAttempts), failurePolicy().handler()));
   }
 
   /** Sets the handler that decides how to treat a message on which the listener fails. */
   public Listening onFailure(FailureHandler handler) {
-    return with(
+    return withPolicy(
         new FailurePolicy(
-            failurePolicy.backoffs(), failurePolicy.attempts(), Optional.of(handler)));
+            failurePolicy().backoffs(), failurePolicy().attempts(), Optional.of(handler)));
   }
 
-  private Listening with(FailurePolicy others) {
-    return new Listening(consumerGroupSpec, ordered, threads, lease, others);
+  private Listening withPolicy(FailurePolicy others) {
+    return with(it -> it.failurePolicy = others);
   }
 
   /**
@@ -269,19 +333,20 @@ public final class Listening {
    * long default backoffs: the short ones would use up the attempts within minutes.
    */
   Listening withDefaults(GroupDefaults group) {
+    boolean ordered = isOrdered();
     if (isBroadcast() || !(ordered || group.ordered())) {
       return this;
     }
     List<Duration> backoffs =
         ordered || !group.backoffs().isEmpty() ? group.backoffs() : DelayLevels.defaultBackoffs();
     return ordered()
-        .with(
+        .withPolicy(
             new FailurePolicy(
-                failurePolicy.backoffs().isEmpty() ? backoffs : failurePolicy.backoffs(),
-                ordered || failurePolicy.attempts().isPresent()
-                    ? failurePolicy.attempts()
+                failurePolicy().backoffs().isEmpty() ? backoffs : failurePolicy().backoffs(),
+                ordered || failurePolicy().attempts().isPresent()
+                    ? failurePolicy().attempts()
                     : group.attempts(),
-                failurePolicy.handler()));
+                failurePolicy().handler()));
   }
 
   private static Duration checkRange(Duration min, String name, Duration time) {
@@ -298,27 +363,50 @@ public final class Listening {
   }
 
   boolean isPop() {
-    return consumerGroupSpec.mode() == ConsumerGroupSpec.ConsumeMode.POP;
+    return settings.group.mode() == ConsumerGroupSpec.ConsumeMode.POP;
   }
 
   boolean isBroadcast() {
-    return consumerGroupSpec.mode() == ConsumerGroupSpec.ConsumeMode.BROADCAST;
+    return settings.group.mode() == ConsumerGroupSpec.ConsumeMode.BROADCAST;
   }
 
   FailurePolicy failurePolicy() {
-    return failurePolicy;
+    return settings.failurePolicy;
   }
 
   boolean isOrdered() {
-    return ordered;
+    return settings.order == KeyOrder.KEY_OR_QUEUE;
+  }
+
+  KeyOrder order() {
+    return settings.order;
+  }
+
+  Duration callTimeout() {
+    return settings.timeout;
+  }
+
+  /**
+   * Whether a dead letter blocks its key, if the application has or has not given up explicitly.
+   */
+  boolean blocksKey(boolean givenUp) {
+    return settings.keyWaits.orElse(!givenUp);
+  }
+
+  Optional<Rate> rateLimit() {
+    return settings.rate;
+  }
+
+  List<Class<? extends Throwable>> pausingExceptions() {
+    return settings.pauseOn;
   }
 
   int threads() {
-    return threads;
+    return settings.threads;
   }
 
   Duration leaseTime() {
-    return lease;
+    return settings.lease;
   }
 
   /**
@@ -326,13 +414,13 @@ public final class Listening {
    * configured none.
    */
   Optional<Duration> backoffAfter(int attempt) {
-    return failurePolicy.backoffs().isEmpty()
+    return failurePolicy().backoffs().isEmpty()
         ? Optional.empty()
-        : Optional.of(nth(failurePolicy.backoffs(), attempt));
+        : Optional.of(nth(failurePolicy().backoffs(), attempt));
   }
 
   Duration defaultBackoffAfter(int attempt) {
-    return nth(ordered ? ORDERED_BACKOFFS : DelayLevels.defaultBackoffs(), attempt);
+    return nth(isOrdered() ? ORDERED_BACKOFFS : DelayLevels.defaultBackoffs(), attempt);
   }
 
   private static Duration nth(List<Duration> pauses, int attempt) {
@@ -341,6 +429,6 @@ public final class Listening {
 
   @Override
   public String toString() {
-    return consumerGroupSpec.toString();
+    return settings.group.toString();
   }
 }

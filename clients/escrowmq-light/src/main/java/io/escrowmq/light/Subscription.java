@@ -114,6 +114,23 @@ public final class Subscription implements AutoCloseable {
     GracefulShutdown.run(clientContext.clock(), this::finish);
   }
 
+  /**
+   * Like {@link #close()}, but waits this long for the running calls. A later call with a shorter
+   * time shortens the wait.
+   *
+   * @param wait {@code ChronoUnit.FOREVER.getDuration()} for no limit
+   */
+  public void close(Duration wait) {
+    beginToClose();
+    long nanos = Math.min(Long.MAX_VALUE / 4, TimeUnit.NANOSECONDS.convert(wait));
+    GracefulShutdown.run(clientContext.clock(), _ -> finish(clientContext.clock().nanos() + nanos));
+  }
+
+  /** Returns why the subscription has paused, after an exception of {@link Listening#pauseOn}. */
+  public Optional<String> pauseReason() {
+    return Optional.empty();
+  }
+
   void beginToClose() {
     listenerPool.beginToClose();
     source.beginToClose();
