@@ -308,7 +308,7 @@ interface TopicReader {
   outPerSecond?: number;
 }
 
-type Cause = 'NONE' | 'NO_MEMBER' | 'FAILING' | 'SLOW' | 'BLOCKED' | 'PAUSED';
+type Cause = 'NONE' | 'NO_MEMBER' | 'FAILING' | 'SLOW' | 'BLOCKED' | 'PAUSED' | 'DEPENDENCY_DOWN';
 
 interface Group {
   name: string;
@@ -334,6 +334,7 @@ interface GroupAnswer extends Group {
   queues: GroupQueue[];
   active?: boolean;
   pausedAt?: string;
+  outage?: {since: string; exceptionClass: string; exceptionMessage: string};
   settings?: GroupSettings;
   missingBrokers?: string[];
 }
@@ -341,6 +342,7 @@ interface GroupAnswer extends Group {
 interface GroupSettings {
   maxRetries: number;
   retryDelaysMs: number[];
+  attributes?: Record<string, string>;
   keepUnfinished?: boolean;
   deadLetterRetention?: string;
   startFrom?: string;

@@ -132,6 +132,8 @@ function delayText(ms) {
   return `${ms / length}${unit}`;
 }
 
+export const MAX_RATE = 'consume.max.tps';
+
 /** @param {{name: string, settings: GroupSettings, close: () => void}} props */
 export function EditSettings({name, settings, close}) {
   const [before] = useState(settings.retryDelaysMs.map(delayText).join(', '));
@@ -142,6 +144,8 @@ export function EditSettings({name, settings, close}) {
   const [confirm, setConfirm] = useState(/** @type {true | undefined} */ (undefined));
   const [ordered, setOrdered] = useState(/** @type {boolean | undefined} */ (undefined));
   const [start, setStart] = useState(/** @type {string | undefined} */ (undefined));
+  const [rate, setRate] = useState(/** @type {string | undefined} */ (undefined));
+  const maxRate = rate === undefined ? undefined : Number(rate);
   const startFrom = start === '' ? 'default' : start;
   const deadLetterRetention = retention === '' ? 'default' : retention;
   const [reason, setReason] = useState('');
@@ -150,6 +154,7 @@ export function EditSettings({name, settings, close}) {
     'max-retries': retries || 'N',
     'retry-delays': retryDelays && (retryDelays.join(',') || 'default'),
     ordered: ordered?.toString(),
+    'max-rate': maxRate?.toString(),
     'start-from': startFrom,
     'keep-unfinished': keepUnfinished?.toString(),
     'dead-letter-retention': deadLetterRetention,
@@ -157,7 +162,8 @@ export function EditSettings({name, settings, close}) {
   };
   const run = async () => {
     const body = {
-      maxRetries: Number(retries), retryDelays, ordered, startFrom, keepUnfinished, deadLetterRetention, confirm, reason: options.reason,
+      maxRetries: Number(retries), retryDelays, ordered, maxRate, startFrom, keepUnfinished, deadLetterRetention, confirm,
+      reason: options.reason,
     };
     try {
       await request('PUT', path('groups', name), {body});
@@ -177,6 +183,8 @@ export function EditSettings({name, settings, close}) {
       placeholder="10s, 1m, 1h" hint=${t('group.delays.hint')} />
     <p>${t('group.edit.clients')}</p>
     <${Check} label=${t('group.ordered')} name="ordered" checked=${ordered ?? settings.ordered} onChange=${setOrdered} />
+    <${Field} label=${t('group.rate')} name="max-rate" type="number" min="0" value=${rate ?? settings.attributes?.[MAX_RATE] ?? ''}
+      onChange=${setRate} hint=${t('group.rate.hint')} />
     <${Field} label=${t('group.start')} name="start-from" value=${start ?? settings.startFrom ?? ''} onChange=${setStart}
       hint=${t('group.start.hint')} />
     <${Check} label=${t('group.keep')} name="keep-unfinished" checked=${keepUnfinished ?? settings.keepUnfinished}

@@ -10,7 +10,7 @@ import {HistoryCharts} from '../parts/history.js';
 import {Why} from '../parts/lag.js';
 import {Empty, Problem} from '../parts/problem.js';
 import {table} from '../parts/table.js';
-import {DeleteGroup, EditSettings, PauseGroup, ResetOffsets, SkipMessage} from './group-changes.js';
+import {DeleteGroup, EditSettings, MAX_RATE, PauseGroup, ResetOffsets, SkipMessage} from './group-changes.js';
 import {GroupQueues, RETRIES_OF} from './group-queues.js';
 
 const LOOK_EVERY_MS = 3000;
@@ -39,14 +39,19 @@ export function GroupDetails({name, changed}) {
     <p class="lag">
       <b>${t('group.lag', {count: data.lag})}</b>
       <${Why} cause=${data.cause} />
-      <span class="muted">${data.pausedAt ? '' : outlook(samples)}</span>
+      <span class="muted">${data.pausedAt || data.outage ? '' : outlook(samples)}</span>
     </p>
     ${data.settings && !data.streamApplication && html`<p class="facts">
       <span>${t('group.retries.count', {count: data.settings.maxRetries})}</span>
       <span>${t('group.delays')}: ${data.settings.retryDelaysMs.map((ms) => duration(ms)).join(', ') || t('group.delays.default')}</span>
+      ${data.settings.attributes?.[MAX_RATE] && html`<span>${t('group.rate')}: ${data.settings.attributes[MAX_RATE]}</span>`}
       ${data.settings.keepUnfinished && html`<span>${t('group.keeps')}</span>`}
     </p>`}
     ${data.pausedAt && html`<p class="callout">${t('group.paused.since', {time: absolute(data.pausedAt)})}</p>`}
+    ${data.outage && html`<p class="callout">
+      ${t('group.outage', {time: absolute(data.outage.since)})}<br />
+      <code>${[data.outage.exceptionClass, data.outage.exceptionMessage].filter(Boolean).join(': ')}</code>
+    </p>`}
     ${data.resizeWaits?.map((it) => html`<p class="callout">
       <strong>${t('resize.wait', {topic: it.topic})}</strong>${' '}
       ${t(`resize.${it.reason}`, {count: it.remaining, shards: it.shards.join(', ')})}

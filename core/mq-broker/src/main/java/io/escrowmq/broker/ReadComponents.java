@@ -81,7 +81,11 @@ public final class ReadComponents {
         .setListener(topic -> core.topicManager().readQueues(topic).forEach(pullService::appended));
     membershipService =
         new MembershipService(
-            core.registry(), core.topicManager(), filters, startOffsets::subscribed);
+            core.registry(),
+            core.topicManager(),
+            checks.throttle(),
+            filters,
+            startOffsets::subscribed);
     offsetService = createOffsetService(createCheckpointService(replays, redelivery), keepSentMs);
     resentMessageMover =
         new ResentMessageMover(

@@ -13,6 +13,7 @@ import io.escrowmq.broker.lookup.MatchState;
 import io.escrowmq.broker.lookup.MessageLookup;
 import io.escrowmq.broker.masking.BodyAccessPolicy;
 import io.escrowmq.broker.masking.UnmaskScope;
+import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.MaskedFields;
 import io.escrowmq.broker.settings.SecuritySettings;
@@ -27,6 +28,7 @@ import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.messages.MaskedCopy;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.readers.PermitRequest;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.BodyAccess;
@@ -226,6 +228,27 @@ final class BodyAccessTest {
     bodies.requireCopyable(letter, "payments-review");
     assertThatThrownBy(() -> bodies.requireCopyable(letter, "scratch"))
         .hasMessageContaining("[iban]");
+  }
+
+  @Test
+  void theExceptionOfAnOutageIsMaskedAndAbsentFromLists() {
+    fixture
+        .broker
+        .groups()
+        .heartbeat(
+            new FakeConnection("c"), BrokerFixture.consumer("id", "booking", "payments", "*"));
+    var paused = new PermitRequest.Paused("a", 0, new ConsumerFailure("Down", "bad IBAN DE89"), 0);
+    fixture.broker.groups().permit(new PermitRequest("booking", List.of("payments"), paused));
+    GroupAdmin groups = BrokerAdmin.of(as("admin")).groups();
+    assertThat(groups.status("booking").outage().orElseThrow().failure())
+        .isEqualTo(new ConsumerFailure("Down", MaskedCopy.WITHHELD_TEXT));
+    assertThat(
+            List.of(
+                    groups.statuses(),
+                    groups.statusesOf(List.of("booking")),
+                    groups.statusesIn("payments"))
+                .toString())
+        .doesNotContain("DE89");
   }
 
   @Test

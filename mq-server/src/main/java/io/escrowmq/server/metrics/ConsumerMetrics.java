@@ -40,6 +40,13 @@ final class ConsumerMetrics {
       if (kept > 0) {
         gauges.add("escrowmq_consumer_kept_backlog_messages", Labels.of(GROUP, group), kept);
       }
+      lags.status(group)
+          .outage()
+          .ifPresent(it ->
+              gauges.max(
+                  "escrowmq_consumer_dependency_down_ms",
+                  Labels.of(GROUP, group),
+                  Math.max(0, nowMs - it.since().toEpochMilli())));
       int shared = broker.groups().sharedClientIds(group).size();
       if (shared > 0) {
         // Every broker of this server sees the same clients, so take the maximum, not the sum.

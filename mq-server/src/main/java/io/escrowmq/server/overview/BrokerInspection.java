@@ -369,6 +369,13 @@ public final class BrokerInspection {
               group,
               lags.status(group).pausedAt().map(Instant::toEpochMilli).orElse(null),
               DetailsLink.group(group));
+      case DEPENDENCY_DOWN ->
+          addCounted(
+              CountedText.DEPENDENCY_DOWN,
+              it.messages(),
+              group,
+              lags.status(group).outage().map(one -> one.since().toEpochMilli()).orElse(null),
+              DetailsLink.group(group));
       case SLOW -> {
         boolean waits = !lags.status(group).resizeWaits().isEmpty();
         CountedText text = waits ? CountedText.AWAITED_RESIZE : CountedText.SLOW_GROUP;

@@ -39,6 +39,7 @@ enum CountedText {
   GROUP_BLOCKED(
       Code.GROUP_BLOCKED, "%1$s consumes in order and is blocked by a message; its lag is %4$s"),
   GROUP_PAUSED(Code.GROUP_PAUSED, "%1$s is paused; its lag is %4$s"),
+  DEPENDENCY_DOWN(Code.DEPENDENCY_DOWN, "%1$s waits for a dependency that is down"),
   AWAITED_RESIZE(
       Code.CONSUMERS_BEHIND,
       "%1$s consumes in order, and must first finish all queues from before a resize; its lag is %4$s"),

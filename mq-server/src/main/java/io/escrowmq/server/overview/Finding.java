@@ -202,6 +202,8 @@ public record Finding(
     GROUP_BLOCKED(Severity.ACT, Scope.SUMMED),
     /** An operator has paused a group. */
     GROUP_PAUSED(Severity.LOOK, Scope.SUMMED),
+    /** The consumers of a group wait for a dependency that is down. */
+    DEPENDENCY_DOWN(Severity.LOOK, Scope.SUMMED),
     /** Several clients of a group, or several devices, use the same client id. */
     ID_SHARED(Severity.LOOK, Scope.SHARED),
     /** Devices use at least 80 percent of a limit, in total or for one user. */

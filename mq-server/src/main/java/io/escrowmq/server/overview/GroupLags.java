@@ -65,6 +65,7 @@ public final class GroupLags {
             new GroupStatus(
                 group,
                 Optional.empty(),
+                Optional.empty(),
                 false,
                 0,
                 List.of(),
@@ -110,7 +111,9 @@ public final class GroupLags {
     /** Ordered consumption has stopped at a message. */
     BLOCKED,
     /** An operator has paused the group. */
-    PAUSED
+    PAUSED,
+    /** The consumers wait for a dependency that is down. */
+    DEPENDENCY_DOWN
   }
 
   /** Returns the names of all groups in sorted order. */
@@ -164,6 +167,9 @@ public final class GroupLags {
     GroupStatus status = status(group);
     if (status.pausedAt().isPresent()) {
       return Cause.PAUSED;
+    }
+    if (status.outage().isPresent()) {
+      return Cause.DEPENDENCY_DOWN;
     }
     // A link to another site keeps its offsets in a group that never has members. LinkInspection
     // reports the problems of links.
@@ -326,7 +332,13 @@ public final class GroupLags {
   public static Cause moreUrgent(Cause a, Cause b) {
     List<Cause> byUrgency =
         List.of(
-            Cause.PAUSED, Cause.BLOCKED, Cause.FAILING, Cause.NO_MEMBER, Cause.SLOW, Cause.NONE);
+            Cause.PAUSED,
+            Cause.DEPENDENCY_DOWN,
+            Cause.BLOCKED,
+            Cause.FAILING,
+            Cause.NO_MEMBER,
+            Cause.SLOW,
+            Cause.NONE);
     return byUrgency.indexOf(a) <= byUrgency.indexOf(b) ? a : b;
   }
 }

@@ -1,5 +1,6 @@
 package io.escrowmq.spi.protocol;
 
+import io.escrowmq.spi.protocol.readers.PermitRequest;
 import java.util.List;
 
 /** Client registration and group membership. Blocking. */
@@ -57,4 +58,14 @@ public interface GroupServices {
    * @throws BrokerException with {@link ErrorCode#FILTER_INVALID} and the position of the error
    */
   void checkSubscription(String consumerGroup, Subscription subscription);
+
+  /**
+   * Coordinates the instances of a listener that has a rate or a failing dependency. They must all
+   * ask the same broker, which keeps their state only in memory.
+   *
+   * @return a schedule for {@link PermitRequest.Calls}, and otherwise a step
+   * @throws BrokerException with {@link ErrorCode#TOPIC_NOT_FOUND} if none of the topics exists, or
+   *     with {@link ErrorCode#GROUP_NOT_FOUND}
+   */
+  PermitRequest.Result permit(PermitRequest request);
 }

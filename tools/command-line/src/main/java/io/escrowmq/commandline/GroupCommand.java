@@ -98,6 +98,13 @@ final class GroupCommand extends ParentCommand {
     @Nullable Integer priorityFactor;
 
     @Option(
+        names = "--max-rate",
+        paramLabel = "N",
+        description =
+            "The most messages a second that the group receives from each broker; 0 for no limit")
+    @Nullable Integer maxRate;
+
+    @Option(
         names = "--start-from",
         paramLabel = "POSITION",
         description =
@@ -114,6 +121,8 @@ final class GroupCommand extends ParentCommand {
           ordered,
           "priorityFactor",
           priorityFactor,
+          "maxRate",
+          maxRate,
           "startFrom",
           startFrom,
           "keepUnfinished",

@@ -4,6 +4,7 @@ import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.access.PermissionChecker;
+import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
 import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.storage.QueueId;
@@ -26,25 +27,26 @@ final class CheckedGroupAdmin implements GroupAdmin {
   @Override
   public GroupStatus status(String group) {
     permissionChecker.requireDescribe(Resource.group(group));
-    return withoutDeniedTopics(admin.status(group));
+    return withoutDeniedTopics(admin.status(group))
+        .withShownFailure(it -> permissionChecker.showFailure(group, it.topics(), it.failure()));
   }
 
   @Override
   public List<GroupStatus> statuses() {
     permissionChecker.requireCluster(PermissionChecker.GET);
-    return admin.statuses().stream().map(this::withoutDeniedTopics).toList();
+    return admin.statuses().stream().map(this::listed).toList();
   }
 
   @Override
   public List<GroupStatus> statusesIn(String topic) {
     permissionChecker.requireTopic(topic, PermissionChecker.GET);
-    return admin.statusesIn(topic);
+    return admin.statusesIn(topic).stream().map(CheckedGroupAdmin::withoutFailure).toList();
   }
 
   @Override
   public List<GroupStatus> statusesOf(List<String> groups) {
     groups.forEach(group -> permissionChecker.requireDescribe(Resource.group(group)));
-    return admin.statusesOf(groups).stream().map(this::withoutDeniedTopics).toList();
+    return admin.statusesOf(groups).stream().map(this::listed).toList();
   }
 
   @Override
@@ -102,6 +104,15 @@ final class CheckedGroupAdmin implements GroupAdmin {
   public DeletionEffect previewDeletion(String group) {
     permissionChecker.requireToDeleteGroup(broker, group);
     return admin.previewDeletion(group);
+  }
+
+  private GroupStatus listed(GroupStatus status) {
+    return withoutFailure(withoutDeniedTopics(status));
+  }
+
+  /** Lists omit exceptions, because reading one is audited. */
+  private static GroupStatus withoutFailure(GroupStatus status) {
+    return status.withShownFailure(_ -> ConsumerFailure.UNKNOWN);
   }
 
   private GroupStatus withoutDeniedTopics(GroupStatus status) {

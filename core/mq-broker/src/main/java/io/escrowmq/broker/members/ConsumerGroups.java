@@ -75,6 +75,7 @@ public final class ConsumerGroups {
   private final ConsumeModeTracker modes;
   private final FilterConflictTracker filterConflicts;
   private final PopDropTracker popDrops;
+  private final OutageTracker outages;
   private final TimeSource time;
   private final RebalanceNotifier rebalanceNotifier;
 
@@ -85,6 +86,7 @@ public final class ConsumerGroups {
     this.modes = new ConsumeModeTracker(time);
     this.filterConflicts = new FilterConflictTracker(time, audit);
     this.popDrops = new PopDropTracker(runtime, audit);
+    this.outages = new OutageTracker(time);
     this.rebalanceNotifier = new RebalanceNotifier(runtime, new GroupNotifier());
   }
 
@@ -96,6 +98,11 @@ public final class ConsumerGroups {
   /** Returns the component that reports the messages that POP consumers may drop. */
   public PopDropTracker popDrops() {
     return popDrops;
+  }
+
+  /** Returns the component that tracks the listeners that wait for a dependency. */
+  public OutageTracker outages() {
+    return outages;
   }
 
   /** Returns the component that detects groups that both pop and pull. */

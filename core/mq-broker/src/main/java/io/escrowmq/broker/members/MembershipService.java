@@ -4,6 +4,7 @@ import io.escrowmq.broker.filter.FilterCompiler;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.PeriodicTaskRunner;
+import io.escrowmq.broker.topics.GroupRateLimiter;
 import io.escrowmq.broker.topics.GroupTable;
 import io.escrowmq.broker.topics.TopicManager;
 import io.escrowmq.spi.protocol.BrokerException;
@@ -11,6 +12,7 @@ import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.readers.PermitRequest;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -23,16 +25,19 @@ public final class MembershipService implements GroupServices, BrokerFeature {
 
   private final Registry registry;
   private final TopicManager topics;
+  private final GroupRateLimiter rateLimiter;
   private final FilterCompiler filters;
   private final BiConsumer<Heartbeat.Consumer, Subscription> startGroup;
 
   public MembershipService(
       Registry registry,
       TopicManager topics,
+      GroupRateLimiter rateLimiter,
       FilterCompiler filters,
       BiConsumer<Heartbeat.Consumer, Subscription> startGroup) {
     this.registry = registry;
     this.topics = topics;
+    this.rateLimiter = rateLimiter;
     this.filters = filters;
     this.startGroup = startGroup;
   }
@@ -135,7 +140,33 @@ public final class MembershipService implements GroupServices, BrokerFeature {
   }
 
   @Override
+  public PermitRequest.Result permit(PermitRequest request) {
+    // Only existing topics and groups have a state, which bounds its size.
+    List<String> existing =
+        request.topics().stream()
+            .filter(it -> topics.queueCount(it) > 0)
+            .distinct()
+            .sorted()
+            .toList();
+    List<String> known =
+        existing.isEmpty() ? List.of(topics.require(request.topics().getFirst()).name()) : existing;
+    String group = request.consumerGroup();
+    registry.table().require(group);
+    OutageTracker outages = registry.consumers().outages();
+    return switch (request.subject()) {
+      case PermitRequest.Calls calls ->
+          rateLimiter.reserve(group, registry.table(), known.getFirst(), calls);
+      case PermitRequest.Paused paused -> outages.onPaused(group, known, paused);
+      case PermitRequest.Recovered _ -> {
+        outages.onRecovered(group, known);
+        yield PermitRequest.Step.RESUME;
+      }
+    };
+  }
+
+  @Override
   public void schedule(PeriodicTaskRunner tasks) {
+    tasks.everyScan("removing ended outages", registry.consumers().outages()::expire);
     tasks.everyScan("scanning the clients", this::expire);
     tasks.everyScan(
         "refreshing the groups' findings",

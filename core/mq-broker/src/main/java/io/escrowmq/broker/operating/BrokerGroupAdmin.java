@@ -313,6 +313,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
           new GroupStatus(
               group,
               registry.table().pauses().since(group),
+              registry.consumers().outages().of(group),
               registry.consumers().isActive(group),
               waiting.getOrDefault(group, 0L),
               queues,

@@ -1,17 +1,21 @@
 package io.escrowmq.broker.operating;
 
 import io.escrowmq.broker.layouts.ResizeWait;
+import io.escrowmq.broker.members.Outage;
 import io.escrowmq.spi.protocol.GroupProgress;
+import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.storage.QueueId;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * The progress of a consumer group on one broker.
  *
+ * @param outage the failure of a dependency for which consumers wait; only one broker knows of it
  * @param active whether the group has a member, or has requested messages recently
  * @param waitingForRetry the number of messages that pulling consumers have sent back, and that are
  *     not in the retry topic yet
@@ -28,6 +32,7 @@ import java.util.TreeMap;
 public record GroupStatus(
     String group,
     Optional<Instant> pausedAt,
+    Optional<Outage> outage,
     boolean active,
     long waitingForRetry,
     List<QueueStatus> queues,
@@ -65,12 +70,30 @@ public record GroupStatus(
     return new GroupStatus(
         group,
         pausedAt,
+        outage.filter(
+            it -> others.stream().anyMatch(one -> it.topics().contains(one.queue().topic()))),
         active,
         waitingForRetry,
         others,
         waits,
         inTopicsOf(others, skippedAtStart),
         inTopicsOf(others, filterConflicts),
+        mayHaveDropped,
+        lastLosses);
+  }
+
+  /** Returns a copy with the part of the outage's exception that a caller may see. */
+  public GroupStatus withShownFailure(Function<Outage, ConsumerFailure> show) {
+    return new GroupStatus(
+        group,
+        pausedAt,
+        outage.map(it -> it.withFailure(show.apply(it))),
+        active,
+        waitingForRetry,
+        queues,
+        resizeWaits,
+        skippedAtStart,
+        filterConflicts,
         mayHaveDropped,
         lastLosses);
   }

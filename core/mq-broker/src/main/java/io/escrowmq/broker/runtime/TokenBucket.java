@@ -1,8 +1,8 @@
 package io.escrowmq.broker.runtime;
 
 /**
- * A token bucket that holds at most the tokens of one second. The balance can be negative. Not
- * thread-safe.
+ * A token bucket that by default holds at most the tokens of one second. The balance can be
+ * negative. Not thread-safe.
  */
 public final class TokenBucket {
 
@@ -20,10 +20,14 @@ public final class TokenBucket {
    * Adds the tokens that are due, and returns the balance. A backward clock step removes no tokens.
    */
   public double refill(long perSecond, long nowNanos) {
+    return refill((double) perSecond, (double) perSecond, nowNanos);
+  }
+
+  /** Like {@link #refill(long, long)}, for a bucket that holds at most {@code capacity} tokens. */
+  public double refill(double perSecond, double capacity, long nowNanos) {
     double elapsedNanos = (double) Math.max(0, nowNanos - filledNanos);
     filledNanos = nowNanos;
-    tokens =
-        Math.min((double) perSecond, tokens + elapsedNanos * (double) perSecond / NANOS_PER_SECOND);
+    tokens = Math.min(capacity, tokens + elapsedNanos * perSecond / NANOS_PER_SECOND);
     return tokens;
   }
 

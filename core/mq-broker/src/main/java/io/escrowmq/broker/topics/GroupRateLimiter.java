@@ -2,18 +2,21 @@ package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerFeature;
+import io.escrowmq.broker.runtime.PeriodicTaskRunner;
 import io.escrowmq.broker.runtime.TokenBucket;
 import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.readers.PermitRequest;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Throttles groups that have a limit on messages per second. A pull or pop is admitted while the
  * group has quota left, regardless of how many messages it then finds; any excess delays the
- * group's next requests. Thread-safe.
+ * group's next requests. Also spaces the calls of listeners that have their own rate. Thread-safe.
  */
 public final class GroupRateLimiter implements BrokerFeature {
 
@@ -22,6 +25,18 @@ public final class GroupRateLimiter implements BrokerFeature {
 
   private static final long MAX_RATE = 1_000_000_000;
 
+  private static final double NANOS_PER_SECOND = 1e9;
+
+  private record Listener(String group, String topic) {}
+
+  /** A bucket of one token, so that calls never come in a burst. */
+  private record CallBucket(TokenBucket tokens, long intervalNanos) {
+    double refill(long nowNanos) {
+      return tokens.refill(NANOS_PER_SECOND / (double) intervalNanos, 1, nowNanos);
+    }
+  }
+
+  private final Map<Listener, CallBucket> calls = new HashMap<>();
   private final TimeSource time;
   private final Map<String, TokenBucket> buckets = new ConcurrentHashMap<>();
 
@@ -80,6 +95,45 @@ public final class GroupRateLimiter implements BrokerFeature {
         bucket.take(messages);
       }
     }
+  }
+
+  /**
+   * Reserves the next free times for calls of the group's listener of a topic. The group's limit
+   * applies if it is lower than the listener's rate.
+   */
+  public PermitRequest.Schedule reserve(
+      String group, GroupTable groups, String topic, PermitRequest.Calls wanted) {
+    GroupConfig config = groups.stored(group);
+    String text = config == null ? null : config.attributes().get(ATTRIBUTE);
+    long perSecond = text == null ? 0 : limit(text);
+    long intervalNanos =
+        Math.max(
+            wanted.intervalNanos(),
+            perSecond == 0 ? 0 : Math.ceilDiv((long) NANOS_PER_SECOND, perSecond));
+    synchronized (calls) {
+      long nowNanos = time.nanos();
+      CallBucket bucket =
+          calls.compute(
+              new Listener(group, topic),
+              (_, it) ->
+                  new CallBucket(
+                      it == null ? new TokenBucket(1, nowNanos) : it.tokens(), intervalNanos));
+      double missing = 1 - bucket.refill(nowNanos);
+      bucket.tokens().take(wanted.count());
+      return new PermitRequest.Schedule(
+          Math.round(missing * (double) intervalNanos), intervalNanos);
+    }
+  }
+
+  @Override
+  public void schedule(PeriodicTaskRunner tasks) {
+    tasks.everyScan(
+        "removing idle rate limits",
+        () -> {
+          synchronized (calls) {
+            calls.values().removeIf(it -> it.refill(time.nanos()) >= 1);
+          }
+        });
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.ServerPush;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.TransactionServices.Approval;
 import io.escrowmq.spi.protocol.cluster.TopicLayout;
+import io.escrowmq.spi.protocol.readers.PermitRequest;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Secret;
@@ -158,6 +159,8 @@ record Samples(Principal user, String text, Message message) {
             Map.entry(DeadLetterChange.Operation.class, new DeadLetterChange.Move("allowed")),
             Map.entry(ConfigurationEdit.class, ConfigurationEdit.remove(CatalogKind.TOPIC, text)),
             Map.entry(TopicLayout.class, TopicLayout.first(List.of(1))),
+            Map.entry(PermitRequest.Subject.class, new PermitRequest.Recovered()),
+            Map.entry(PermitRequest.Result.class, PermitRequest.Step.WAIT),
             Map.entry(Message.class, message),
             Map.entry(LookupMatch.Location.class, new LookupMatch.InQueue(message)),
             Map.entry(ClientConnection.class, new Connection(user)));

@@ -5,6 +5,7 @@ import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.readers.PermitRequest;
 import java.util.List;
 
 /**
@@ -53,6 +54,11 @@ record NamedGroups(BrokerServices broker, QueueNumberMapping queueNumberMapping)
   @Override
   public void checkSubscription(String consumerGroup, Subscription subscription) {
     broker.groups().checkSubscription(consumerGroup, subscription);
+  }
+
+  @Override
+  public PermitRequest.Result permit(PermitRequest request) {
+    return broker.groups().permit(request);
   }
 
   private ClientConnection named(ClientConnection connection) {

@@ -191,6 +191,7 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
    *     application of this name; such a group cannot be reset or deleted
    * @param active whether the group has members or has requested messages recently
    * @param pausedAt the start of the group's pause; absent if the group is not paused
+   * @param outage absent unless the consumers wait for a dependency
    * @param resizeWaits the resized topics whose newer messages an ordered group does not receive
    *     yet; absent if there are none
    * @param missingBrokers the brokers that did not respond, if the response combines several
@@ -209,6 +210,7 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
       boolean streamApplication,
       boolean active,
       @Nullable Instant pausedAt,
+      @Nullable DependencyOutage outage,
       @Nullable List<ResizeWait> resizeWaits,
       @Nullable GroupSettingsView settings,
       @Nullable List<String> missingBrokers) {}
@@ -220,6 +222,7 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
    * @param retryDelays durations such as {@code 10s}, of which the last repeats
    * @param ordered whether consumers receive each queue in order
    * @param priorityFactor the percentage of pops that read a priority topic by priority
+   * @param maxRate the most messages a second that the group receives from each broker
    * @param startFrom where the group starts in a topic that it has not read: {@code earliest},
    *     {@code latest} for the time of this request, a past time in ISO 8601, or {@code default}
    *     for the client's default
@@ -235,6 +238,7 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
       @Nullable List<String> retryDelays,
       @Nullable Boolean ordered,
       @Nullable Integer priorityFactor,
+      @Nullable Integer maxRate,
       @Nullable String startFrom,
       @Nullable Boolean keepUnfinished,
       @Nullable String deadLetterRetention) {
@@ -244,6 +248,7 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
           retryDelays,
           ordered,
           priorityFactor,
+          maxRate,
           keepUnfinished,
           deadLetterRetention,
           startFrom,
@@ -350,6 +355,7 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
         brokers.isStreamApplication(name),
         status.active(),
         status.pausedAt().orElse(null),
+        status.outage().map(DependencyOutage::of).orElse(null),
         status.resizeWaits().isEmpty() ? null : status.resizeWaits(),
         directory().find(name).map(GroupSettingsView::of).orElse(null),
         null);

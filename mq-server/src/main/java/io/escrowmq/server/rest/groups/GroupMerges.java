@@ -169,6 +169,11 @@ final class GroupMerges {
               .filter(Objects::nonNull)
               .findFirst()
               .orElse(null),
+          parts.stream()
+              .map(GroupDetails::outage)
+              .filter(Objects::nonNull)
+              .min(Comparator.comparing(DependencyOutage::since))
+              .orElse(null),
           resizeWaits(parts),
           parts.getFirst().settings(),
           missing(responses));

@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest.groups;
 
 import io.escrowmq.broker.pop.QueueOrder;
+import io.escrowmq.broker.topics.GroupRateLimiter;
 import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.server.files.DurationParser;
 import io.escrowmq.server.rest.ApiException;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param retryDelays durations such as {@code 10s}, of which the last repeats; empty for the
  *     broker's defaults
  * @param priorityFactor the percentage of pops that read a priority topic by priority
+ * @param maxRate the most messages a second that the group receives from each broker; 0 for no
+ *     limit
  * @param keepUnfinished whether messages, retries and open dead letters outlast the store's
  *     retention until the group has finished them
  * @param deadLetterRetention the minimum time for which dead letters stay: whole hours or days such
@@ -35,6 +38,7 @@ record GroupUpdate(
     @Nullable List<String> retryDelays,
     @Nullable Boolean ordered,
     @Nullable Integer priorityFactor,
+    @Nullable Integer maxRate,
     @Nullable Boolean keepUnfinished,
     @Nullable String deadLetterRetention,
     @Nullable String startFrom,
@@ -54,6 +58,10 @@ record GroupUpdate(
     Map<String, String> attributes = new HashMap<>(old.attributes());
     if (priorityFactor != null) {
       attributes.put(QueueOrder.PRIORITY_FACTOR, priorityFactor.toString());
+    }
+    if (maxRate != null) {
+      attributes.compute(
+          GroupRateLimiter.ATTRIBUTE, (_, _) -> maxRate == 0 ? null : maxRate.toString());
     }
     if (GroupStartPosition.DEFAULT.equals(startFrom)) {
       attributes.remove(GroupStartPosition.ATTRIBUTE);

@@ -33,7 +33,12 @@ record OverviewMerge(NodeLifecycle lifecycle, BrokerResolver brokers) implements
 
   private static final Set<String> LAG_CODES =
       Set.of(
-          "CONSUMERS_ABSENT", "CONSUMERS_BEHIND", "GROUP_FAILING", "GROUP_BLOCKED", "GROUP_PAUSED");
+          "CONSUMERS_ABSENT",
+          "CONSUMERS_BEHIND",
+          "GROUP_FAILING",
+          "GROUP_BLOCKED",
+          "GROUP_PAUSED",
+          "DEPENDENCY_DOWN");
 
   @Override
   public BrokerResponse merge(ScatterGather request) {

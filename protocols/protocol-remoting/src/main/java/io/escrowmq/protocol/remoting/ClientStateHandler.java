@@ -9,11 +9,15 @@ import io.escrowmq.protocol.remoting.request.RemotingRequest.HeartBeat;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueLocks;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.QueueRef;
 import io.escrowmq.protocol.remoting.request.RemotingRequest.Unregister;
+import io.escrowmq.protocol.remoting.request.RequestFields;
+import io.escrowmq.protocol.remoting.wire.ProtocolException;
 import io.escrowmq.protocol.remoting.wire.RemotingResponse;
 import io.escrowmq.protocol.remoting.wire.ResponseCodes;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.letters.ConsumerFailure;
+import io.escrowmq.spi.protocol.readers.PermitRequest;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -127,6 +131,45 @@ final class ClientStateHandler {
   RemotingResponse checkSubscription(CheckSubscription check) {
     services.groups().checkSubscription(check.group(), check.subscription());
     return RemotingResponse.success();
+  }
+
+  RemotingResponse permit(RequestFields fields) {
+    PermitRequest request;
+    try {
+      request =
+          new PermitRequest(
+              fields.text("consumerGroup"),
+              List.of(fields.text("topic").split(",", -1)),
+              permitSubject(fields));
+    } catch (IllegalArgumentException e) {
+      throw new ProtocolException(
+          ProtocolException.Fault.BAD_FIELD,
+          "request %s refused: %s".formatted(fields.code(), e.getMessage()),
+          e);
+    }
+    return RemotingResponse.success(
+        switch (services.groups().permit(request)) {
+          case PermitRequest.Schedule(long delayNanos, long intervalNanos) ->
+              Map.of(
+                  "delayNanos", Long.toString(delayNanos),
+                  "intervalNanos", Long.toString(intervalNanos));
+          case PermitRequest.Step step -> Map.of("step", step.name());
+        });
+  }
+
+  private static PermitRequest.Subject permitSubject(RequestFields fields) {
+    if (fields.flag("recovered", false)) {
+      return new PermitRequest.Recovered();
+    }
+    if (fields.textOrNull("pausedMs") == null) {
+      return new PermitRequest.Calls(fields.number("calls"), fields.longNumber("intervalNanos"));
+    }
+    return new PermitRequest.Paused(
+        fields.text("reader"),
+        fields.longNumber("pausedMs"),
+        new ConsumerFailure(
+            fields.textOr("exceptionClass", ""), fields.textOr("exceptionMessage", "")),
+        fields.numberOr("probeIntervalMs", 0));
   }
 
   RemotingResponse lock(QueueLocks locks) {

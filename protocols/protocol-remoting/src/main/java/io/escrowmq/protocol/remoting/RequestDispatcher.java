@@ -103,6 +103,8 @@ final class RequestDispatcher {
           from.runConcurrently(() -> clients.consumerList(list, from));
       case RemotingRequest.CheckSubscription it ->
           from.runConcurrently(() -> clients.checkSubscription(it));
+      case RemotingRequest.Permits(RequestFields fields) ->
+          from.runConcurrently(() -> clients.permit(fields));
       case RemotingRequest.LockQueues lock ->
           lockSequencer.lock(lock.locks(), from, () -> clients.lock(lock.locks()));
       case RemotingRequest.UnlockQueues lock ->

@@ -58,7 +58,7 @@ final class EveryRequest {
                 + "invisibleTime pollTime initMode index count popTime bornTime")) {
       fields.put(number, "0");
     }
-    for (String number : words("readQueueNums writeQueueNums perm")) {
+    for (String number : words("readQueueNums writeQueueNums perm calls intervalNanos")) {
       fields.put(number, "4");
     }
     for (String text :

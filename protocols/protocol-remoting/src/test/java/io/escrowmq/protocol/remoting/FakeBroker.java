@@ -33,6 +33,7 @@ import io.escrowmq.spi.protocol.access.CheckedBroker;
 import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.protocol.positions.PositionServices;
 import io.escrowmq.spi.protocol.positions.StoreIdentity;
+import io.escrowmq.spi.protocol.readers.PermitRequest;
 import io.escrowmq.spi.protocol.security.Caller;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
@@ -211,6 +212,11 @@ final class FakeBroker
   @Override
   public ConsumeServices consuming() {
     return this;
+  }
+
+  @Override
+  public PermitRequest.Result permit(PermitRequest request) {
+    return PermitRequest.Step.WAIT;
   }
 
   @Override

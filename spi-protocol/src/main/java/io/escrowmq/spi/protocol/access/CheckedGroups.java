@@ -4,6 +4,7 @@ import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.GroupServices;
 import io.escrowmq.spi.protocol.Heartbeat;
 import io.escrowmq.spi.protocol.Subscription;
+import io.escrowmq.spi.protocol.readers.PermitRequest;
 import io.escrowmq.spi.protocol.security.Principal;
 import java.util.List;
 
@@ -80,5 +81,12 @@ record CheckedGroups(GroupServices groups, PermissionChecker permissionChecker)
     permissionChecker.requireGroup(consumerGroup, PermissionChecker.SUB);
     permissionChecker.requireTopic(subscription.topic(), PermissionChecker.SUB);
     groups.checkSubscription(consumerGroup, subscription);
+  }
+
+  @Override
+  public PermitRequest.Result permit(PermitRequest request) {
+    permissionChecker.requireGroup(request.consumerGroup(), PermissionChecker.SUB);
+    request.topics().forEach(it -> permissionChecker.requireTopic(it, PermissionChecker.SUB));
+    return groups.permit(request);
   }
 }

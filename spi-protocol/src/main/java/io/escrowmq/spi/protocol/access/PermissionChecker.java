@@ -410,20 +410,23 @@ public record PermissionChecker(Authority authority, Caller caller, Resource clu
    * the group's dead letter of the message. May block to audit the read.
    */
   public MessageDesk.Step showStep(Message message, String group, MessageDesk.Step step) {
-    ConsumerFailure failure = step.failure();
-    if (failure.equals(ConsumerFailure.UNKNOWN)) {
-      return step;
-    }
     List<String> topics =
         Stream.concat(Stream.of(message.topic()), MessageOrigin.all(message).stream()).toList();
+    ConsumerFailure shown = showFailure(group, topics, step.failure());
+    return new MessageDesk.Step(step.event(), step.atMs(), step.attempt(), step.detail(), shown);
+  }
+
+  /** Like {@link #showStep}, for an exception about any message of these topics. */
+  public ConsumerFailure showFailure(String group, List<String> topics, ConsumerFailure failure) {
+    if (failure.equals(ConsumerFailure.UNKNOWN)) {
+      return failure;
+    }
     Optional<String> refusal = messages(READ).refusal(MessageOrigin.deadLettersOf(group), topics);
     refusal.ifPresent(this::reportOmission);
-    ConsumerFailure shown =
-        refusal.isPresent()
-            ? ConsumerFailure.UNKNOWN
-            : new ConsumerFailure(
-                failure.exceptionClass(), bodies().showError(topics, failure.exceptionMessage()));
-    return new MessageDesk.Step(step.event(), step.atMs(), step.attempt(), step.detail(), shown);
+    return refusal.isPresent()
+        ? ConsumerFailure.UNKNOWN
+        : new ConsumerFailure(
+            failure.exceptionClass(), bodies().showError(topics, failure.exceptionMessage()));
   }
 
   /** Returns the reason if an ACL entry denies reading any topic of the transaction. Blocks. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Prints the responses of the routes for consumer groups. */
@@ -126,12 +127,22 @@ public final class GroupReport {
           case "PAUSED" ->
               "paused since %s; './mq group resume %s' continues"
                   .formatted(group.path("pausedAt").asString(), group.path("name").asString());
+          case "DEPENDENCY_DOWN" -> outage(group.path("outage"));
           case "NO_MEMBER" -> "no consumers";
           case "BLOCKED" -> "blocked; ordered consumption has stopped at a message";
           case "FAILING" -> "failing; messages are being retried";
           case "SLOW" -> "slow; the consumers do not keep up";
           default -> null;
         });
+  }
+
+  private static String outage(JsonNode outage) {
+    return Stream.of(
+            "waiting for a dependency since " + outage.path("since").asString(),
+            outage.path("exceptionClass").asString(""),
+            outage.path("exceptionMessage").asString(""))
+        .filter(it -> !it.isEmpty())
+        .collect(Collectors.joining(": "));
   }
 
   private static List<?> row(JsonNode queue) {

@@ -147,6 +147,9 @@ public sealed interface RemotingRequest {
   /** An application's query or cancellation of a saga. */
   record Saga(RequestFields fields) implements Unparsed {}
 
+  /** A request of a listener that has a rate or a failing dependency. */
+  record Permits(RequestFields fields) implements Unparsed {}
+
   /** A request of an outbox relay. The body is valid only until the handler returns. */
   record Outbox(RequestFields fields, ByteBuffer body) implements Unparsed {}
 

@@ -148,6 +148,9 @@ public final class RequestCodes {
   /** EscrowMQ only: the ids of a broker's cluster and shard, and its incarnation. */
   public static final int GET_STORE_IDENTITY = 30_100;
 
+  /** Asks for the calls or probes that the instances of a listener share. */
+  public static final int REQUEST_PERMITS = 30_151;
+
   public static final int POP_MESSAGE = 200_050;
   public static final int ACK_MESSAGE = 200_051;
   public static final int PEEK_MESSAGE = 200_052;
