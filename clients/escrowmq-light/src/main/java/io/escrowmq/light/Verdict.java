@@ -17,12 +17,15 @@ public final class Verdict {
   private final Kind kind;
   private final @Nullable Duration pause;
   private final @Nullable Throwable cause;
+  private final @Nullable Boolean keyWaits;
 
   private Verdict(Kind kind, @Nullable Duration pause) {
-    this(kind, pause, null);
+    this(kind, pause, null, null);
   }
 
-  private Verdict(Kind kind, @Nullable Duration pause, @Nullable Throwable cause) {
+  private Verdict(
+      Kind kind, @Nullable Duration pause, @Nullable Throwable cause, @Nullable Boolean keyWaits) {
+    this.keyWaits = keyWaits;
     this.kind = kind;
     this.pause = pause;
     this.cause = cause;
@@ -70,7 +73,16 @@ public final class Verdict {
    * example an unwrapped cause, or an exception without confidential text.
    */
   public Verdict causedBy(Throwable exception) {
-    return new Verdict(kind, pause, exception);
+    return new Verdict(kind, pause, exception, keyWaits);
+  }
+
+  /** Returns this verdict with its own choice in place of {@link Listening#keyWaits}. */
+  public Verdict keyWaits(boolean waits) {
+    return new Verdict(kind, pause, cause, waits);
+  }
+
+  Optional<Boolean> keyWaits() {
+    return Optional.ofNullable(keyWaits);
   }
 
   Optional<Throwable> cause() {

@@ -1,6 +1,7 @@
 package io.escrowmq.saga;
 
 import io.escrowmq.light.EscrowClient;
+import io.escrowmq.light.FailureHandler;
 import io.escrowmq.light.Listener;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Received;
@@ -14,7 +15,11 @@ import java.util.function.BooleanSupplier;
 public interface CheckpointedTransactions extends LocalTransactions {
 
   /** Subscribes so that progress is reported only after a checkpoint. */
-  Subscription listen(EscrowClient client, Listening listening, Listener<Received> listener);
+  Subscription listen(
+      EscrowClient client,
+      Listening listening,
+      FailureHandler onFailure,
+      Listener<Received> listener);
 
   /**
    * Runs the processing of a command on this thread.

@@ -1,9 +1,9 @@
 package io.escrowmq.saga;
 
-import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -18,38 +18,36 @@ import org.slf4j.MDC;
  * @param interceptors the first one is outermost
  */
 record CommandProcessor(
-    Handler handler,
-    StepRetryPolicy retryPolicy,
-    List<StepInterceptor> interceptors,
-    StepAttempt.Timer timer) {
+    Handler handler, StepRetryPolicy retryPolicy, List<StepInterceptor> interceptors) {
   private static final Logger log = LoggerFactory.getLogger(EscrowSagas.class);
 
   /** Answers a command, or throws if the attempt has failed. */
   @FunctionalInterface
   interface Handler {
     StepReply answer(StepAttempt attempt) throws Exception;
+
+    /** Returns the handler that refuses the step, if the attempt that timed out was the last. */
+    default Optional<Handler> refusalAfter(JsonMembers command, Throwable timeout) {
+      return Optional.empty();
+    }
+  }
+
+  /** Carries a failure after which the client delivers the command again. */
+  private static final class PostponedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    PostponedException(Throwable cause) {
+      super(cause);
+    }
   }
 
   /**
-   * Processes a command, and returns false if the attempt has failed.
-   *
-   * @param replies receives the reply; if the attempt times out, first receives a failure reply as
-   *     soon as the timeout expires
+   * Processes a command, and returns false if the attempt has failed. Throws without a reply if the
+   * call was aborted, or the command is postponed.
    */
   boolean process(Received message, JsonMembers command, Consumer<StepReply> replies) {
-    StepInterceptor.Command call =
-        new StepInterceptor.Command(
-            message,
-            command.text("saga"),
-            command.text("key"),
-            command.text("step"),
-            command.text("action"));
-    StepAttempt attempt =
-        new StepAttempt(
-            command,
-            Wire.broker(message).orElse(""),
-            timer,
-            timeout -> replies.accept(failed(call, command, timeout)));
+    StepInterceptor.Command call = commandOf(message, command);
+    StepAttempt attempt = new StepAttempt(command, Wire.broker(message).orElse(""));
     StepReply reply;
     try (MDC.MDCCloseable saga = MDC.putCloseable("saga", call.saga());
         MDC.MDCCloseable key = MDC.putCloseable("sagaKey", call.key());
@@ -64,6 +62,29 @@ record CommandProcessor(
   }
 
   /**
+   * Like {@link #process}, for a command whose call has timed out, and may still be running on
+   * another thread.
+   */
+  boolean processTimeout(
+      Received message, JsonMembers command, Throwable timeout, Consumer<StepReply> replies) {
+    replies.accept(failureReply(commandOf(message, command), command, timeout));
+    return handler
+        .refusalAfter(command, timeout)
+        .map(it ->
+            new CommandProcessor(it, retryPolicy, interceptors).process(message, command, replies))
+        .orElse(false);
+  }
+
+  private static StepInterceptor.Command commandOf(Received message, JsonMembers command) {
+    return new StepInterceptor.Command(
+        message,
+        command.text("saga"),
+        command.text("key"),
+        command.text("step"),
+        command.text("action"));
+  }
+
+  /**
    * Runs the interceptors and the handler, and returns the reply. Once the handler has run, an
    * exception from an interceptor no longer changes the reply.
    */
@@ -73,7 +94,7 @@ record CommandProcessor(
       proceed(0, call, attempt, reply);
     } catch (Exception | Error e) { // any exception from the application
       if (reply.get() == null) {
-        return failed(call, attempt.command(), e);
+        return failed(call, attempt, e);
       }
       if (!reply.get().isFailure()) {
         log.warn("An interceptor failed after step {} was processed", call.step(), e);
@@ -91,7 +112,7 @@ record CommandProcessor(
       try {
         reply.set(handler.answer(attempt));
       } catch (Exception | Error e) { // logged here, where the interceptors' MDC is still set
-        reply.set(failed(call, attempt.command(), attempt.causeOf(e)));
+        reply.set(failed(call, attempt, e));
         throw e;
       }
     }
@@ -103,10 +124,16 @@ record CommandProcessor(
     return result.result();
   }
 
-  private StepReply failed(StepInterceptor.Command call, JsonMembers command, Throwable failure) {
-    if (failure instanceof CheckpointPendingException pending) {
-      throw pending; // without a reply, the server counts no attempt
+  private StepReply failed(StepInterceptor.Command call, StepAttempt attempt, Throwable failure) {
+    attempt.requireNotAborted();
+    if (retryPolicy.postpones(failure)) {
+      throw failure instanceof RuntimeException same ? same : new PostponedException(failure);
     }
+    return failureReply(call, attempt.command(), failure);
+  }
+
+  private StepReply failureReply(
+      StepInterceptor.Command call, JsonMembers command, Throwable failure) {
     log.warn(
         "Step {} of saga {} with the key {} failed to {}; the server will retry",
         call.step(),

@@ -56,6 +56,14 @@ public interface LocalTransactions {
     return run(work);
   }
 
+  /**
+   * Returns whether this implementation itself aborts the current transaction after a timeout or a
+   * shutdown, as EscrowMQ's Spring library does. By default, the step aborts the connection.
+   */
+  default boolean abortsWithCall() {
+    return false;
+  }
+
   /** Returns the table {@code escrow_step}; by default, that of the connection's default schema. */
   default Fence fence() {
     return Fence.create();

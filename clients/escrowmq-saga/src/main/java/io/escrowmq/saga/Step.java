@@ -1,6 +1,8 @@
 package io.escrowmq.saga;
 
+import io.escrowmq.light.Listening;
 import java.lang.reflect.Type;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +23,7 @@ public final class Step<C, A> {
   private final @Nullable FollowUp<C, A> undo;
   private final @Nullable FollowUp<C, A> confirm;
   private final Set<Trait> traits;
-  private final int threads;
+  private final Throttle throttle;
   private final StepRetryPolicy retryPolicy;
 
   /** Executes a step. */
@@ -32,7 +34,8 @@ public final class Step<C, A> {
      *
      * @return the answer, which is passed to later steps, the undo and the confirmation; may be
      *     null
-     * @throws StepRefused to refuse the step permanently; any other exception causes a retry
+     * @throws StepRefused to refuse the step permanently; any other exception causes a retry, and a
+     *     {@link io.escrowmq.light.RetryAfter} uses up no attempt
      */
     @Nullable A on(C command, StepCall call) throws Exception;
   }
@@ -78,18 +81,21 @@ public final class Step<C, A> {
   /** An undo or a confirmation. */
   record FollowUp<C, A>(Sequel<C, A> work, Arguments arguments) {}
 
+  /** The concurrency, and the rate; 0 calls for no limit. */
+  private record Throttle(int threads, int calls, Duration per) {}
+
   private Step(
       Definition<C, A> definition,
       @Nullable FollowUp<C, A> undo,
       @Nullable FollowUp<C, A> confirm,
       Set<Trait> traits,
-      int threads,
+      Throttle throttle,
       StepRetryPolicy retryPolicy) {
     this.definition = definition;
     this.undo = undo;
     this.confirm = confirm;
     this.traits = traits;
-    this.threads = threads;
+    this.throttle = throttle;
     this.retryPolicy = retryPolicy;
   }
 
@@ -110,7 +116,7 @@ public final class Step<C, A> {
         null,
         null,
         Set.of(),
-        8,
+        new Throttle(8, 0, Duration.ZERO),
         StepRetryPolicy.DEFAULT);
   }
 
@@ -164,7 +170,7 @@ public final class Step<C, A> {
   /** Sets a confirmation that uses only some of its arguments. */
   public Step<C, A> confirm(Sequel<C, A> work, Arguments arguments) {
     return new Step<>(
-        definition, undo, new FollowUp<>(work, arguments), traits, threads, retryPolicy);
+        definition, undo, new FollowUp<>(work, arguments), traits, throttle, retryPolicy);
   }
 
   /**
@@ -192,24 +198,45 @@ public final class Step<C, A> {
       throw new IllegalArgumentException(
           "the concurrency must be 1 to " + MAX_THREADS + ", not " + count);
     }
-    return new Step<>(definition, undo, confirm, traits, count, retryPolicy);
+    return new Step<>(
+        definition,
+        undo,
+        confirm,
+        traits,
+        new Throttle(count, throttle.calls(), throttle.per()),
+        retryPolicy);
+  }
+
+  /**
+   * Limits the commands of all instances together, including undos and confirmations; see {@link
+   * Listening#rate}.
+   */
+  public Step<C, A> rate(int calls, Duration per) {
+    Listening _ = Listening.to(name(), name()).rate(calls, per); // checks the arguments
+    return new Step<>(
+        definition,
+        undo,
+        confirm,
+        traits,
+        new Throttle(throttle.threads(), calls, per),
+        retryPolicy);
   }
 
   /** Sets how failures are retried; {@link StepRetryPolicy#DEFAULT} by default. */
   public Step<C, A> retry(StepRetryPolicy policy) {
-    return new Step<>(definition, undo, confirm, traits, threads, policy);
+    return new Step<>(definition, undo, confirm, traits, throttle, policy);
   }
 
   private Step<C, A> withUndo(@Nullable FollowUp<C, A> other) {
     Set<Trait> kept = copyOfTraits();
     kept.removeAll(Set.of(Trait.IRREVERSIBLE, Trait.NOTHING_TO_UNDO));
-    return new Step<>(definition, other, confirm, kept, threads, retryPolicy);
+    return new Step<>(definition, other, confirm, kept, throttle, retryPolicy);
   }
 
   private Step<C, A> with(Trait trait) {
     Set<Trait> all = copyOfTraits();
     all.add(trait);
-    return new Step<>(definition, undo, confirm, all, threads, retryPolicy);
+    return new Step<>(definition, undo, confirm, all, throttle, retryPolicy);
   }
 
   private Set<Trait> copyOfTraits() {
@@ -285,8 +312,10 @@ public final class Step<C, A> {
     return !traits.contains(Trait.WITHOUT_TRANSACTION);
   }
 
-  int threads() {
-    return threads;
+  /** Adds the step's concurrency, rate and pauses to the settings of its subscription. */
+  Listening configure(Listening plain) {
+    Listening listening = retryPolicy.withPauses(plain.concurrency(throttle.threads()));
+    return throttle.calls() == 0 ? listening : listening.rate(throttle.calls(), throttle.per());
   }
 
   StepRetryPolicy retryPolicy() {

@@ -1,59 +1,41 @@
 package io.escrowmq.saga;
 
+import io.escrowmq.light.internal.CallAbortedException;
+import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.SqlErrors;
+import io.escrowmq.tables.internal.TransactionAborter;
 import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One delivery of a command, which calls the application's function within the timeout of an
- * attempt. Used by the thread that processes the command and by the timer's thread.
+ * One delivery of a command, which ties the transactions and the timeout of the application's
+ * function to the {@link RunningCall}. Confined to the thread that processes the command.
  */
 final class StepAttempt {
+
+  private static final TransactionAborter ABORTER = new TransactionAborter();
+
   private final JsonMembers command;
   private final String broker;
-  private final Timer timer;
-  private final Consumer<TimeoutException> onTimeout;
+  private final Optional<RunningCall> running = RunningCall.current();
   private boolean called;
-
-  private @Nullable LocalTransactions database;
-  private Runnable cancelTimer = () -> {};
-
-  /** The thread that is in the application's function or in its commit. Guarded by this. */
-  private @Nullable Thread caller;
-
-  /** Set when the function has timed out. Guarded by this. */
-  private @Nullable TimeoutException timeout;
-
-  /** Runs tasks after a delay. */
-  @FunctionalInterface
-  interface Timer {
-    /** Schedules a task that may block, and returns the action that cancels it. */
-    Runnable schedule(Duration delay, Runnable task);
-  }
+  private boolean limited;
+  private RunningCall.Registration abortOfTransaction = () -> {};
 
   /**
    * Creates an attempt.
    *
    * @param broker the name of the broker that sent the command
-   * @param onTimeout called as soon as the timeout expires, because the application's function may
-   *     ignore the interrupt and keep running
    */
-  StepAttempt(
-      JsonMembers command, String broker, Timer timer, Consumer<TimeoutException> onTimeout) {
+  StepAttempt(JsonMembers command, String broker) {
     this.command = command;
     this.broker = broker;
-    this.timer = timer;
-    this.onTimeout = onTimeout;
   }
 
   JsonMembers command() {
@@ -64,21 +46,16 @@ final class StepAttempt {
     return broker;
   }
 
-  /**
-   * Whether the application's function was called and did not time out, so that a failure may have
-   * come from that function.
-   */
-  synchronized boolean reachedApplication() {
-    return called && timeout == null;
+  /** Whether the application's function was called, so that a failure may have come from it. */
+  boolean reachedApplication() {
+    return called;
   }
 
   /**
-   * Returns the timeout if the attempt has timed out, and otherwise {@code failure}. After a
-   * timeout, the rollback on the aborted connection fails too, and its exception would hide the
-   * timeout.
+   * Throws after a timeout or a shutdown. The function's result then says nothing about the step.
    */
-  synchronized Throwable causeOf(Throwable failure) {
-    return timeout == null ? failure : timeout;
+  void requireNotAborted() {
+    running.ifPresent(RunningCall::requireNotAborted);
   }
 
   /**
@@ -89,7 +66,6 @@ final class StepAttempt {
       LocalTransactions.Purpose purpose,
       LocalTransactions.Work<T> work)
       throws Exception {
-    database = transactions;
     boolean calledBefore = called;
     for (int tries = 1; ; tries++) {
       try {
@@ -117,6 +93,12 @@ final class StepAttempt {
           new LocalTransactions.Work<T>() {
             @Override
             public T on(Connection connection) throws Exception {
+              if (running.isPresent() && !transactions.abortsWithCall()) {
+                abortOfTransaction =
+                    running
+                        .get()
+                        .onAbort(ABORTER.prepare(connection, it -> transactions.run(it::apply)));
+              }
               return work.on(connection);
             }
 
@@ -139,76 +121,33 @@ final class StepAttempt {
    * Calls a function of the application.
    *
    * @param connection the connection of the function's transaction, if there is one
-   * @throws TimeoutException if the policy's timeout expired, whatever the function's result
+   * @throws CallAbortedException if the call was aborted, even if the function has returned
    */
   <T> T call(StepRetryPolicy policy, @Nullable Connection connection, Callable<T> function)
       throws Exception {
-    Optional<Duration> limit = policy.timeoutOfAttempt();
-    if (limit.isPresent()) {
-      watch(
-          limit.get(),
-          connection == null
-              ? null
-              : TransactionAborter.of(connection, Objects.requireNonNull(database)));
-    }
+    requireNotAborted();
+    policy.timeoutOfAttempt().ifPresent(limit -> running.ifPresent(it -> it.limitTo(limit)));
+    limited = policy.timeoutOfAttempt().isPresent();
     called = true;
-    T result;
     try (Reset _ = connection == null ? null : WorkTransaction.suspendTimeout(connection)) {
-      result = function.call();
-    } catch (Exception | Error e) { // any exception from the application
-      afterFunction(false);
-      throw e;
-    }
-    afterFunction(connection != null);
-    return result;
-  }
-
-  private synchronized void watch(Duration limit, @Nullable TransactionAborter aborter) {
-    caller = Thread.currentThread();
-    timeout = null;
-    cancelTimer = timer.schedule(limit, () -> expire(limit, aborter));
-  }
-
-  /** Keeps watching if a commit follows, because JPA, for example, writes only at the commit. */
-  private synchronized void afterFunction(boolean commitFollows) throws TimeoutException {
-    if (!commitFollows) {
-      stopWatching();
-    }
-    // Clear the interrupt flag. Otherwise the commit and the reply would fail, and the server would
-    // not count the attempt.
-    boolean unused = Thread.interrupted();
-    if (timeout != null) {
-      throw timeout;
-    }
-  }
-
-  private synchronized void stopWatching() {
-    if (caller != null) {
-      cancelTimer.run();
-      caller = null;
+      T result = function.call();
+      requireNotAborted();
+      return result;
+    } finally {
+      // The timeout also covers a commit, because JPA, for example, writes only then.
+      if (connection == null) {
+        stopWatching();
+      }
+      // Clear the interrupt flag, which the function may have set. The commit would fail.
       boolean unused = Thread.interrupted();
     }
   }
 
-  private void expire(Duration limit, @Nullable TransactionAborter aborter) {
-    TimeoutException expired =
-        new TimeoutException("the attempt took longer than " + limit.toMillis() + " ms");
-    synchronized (this) {
-      if (caller == null) {
-        return;
-      }
-      expired.setStackTrace(caller.getStackTrace());
-      timeout = expired;
-      caller.interrupt();
-      if (aborter != null) {
-        aborter.abortConnection(expired);
-      }
+  private void stopWatching() {
+    abortOfTransaction.close();
+    if (limited) {
+      limited = false;
+      running.ifPresent(it -> it.limitTo(StepRetryPolicy.MAX_DURATION));
     }
-    // Outside the lock, because this may wait for the pool, to which the caller returns a
-    // connection.
-    if (aborter != null) {
-      aborter.killSession(expired);
-    }
-    onTimeout.accept(expired);
   }
 }

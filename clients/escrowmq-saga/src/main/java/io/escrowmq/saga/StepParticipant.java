@@ -2,7 +2,6 @@ package io.escrowmq.saga;
 
 import io.escrowmq.inbox.Fence;
 import io.escrowmq.inbox.PostgresFence;
-import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
 import io.escrowmq.saga.LocalTransactions.Purpose;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -19,7 +18,8 @@ import java.util.function.UnaryOperator;
  *
  * @param database empty for a step that is idempotent by itself
  */
-record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions> database) {
+record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions> database)
+    implements CommandProcessor.Handler {
   private static final String NOT_DONE = StepReply.reason("closed before it was done");
   private static final Fence.Row CLOSED = new Fence.Row(Fence.State.CLOSED, NOT_DONE);
   private static final Fence.Row BEGUN = new Fence.Row(Fence.State.BEGUN, PayloadCodec.NULL);
@@ -42,7 +42,8 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
   }
 
   /** Returns the reply to a command. Throws if the command has failed and must be retried. */
-  StepReply answer(StepAttempt attempt) throws Exception {
+  @Override
+  public StepReply answer(StepAttempt attempt) throws Exception {
     String action = attempt.command().text("action");
     return switch (action) {
       case "do" -> execute(attempt);
@@ -58,7 +59,7 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     if (command.has("answer") && database.isPresent()) {
       update(attempt, row -> requireRowIfAnswered(command, row));
     }
-    boolean mayRefuse = !command.text("place").equals("after-pivot");
+    boolean mayRefuse = mayRefuse(command);
     if (mayRefuse && StepReply.attemptOf(command) > maxAttempts(command)) {
       // The attempts are used up, so refuse the step without running it. This happens if the last
       // permitted attempt timed out or could not store its refusal.
@@ -67,8 +68,9 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
     try {
       return replyFor(run(attempt));
     } catch (Exception | Error e) { // any exception from the application
+      attempt.requireNotAborted();
       Optional<String> reason = mayRefuse ? refusalIn(attempt, e) : Optional.empty();
-      if (reason.isEmpty() || e instanceof CheckpointPendingException) {
+      if (reason.isEmpty() || step().retryPolicy().postpones(e)) {
         throw e;
       }
       return replyFor(close(attempt, StepReply.reason(reason.get()), false));
@@ -77,18 +79,30 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
 
   private Optional<String> refusalIn(StepAttempt attempt, Throwable failure) {
     StepRetryPolicy policy = step().retryPolicy();
-    boolean last =
-        attempt.command().text("action").equals("do")
-            && StepReply.attemptOf(attempt.command()) >= maxAttempts(attempt.command());
     // Apply the policy's refuseOn types only if the application's function ran. A failure to lock
     // the row or to parse the command is no refusal, even if it has one of those types.
     return (attempt.reachedApplication() ? policy : StepRetryPolicy.DEFAULT)
         .refusalIn(failure)
-        .or(() ->
-            last
-                ? Optional.of(
-                    exhausted() + ": " + StepRetryPolicy.describe(attempt.causeOf(failure)))
-                : Optional.empty());
+        .or(() -> exhaustionBy(attempt.command(), failure));
+  }
+
+  private static boolean mayRefuse(JsonMembers command) {
+    return !command.text("place").equals("after-pivot");
+  }
+
+  /** Returns the reason for a refusal if the last permitted attempt has failed. */
+  private Optional<String> exhaustionBy(JsonMembers command, Throwable failure) {
+    return command.text("action").equals("do")
+            && mayRefuse(command)
+            && StepReply.attemptOf(command) >= maxAttempts(command)
+        ? Optional.of(exhausted() + ": " + StepRetryPolicy.describe(failure))
+        : Optional.empty();
+  }
+
+  @Override
+  public Optional<CommandProcessor.Handler> refusalAfter(JsonMembers command, Throwable timeout) {
+    return exhaustionBy(command, timeout)
+        .map(reason -> attempt -> replyFor(close(attempt, StepReply.reason(reason), false)));
   }
 
   /**

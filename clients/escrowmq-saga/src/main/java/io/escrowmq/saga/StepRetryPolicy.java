@@ -1,5 +1,8 @@
 package io.escrowmq.saga;
 
+import io.escrowmq.inbox.checkpoint.CheckpointPendingException;
+import io.escrowmq.light.Listening;
+import io.escrowmq.light.RetryAfter;
 import io.escrowmq.light.internal.CauseChain;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,27 +20,31 @@ import org.jspecify.annotations.Nullable;
 public final class StepRetryPolicy {
   /**
    * Retries until the step's timeout, with a back-off that doubles from 1 s to 5 minutes. An
-   * attempt may take any time, and only {@link StepRefused} refuses.
+   * attempt may take one day, and only {@link StepRefused} refuses.
    */
   public static final StepRetryPolicy DEFAULT =
-      new StepRetryPolicy(Integer.MAX_VALUE, List.of(), null, List.of());
+      new StepRetryPolicy(Integer.MAX_VALUE, List.of(), null, List.of(), List.of());
 
-  private static final Duration MAX_DURATION = Duration.ofDays(1);
+  /** Also the timeout of a call that has no other: the server then repeats the command. */
+  static final Duration MAX_DURATION = Duration.ofDays(1);
 
   private final int maxAttempts;
   private final List<Duration> backOffs;
   private final @Nullable Duration attemptTimeout;
   private final List<Class<? extends Throwable>> refusals;
+  private final List<Class<? extends Throwable>> outages;
 
   private StepRetryPolicy(
       int maxAttempts,
       List<Duration> backOffs,
       @Nullable Duration attemptTimeout,
-      List<Class<? extends Throwable>> refusals) {
+      List<Class<? extends Throwable>> refusals,
+      List<Class<? extends Throwable>> outages) {
     this.maxAttempts = maxAttempts;
     this.backOffs = backOffs;
     this.attemptTimeout = attemptTimeout;
     this.refusals = refusals;
+    this.outages = outages;
   }
 
   /**
@@ -52,7 +59,7 @@ public final class StepRetryPolicy {
     if (count < 1) {
       throw new IllegalArgumentException("the number of attempts must be 1 or more, not " + count);
     }
-    return new StepRetryPolicy(count, backOffs, attemptTimeout, refusals);
+    return new StepRetryPolicy(count, backOffs, attemptTimeout, refusals, outages);
   }
 
   /**
@@ -67,18 +74,18 @@ public final class StepRetryPolicy {
     }
     List<Duration> all = List.of(delays);
     all.forEach(delay -> requireInRange("a back-off", delay));
-    return new StepRetryPolicy(maxAttempts, all, attemptTimeout, refusals);
+    return new StepRetryPolicy(maxAttempts, all, attemptTimeout, refusals, outages);
   }
 
   /**
    * Limits one call of the step, its undo or its confirmation. When the timeout expires, the
-   * attempt fails and cannot commit: its thread is interrupted, and its connection is aborted.
+   * attempt fails and cannot commit: its connection is aborted, and its thread is interrupted.
    *
    * @param timeout 1 ms to one day
    */
   public StepRetryPolicy attemptTimeout(Duration timeout) {
     requireInRange("the timeout of an attempt", timeout);
-    return new StepRetryPolicy(maxAttempts, backOffs, timeout, refusals);
+    return new StepRetryPolicy(maxAttempts, backOffs, timeout, refusals, outages);
   }
 
   /**
@@ -88,7 +95,35 @@ public final class StepRetryPolicy {
   public StepRetryPolicy refuseOn(Class<? extends Throwable> type) {
     List<Class<? extends Throwable>> all = new ArrayList<>(refusals);
     all.add(type);
-    return new StepRetryPolicy(maxAttempts, backOffs, attemptTimeout, List.copyOf(all));
+    return new StepRetryPolicy(maxAttempts, backOffs, attemptTimeout, List.copyOf(all), outages);
+  }
+
+  /**
+   * Adds an exception type that means that a dependency is down, also as the cause of another
+   * exception. The step's service then pauses, and repeats one command until it succeeds. Like a
+   * {@link RetryAfter}, this uses up no attempt, and the step's timeout still applies.
+   */
+  public StepRetryPolicy pauseOn(Class<? extends Throwable> type) {
+    List<Class<? extends Throwable>> all = new ArrayList<>(outages);
+    all.add(type);
+    return new StepRetryPolicy(maxAttempts, backOffs, attemptTimeout, refusals, List.copyOf(all));
+  }
+
+  @SuppressWarnings("unchecked") // an array of a generic type
+  Listening withPauses(Listening listening) {
+    return listening.pauseOn((Class<? extends Throwable>[]) outages.toArray(Class<?>[]::new));
+  }
+
+  /**
+   * Whether the client delivers the same command again after this failure. The server then gets no
+   * reply, and so counts no attempt.
+   */
+  boolean postpones(Throwable failure) {
+    return CauseChain.of(failure)
+        .anyMatch(cause ->
+            cause instanceof RetryAfter
+                || cause instanceof CheckpointPendingException
+                || outages.stream().anyMatch(type -> type.isInstance(cause)));
   }
 
   private static void requireInRange(String name, Duration time) {

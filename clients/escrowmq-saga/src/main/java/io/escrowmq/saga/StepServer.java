@@ -6,9 +6,10 @@ import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
+import io.escrowmq.light.Verdict;
 import io.escrowmq.light.Wire;
+import io.escrowmq.light.internal.CallAbortedException;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
-import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.light.internal.SubscriptionFilter;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,9 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,13 +44,6 @@ final class StepServer {
   private final Map<String, StepParticipant> participants = new ConcurrentHashMap<>();
   private final List<StepInterceptor> interceptors = new CopyOnWriteArrayList<>();
 
-  /**
-   * Schedules the timeouts of attempts. The executor needs no shutdown, because its thread ends
-   * when idle.
-   */
-  private final ScheduledThreadPoolExecutor timeouts =
-      new ScheduledThreadPoolExecutor(1, StepServer::daemon);
-
   private volatile String application = "";
 
   StepServer(EscrowClient client, PayloadCodec payloadCodec) {
@@ -59,9 +52,6 @@ final class StepServer {
     this.pendingAnswers =
         new PendingAnswers(
             (broker, reply) -> new Wire(client).sendTo(broker, Outgoing.to(Saga.TOPIC, reply)));
-    timeouts.setRemoveOnCancelPolicy(true);
-    timeouts.setKeepAliveTime(10, TimeUnit.SECONDS);
-    timeouts.allowCoreThreadTimeOut(true);
   }
 
   void addInterceptor(StepInterceptor interceptor) {
@@ -77,10 +67,7 @@ final class StepServer {
     return listen(
         commandsIn(topic),
         new CommandProcessor(
-            attempt -> compose(saga, attempt.command()),
-            StepRetryPolicy.DEFAULT,
-            interceptors,
-            this::schedule),
+            attempt -> compose(saga, attempt.command()), StepRetryPolicy.DEFAULT, interceptors),
         Optional.empty(),
         Optional.empty());
   }
@@ -98,20 +85,26 @@ final class StepServer {
     StepParticipant participant = new StepParticipant(step, database, payloadCodec);
     participants.put(step.name(), participant);
     return listen(
-        commandsIn(step.name()).concurrency(step.threads()),
-        new CommandProcessor(participant::answer, step.retryPolicy(), interceptors, this::schedule),
+        step.configure(commandsIn(step.name())),
+        new CommandProcessor(participant, step.retryPolicy(), interceptors),
         Optional.of(new ServiceIdentity(database)),
         database);
   }
 
-  /** Reads by queue, in a group that has the topic's name and keeps its unfinished commands. */
+  /**
+   * Reads by queue, in a group that has the topic's name and keeps its unfinished commands. An undo
+   * must not wait for a postponed command, so there is no order.
+   */
   private static Listening commandsIn(String topic) {
     return Wire.listening(
-        new ConsumerGroupSpec(
-            topic,
-            ConsumerGroupSpec.ConsumeMode.PULL,
-            List.of(SubscriptionFilter.all(topic)),
-            true));
+            new ConsumerGroupSpec(
+                topic,
+                ConsumerGroupSpec.ConsumeMode.PULL,
+                List.of(SubscriptionFilter.all(topic)),
+                true))
+        .unordered()
+        .timeout(StepRetryPolicy.MAX_DURATION)
+        .retryAfter(RETRY_DELAYS);
   }
 
   private Subscription listen(
@@ -119,51 +112,69 @@ final class StepServer {
       CommandProcessor processor,
       Optional<ServiceIdentity> identity,
       Optional<LocalTransactions> database) {
-    Listening byQueue = listening.retryAfter(RETRY_DELAYS);
-    if (database.orElse(null) instanceof CheckpointedTransactions checkpointed) {
-      return checkpointed.listen(
-          client,
-          byQueue,
-          message -> {
-            JsonMembers command = JsonMembers.of(message.text());
-            checkpointed.process(
-                message, command.text("id"), () -> process(message, command, processor, identity));
-          });
+    CommandReceiver receiver =
+        new CommandReceiver(
+            processor,
+            identity,
+            database.orElse(null) instanceof CheckpointedTransactions it ? it : null);
+    return receiver.listen(listening);
+  }
+
+  /** Receives the commands of one subscription. */
+  private final class CommandReceiver {
+    private final CommandProcessor processor;
+    private final Optional<ServiceIdentity> identity;
+    private final @Nullable CheckpointedTransactions checkpointed;
+
+    CommandReceiver(
+        CommandProcessor processor,
+        Optional<ServiceIdentity> identity,
+        @Nullable CheckpointedTransactions checkpointed) {
+      this.processor = processor;
+      this.identity = identity;
+      this.checkpointed = checkpointed;
     }
-    return client.listen(
-        byQueue, message -> process(message, JsonMembers.of(message.text()), processor, identity));
-  }
 
-  private boolean process(
-      Received message,
-      JsonMembers command,
-      CommandProcessor processor,
-      Optional<ServiceIdentity> identity) {
-    identity.ifPresent(ServiceIdentity::resolve);
-    return processor.process(
-        message,
-        command,
-        reply -> {
-          StepReply signed = identity.map(it -> it.sign(reply, application)).orElse(reply);
-          Wire.sendBeside(message, Outgoing.to(Saga.TOPIC, signed.to(command)));
-        });
-  }
+    Subscription listen(Listening listening) {
+      return checkpointed == null
+          ? client.listen(listening.onFailure(this::onFailure), this::receive)
+          : checkpointed.listen(client, listening, this::onFailure, this::receive);
+    }
 
-  /**
-   * Runs a task after a delay, and returns the action that cancels the task. Each task gets its own
-   * thread, because it may wait for a database or a broker.
-   */
-  private Runnable schedule(Duration delay, Runnable task) {
-    Future<?> scheduled =
-        timeouts.schedule(() -> daemon(task).start(), delay.toNanos(), TimeUnit.NANOSECONDS);
-    return () -> scheduled.cancel(false);
-  }
+    private void receive(Received message) {
+      identity.ifPresent(ServiceIdentity::resolve);
+      process(message, (command, replies) -> processor.process(message, command, replies));
+    }
 
-  private static Thread daemon(Runnable task) {
-    Thread thread = DaemonThreads.factory("step-timeout").newThread(task);
-    thread.setUncaughtExceptionHandler(
-        (failed, e) -> log.warn("A timeout is reported only when its attempt returns", e));
-    return thread;
+    private Verdict onFailure(Received message, Throwable failure) {
+      if (failure instanceof CallAbortedException aborted && aborted.isTimeout()) {
+        try {
+          process(
+              message,
+              (command, replies) -> processor.processTimeout(message, command, failure, replies));
+          return Verdict.done();
+        } catch (RuntimeException e) {
+          failure.addSuppressed(e);
+        }
+      }
+      log.warn("The command in {} is retried", message, failure);
+      return Verdict.retry();
+    }
+
+    private void process(
+        Received message, BiPredicate<JsonMembers, Consumer<StepReply>> processing) {
+      JsonMembers command = JsonMembers.of(message.text());
+      Consumer<StepReply> replies =
+          reply -> {
+            StepReply signed = identity.map(it -> it.sign(reply, application)).orElse(reply);
+            Wire.sendBeside(message, Outgoing.to(Saga.TOPIC, signed.to(command)));
+          };
+      if (checkpointed == null) {
+        boolean _ = processing.test(command, replies);
+      } else {
+        checkpointed.process(message, command.text("id"), () -> processing.test(command, replies));
+      }
+    }
   }
 
   /**

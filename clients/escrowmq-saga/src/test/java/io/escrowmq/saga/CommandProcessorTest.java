@@ -26,7 +26,7 @@ final class CommandProcessorTest {
             .formatted(attempt);
     JsonMembers command = JsonMembers.of(body);
     List<String> replies = new ArrayList<>();
-    new CommandProcessor(handler, policy, List.of(interceptors), (_, _) -> () -> {})
+    new CommandProcessor(handler, policy, List.of(interceptors))
         .process(
             Received.of(Outgoing.to("pay", body).property("tenant", "north"), 1),
             command,

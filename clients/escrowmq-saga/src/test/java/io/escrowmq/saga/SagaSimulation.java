@@ -303,7 +303,7 @@ final class SagaSimulation {
       try {
         stepReply =
             new StepParticipant(step, Optional.of(new Transactions(command)), Jackson.PAYLOADS)
-                .answer(new StepAttempt(command, "broker", (_, _) -> () -> {}, _ -> {}));
+                .answer(new StepAttempt(command, "broker"));
       } catch (Died | StepRefused | IllegalStateException e) {
         stepReply = StepReply.failed(e.toString());
       }

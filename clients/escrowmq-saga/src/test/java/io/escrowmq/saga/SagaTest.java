@@ -126,6 +126,6 @@ final class SagaTest {
   }
 
   private static StepAttempt attempt(String command) {
-    return new StepAttempt(JsonMembers.of(command), "broker", (_, _) -> () -> {}, _ -> {});
+    return new StepAttempt(JsonMembers.of(command), "broker");
   }
 }

@@ -5,8 +5,6 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.h2.jdbcx.JdbcDataSource;
@@ -15,10 +13,6 @@ import org.h2.jdbcx.JdbcDataSource;
 final class StepDatabase implements AutoCloseable, LocalTransactions {
   static final String ID = "1".repeat(32);
 
-  /** The tasks of attempt timeouts, which a test runs to let a timeout expire. */
-  final List<Runnable> timers = new ArrayList<>();
-
-  final List<Exception> timeouts = new ArrayList<>();
   String place = "before-pivot";
   String command = "100";
   int attempt = 1;
@@ -66,13 +60,8 @@ final class StepDatabase implements AutoCloseable, LocalTransactions {
 
   String deliver(Step<?, ?> step, String action, Optional<LocalTransactions> database)
       throws Exception {
-    StepAttempt.Timer timer =
-        (_, task) -> {
-          timers.add(task);
-          return () -> {};
-        };
     return new StepParticipant(step, database, Jackson.PAYLOADS)
-        .answer(new StepAttempt(command(action), "broker-a", timer, timeouts::add))
+        .answer(new StepAttempt(command(action), "broker-a"))
         .members()
         .replace('"', '\'');
   }

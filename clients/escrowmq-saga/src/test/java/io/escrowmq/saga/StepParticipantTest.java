@@ -6,16 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.inbox.Fence;
+import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Received;
+import io.escrowmq.light.RetryAfter;
+import io.escrowmq.light.internal.CallAbortedException;
+import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.tables.SqlErrors;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -342,51 +349,116 @@ final class StepParticipantTest {
     assertThat(database.deliver(step, "do")).isEqualTo("'refused':'no such card'");
   }
 
+  /** Lets time pass for the current call, and returns whether that has interrupted the call. */
+  private static boolean isInterruptedAfter(Duration time) {
+    RunningCall call = RunningCall.current().orElseThrow();
+    call.abortIfOverdue(ClientClock.SYSTEM.nanos() + time.toNanos());
+    while (call.abortReason().isPresent() && !Thread.currentThread().isInterrupted()) {
+      Thread.onSpinWait();
+    }
+    return Thread.currentThread().isInterrupted();
+  }
+
+  /** Processes the command {@code do} as a subscription does, and returns the replies. */
+  private List<String> repliesTo(Step<?, ?> step) {
+    CommandProcessor processor =
+        new CommandProcessor(
+            new StepParticipant(step, Optional.of(database), Jackson.PAYLOADS),
+            step.retryPolicy(),
+            List.of());
+    Received message = Received.of(Outgoing.to("debit", ""), 1);
+    JsonMembers command = database.command("do");
+    List<String> replies = new ArrayList<>();
+    Consumer<StepReply> sender = it -> replies.add(it.members().replace('"', '\''));
+    Throwable failure =
+        new RunningCall(ClientClock.SYSTEM, Duration.ofDays(1))
+            .run(() -> processor.process(message, command, sender));
+    if (failure instanceof CallAbortedException aborted && aborted.isTimeout()) {
+      processor.processTimeout(message, command, failure, sender);
+    } else if (failure != null) {
+      replies.add("no reply: " + failure);
+    }
+    return replies;
+  }
+
   @Test
-  void anAttemptThatOutlivesItsTimeoutIsReportedAtOnceAndCannotCommit() throws Exception {
+  void anAttemptThatOutlivesItsTimeoutFailsOnceAndCannotCommit() throws Exception {
     Step<Long, String> step =
         step(
                 (cents, call) -> {
                   add(call, -cents);
-                  database.timers.getLast().run();
-                  calls.add(
-                      database.timeouts.size() + " " + Thread.currentThread().isInterrupted());
+                  calls.add("interrupted: " + isInterruptedAfter(Duration.ofSeconds(2)));
                   return "late";
                 })
             .retry(StepRetryPolicy.DEFAULT.attemptTimeout(Duration.ofSeconds(2)));
 
-    assertThatThrownBy(() -> database.deliver(step, "do")).hasMessageContaining("than 2000 ms");
-    assertThat(calls).containsExactly("1 true");
+    assertThat(repliesTo(step)).singleElement().asString().contains("'failed'", "of 2000 ms");
+    assertThat(calls).containsExactly("interrupted: true");
     assertThat(database.cents()).isEqualTo(1000);
-    database.deliver(plain.retry(step.retryPolicy()), "do");
-    database.timers.getLast().run();
-    assertThat(database.timeouts).hasSize(1);
-    assertThat(Thread.interrupted()).isFalse();
   }
 
   @Test
-  void theReasonOfAnAttemptThatTimesOutIsNotTheFailedRollback() throws Exception {
+  void theTimeoutOfAnAttemptEndsWithItsTransaction() {
+    Step<Long, String> step =
+        plain.retry(StepRetryPolicy.DEFAULT.attemptTimeout(Duration.ofMinutes(1)));
+
+    Throwable failure =
+        new RunningCall(ClientClock.SYSTEM, Duration.ofDays(1))
+            .run(() -> {
+              database.deliver(step, "do");
+              assertThat(isInterruptedAfter(Duration.ofHours(1))).isFalse();
+            });
+
+    assertThat(failure).isNull();
+  }
+
+  @Test
+  void aTimeoutOfTheLastAttemptIsTheReasonOfTheRefusal() {
+    Step<Long, String> step =
+        step((_, _) -> "late: " + isInterruptedAfter(Duration.ofSeconds(2)))
+            .retry(StepRetryPolicy.DEFAULT.attempts(1).attemptTimeout(Duration.ofSeconds(2)));
+
+    assertThat(repliesTo(step)).hasSize(2).last().asString().contains("'refused'", "of 2000 ms");
+  }
+
+  @Test
+  void aShutdownNeitherCommitsNorUsesUpTheLastAttempt() throws Exception {
     Step<Long, String> step =
         step(
-                (_, _) -> {
-                  database.timers.getLast().run();
-                  return "late";
+                (cents, call) -> {
+                  add(call, -cents);
+                  RunningCall.current()
+                      .orElseThrow()
+                      .abort(new CallAbortedException("closed", false));
+                  return "half";
                 })
-            .retry(StepRetryPolicy.DEFAULT.attempts(1).attemptTimeout(Duration.ofSeconds(2)));
-    LocalTransactions failingRollback =
-        new LocalTransactions() {
-          @Override
-          public <T> T run(Work<T> work) throws Exception {
-            try {
-              return database.run(work);
-            } catch (TimeoutException e) {
-              throw new IllegalStateException("the rollback failed");
-            }
-          }
-        };
+            .retry(StepRetryPolicy.DEFAULT.attempts(1));
 
-    assertThat(database.deliver(step, "do", Optional.of(failingRollback)))
-        .contains("refused", "than 2000 ms");
+    assertThat(repliesTo(step)).singleElement().asString().contains("no reply", "closed");
+    assertThat(database.cents()).isEqualTo(1000);
+    assertThat(repliesTo(plain)).singleElement().asString().contains("'done'");
+  }
+
+  @Test
+  void aPostponedCommandGetsNoReplyEvenOnItsLastAttempt() {
+    StepRetryPolicy policy =
+        StepRetryPolicy.DEFAULT
+            .attempts(1)
+            .refuseOn(IOException.class)
+            .pauseOn(ConnectException.class);
+    for (Exception failure :
+        List.of(new RetryAfter(Duration.ofSeconds(9), new IOException()), new ConnectException())) {
+      Step<Long, String> step =
+          step((_, _) -> {
+            throw failure;
+          });
+
+      assertThat(repliesTo(step.retry(policy)))
+          .singleElement()
+          .asString()
+          .contains("no reply", failure.toString());
+    }
+    assertThat(repliesTo(plain.retry(policy))).singleElement().asString().contains("'done'");
   }
 
   @Test

@@ -11,7 +11,8 @@ import java.lang.annotation.Target;
  * String}, or any type that the application's JSON mapper can read. Further parameters may be an
  * {@link IncomingMessage}, a {@code @Header}, or anything else that {@code
  * org.springframework.messaging} supports. If the method throws, the message is redelivered with
- * increasing delays, and finally becomes a dead letter ({@link EscrowDeadLetters}). The return
+ * increasing delays, and finally becomes a dead letter ({@link EscrowDeadLetters}). Later messages
+ * with its ordering key wait. A {@link io.escrowmq.light.RetryAfter} uses up no attempt. The return
  * value is the reply to {@link OutgoingMessage#request}.
  *
  * <p>In an application with a database, the method runs in a transaction, and its effects in that
@@ -70,8 +71,22 @@ public @interface EscrowListener {
    */
   boolean once() default true;
 
-  /** Whether messages with the same ordering key are received one at a time, in send order. */
+  /**
+   * Whether the messages of a queue that have no ordering key are also received one at a time, and
+   * failures are retried without a limit. Messages with the same ordering key are always received
+   * in send order, unless {@link #unordered} is set.
+   */
   boolean ordered() default false;
+
+  /** Whether ordering keys are ignored, so that later messages may overtake earlier ones. */
+  boolean unordered() default false;
+
+  /**
+   * Whether later messages with the same ordering key wait for a dead letter, although the listener
+   * has given up through {@link #attempts}, {@link #notRetried} or an error handler. They always
+   * wait for other dead letters, until the letter is resent, handled or purged.
+   */
+  boolean keyWaits() default false;
 
   /**
    * Whether every running instance receives each message that is sent while it runs. No inbox is
@@ -82,8 +97,8 @@ public @interface EscrowListener {
   /**
    * Whether the listener receives the most urgent messages of a topic with {@code
    * message.type=PRIORITY} first. The listener then leases single messages (POP) instead of reading
-   * by queue, so an expired lease counts as an attempt, and all instances of the group must have
-   * the same value. Excludes {@link #ordered} and {@link #broadcast}.
+   * by queue, so all instances of the group must have the same value. An ordering key keeps its
+   * order only within a priority. Excludes {@link #ordered} and {@link #broadcast}.
    */
   boolean byPriority() default false;
 
@@ -112,9 +127,9 @@ public @interface EscrowListener {
   String concurrencyString() default "";
 
   /**
-   * The number of deliveries before a message becomes a dead letter, at least 1. Default: 16, or
-   * unlimited for an ordered listener, because later messages with the same ordering key would
-   * overtake the failed one.
+   * The number of deliveries before a message becomes a dead letter, at least 1. Later messages
+   * with the same ordering key then continue, unless {@link #keyWaits} is set. Default: 16, after
+   * which the key waits; unlimited with {@link #ordered}.
    */
   int attempts() default DEFAULT_ATTEMPTS;
 
@@ -132,6 +147,26 @@ public @interface EscrowListener {
    * of another exception.
    */
   Class<? extends Throwable>[] notRetried() default {};
+
+  /**
+   * The exception types that mean that a dependency is down, also as the cause of another
+   * exception. The listener then pauses, and repeats one message until it succeeds. No attempt is
+   * used up.
+   */
+  Class<? extends Throwable>[] pauseOn() default {};
+
+  /**
+   * The limit for the calls of all instances together, such as {@code "5/s"}, {@code "100/m"} or
+   * {@code "1000/h"}. Default: none.
+   */
+  String rate() default "";
+
+  /**
+   * The limit for one call, such as {@code "2m"}. The call's transactions are then aborted, its
+   * thread is interrupted, and the attempt has failed. Default: the timeout of the method's
+   * {@code @Transactional}, or else 30 minutes.
+   */
+  String timeout() default "";
 
   /**
    * The name of the bean that decides the next step for a message on which the method failed.

@@ -14,8 +14,8 @@ public interface EscrowListeners extends SmartLifecycle {
 
   /**
    * Stops a listener from receiving further messages in this process. Messages in progress are
-   * finished, and other instances of the application continue. Returns immediately, so a listener
-   * can call this method.
+   * finished, however long they take, and other instances of the application continue. Returns
+   * immediately, so a listener can call this method.
    *
    * @throws IllegalArgumentException if no listener has the group
    */

@@ -59,7 +59,7 @@ public @interface SagaStep {
 
   /**
    * The limit for one call of the step, its undo or its confirmation, such as {@code "10s"}; see
-   * {@link StepRetryPolicy#attemptTimeout}. May contain placeholders. Default: none.
+   * {@link StepRetryPolicy#attemptTimeout}. May contain placeholders. Default: one day.
    */
   String attemptTimeout() default "";
 
@@ -68,6 +68,17 @@ public @interface SagaStep {
    * of another exception.
    */
   Class<? extends Throwable>[] refuseOn() default {};
+
+  /**
+   * The exception types that mean that a dependency is down; see {@link StepRetryPolicy#pauseOn}.
+   */
+  Class<? extends Throwable>[] pauseOn() default {};
+
+  /**
+   * The limit for the commands of all instances together, such as {@code "5/s"}, {@code "100/m"} or
+   * {@code "1000/h"}. May contain placeholders. Default: none.
+   */
+  String rate() default "";
 
   /** How a step is undone. */
   enum Undoing {

@@ -29,7 +29,7 @@ public record JavaDebitStep(DataSource source, boolean reserving) {
     JsonMembers members = JsonMembers.of(command);
     StepReply reply =
         new StepParticipant(step, database, new PayloadCodec(new NumberJson()))
-            .answer(new StepAttempt(members, "broker-a", (_, _) -> () -> {}, _ -> {}));
+            .answer(new StepAttempt(members, "broker-a"));
     ServiceIdentity identity = new ServiceIdentity(database);
     identity.resolve();
     return identity.sign(reply, "").to(members);

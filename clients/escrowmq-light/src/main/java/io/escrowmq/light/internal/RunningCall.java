@@ -35,6 +35,7 @@ public final class RunningCall {
   private @Nullable Thread thread;
   private boolean returned;
   private int commits;
+  private @Nullable Object attachment;
   private List<AbortHook> hooks = List.of();
 
   /** The reason of an abort, including one that waits for a commit. */
@@ -46,6 +47,12 @@ public final class RunningCall {
   @FunctionalInterface
   public interface Body {
     void run() throws Exception;
+  }
+
+  /** The registration of an action for {@link #onAbort}. */
+  public interface Registration extends AutoCloseable {
+    @Override
+    void close();
   }
 
   public RunningCall(ClientClock clock, Duration timeout) {
@@ -92,7 +99,7 @@ public final class RunningCall {
    *
    * @return the registration. After it has been closed, the action neither runs nor starts
    */
-  public AutoCloseable onAbort(Consumer<Exception> action) {
+  public Registration onAbort(Consumer<Exception> action) {
     CallAbortedException already;
     synchronized (this) {
       already = aborted;
@@ -144,7 +151,7 @@ public final class RunningCall {
       startTimeout(nowNanos);
     } else if (nowNanos - deadlineNanos >= 0 && aborted == null) {
       String message = "the call was aborted after its timeout of " + timeout.toMillis() + " ms";
-      abort(new CallAbortedException(message, true));
+      abort(new CallAbortedException(message, true, attachment));
     }
   }
 
@@ -179,12 +186,25 @@ public final class RunningCall {
     }
   }
 
+  /** Throws the reason if the call was aborted. */
+  public void requireNotAborted() {
+    CallAbortedException why = aborted;
+    if (why != null) {
+      throw why;
+    }
+  }
+
+  /** Gives the failure handler of a timeout the {@link CallAbortedException#attachment}. */
+  public synchronized void attach(Object state) {
+    attachment = state;
+  }
+
   /** Returns the reason if the call was aborted. */
   public Optional<CallAbortedException> abortReason() {
     return Optional.ofNullable(aborted);
   }
 
-  private final class AbortHook implements AutoCloseable {
+  private final class AbortHook implements Registration {
     private final Consumer<Exception> action;
 
     /** Keeps the action from aborting a connection that has gone back to its pool. */

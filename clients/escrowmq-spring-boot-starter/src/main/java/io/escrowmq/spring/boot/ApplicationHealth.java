@@ -4,12 +4,14 @@ import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.outbox.OutboxStatus;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowStreams;
+import io.escrowmq.spring.ListenerState;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.internal.client.DeclaredTopics;
 import io.escrowmq.spring.internal.sagas.SagaServices;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,13 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
           .ifAvailable(it -> problems.put("streams", it.problems()));
     }
     boolean receives = server.up() && problems.values().stream().allMatch(List::isEmpty);
+    // A restart would not bring a dependency back, so its outage only degrades the status.
+    problems.put(
+        "waiting",
+        statesOf(beans).stream()
+            .filter(it -> !it.waiting().isEmpty())
+            .map(it -> it.method() + ": " + it.waiting())
+            .toList());
     beans
         .getBeanProvider(DeclaredTopics.class)
         .ifAvailable(it -> problems.put("topics", it.problems()));
@@ -73,6 +82,14 @@ public record ApplicationHealth(String status, Map<String, Object> details) {
     // With an outbox, transactions commit during a broker outage, which also fails the listeners.
     boolean usable = receives || outbox.writesRows();
     return new ApplicationHealth(usable && refusal.isEmpty() ? "DEGRADED" : "DOWN", details);
+  }
+
+  /** Returns the states of the listeners and the saga steps. */
+  static List<ListenerState> statesOf(BeanFactory beans) {
+    List<ListenerState> all = new ArrayList<>();
+    beans.getBeanProvider(EscrowListeners.class).ifAvailable(it -> all.addAll(it.states()));
+    beans.getBeanProvider(SagaServices.class).ifAvailable(it -> all.addAll(it.states()));
+    return all;
   }
 
   static Map<String, Object> detailsOf(OutboxStatus table) {

@@ -3,6 +3,7 @@ package io.escrowmq.spring.boot;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.ListenerState;
 import java.util.List;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.InvalidEndpointRequestException;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
@@ -15,15 +16,17 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 public final class EscrowListenersEndpoint {
 
   private final EscrowListeners listeners;
+  private final BeanFactory beans;
 
-  EscrowListenersEndpoint(EscrowListeners listeners) {
+  EscrowListenersEndpoint(EscrowListeners listeners, BeanFactory beans) {
+    this.beans = beans;
     this.listeners = listeners;
   }
 
-  /** Returns all listeners. */
+  /** Returns all listeners and saga steps. */
   @ReadOperation
   public List<ListenerState> listeners() {
-    return listeners.states();
+    return ApplicationHealth.statesOf(beans);
   }
 
   /** Pauses or resumes a listener in this process. */

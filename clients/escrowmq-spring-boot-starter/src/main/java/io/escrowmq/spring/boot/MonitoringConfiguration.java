@@ -65,8 +65,8 @@ class MonitoringConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnAvailableEndpoint
-    EscrowListenersEndpoint escrowListenersEndpoint(EscrowListeners listeners) {
-      return new EscrowListenersEndpoint(listeners);
+    EscrowListenersEndpoint escrowListenersEndpoint(EscrowListeners listeners, BeanFactory beans) {
+      return new EscrowListenersEndpoint(listeners, beans);
     }
 
     @Bean

@@ -5,7 +5,6 @@ import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.DelayLevels;
 import io.escrowmq.light.internal.PropertyCodec;
-import io.escrowmq.spring.internal.transactions.PartialCommitException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,13 +28,7 @@ public record ListenerRetryPolicy(
 
   public static final int UNLIMITED = Integer.MAX_VALUE;
 
-  /**
-   * The maximum delay before an ordered listener retries a message. It is short, because all later
-   * messages of the queue wait too.
-   */
-  public static final Duration MAX_ORDERED_BACK_OFF = Duration.ofSeconds(30);
-
-  /** The minimum delay before an unordered message is redelivered. */
+  /** The minimum delay before a message is redelivered. */
   public static final Duration MIN_BACK_OFF = Duration.ofSeconds(1);
 
   /**
@@ -96,21 +89,16 @@ public record ListenerRetryPolicy(
     return attempt + (maxAttempts == UNLIMITED ? "" : " of " + maxAttempts);
   }
 
-  /** Returns whether a redelivery may succeed after this failure. */
-  public boolean isRetriable(Throwable failure) {
+  /** Returns whether the application has named this failure, or a cause, as not to be retried. */
+  public boolean givesUpOn(Throwable failure) {
     return CauseChain.of(failure)
-        .noneMatch(cause ->
-            cause instanceof PartialCommitException
-                || notRetried.stream().anyMatch(type -> type.isInstance(cause)));
+        .anyMatch(cause -> notRetried.stream().anyMatch(type -> type.isInstance(cause)));
   }
 
   /** Returns the delay before the next delivery; empty for the default delays. */
-  public Optional<Duration> backOffAfter(int attempt, boolean ordered) {
-    if (backOffs.isEmpty()) {
-      return Optional.empty();
-    }
-    Duration pause = backOffs.get(Math.min(attempt, backOffs.size()) - 1);
-    return Optional.of(
-        ordered && pause.compareTo(MAX_ORDERED_BACK_OFF) > 0 ? MAX_ORDERED_BACK_OFF : pause);
+  public Optional<Duration> backOffAfter(int attempt) {
+    return backOffs.isEmpty()
+        ? Optional.empty()
+        : Optional.of(backOffs.get(Math.clamp(attempt, 1, backOffs.size()) - 1));
   }
 }

@@ -1,11 +1,13 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.transactions.CommitVerifyingInvoker;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -145,6 +147,14 @@ public record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean,
         DeclaredTransaction.of(this).flatMap(DeclaredTransaction::nameWithoutRow));
   }
 
+  /** Returns the timeout of the method's {@code @Transactional}. */
+  Optional<Duration> transactionTimeout() {
+    return DeclaredTransaction.of(this)
+        .map(it -> it.attribute().getTimeout())
+        .filter(seconds -> seconds > 0)
+        .map(Duration::ofSeconds);
+  }
+
   /** Returns the advice of the given type that the bean's proxies apply to the method. */
   <A> Optional<A> advice(Class<A> type) {
     List<Advisor> advisors = new ArrayList<>();
@@ -209,12 +219,14 @@ public record HandlerMethodValidator(ConfigurableBeanFactory beans, Object bean,
   /**
    * Invokes the application's method, and returns its {@linkplain #finished finished} result.
    * Clears the interrupt flag, which the method may have left set, because the commit, the rollback
-   * and the reply still have to run on this thread. Shutdown is unaffected: a closing client does
-   * not rely on the flag.
+   * and the reply still have to run on this thread. Throws if the call was aborted, because the
+   * method may then have returned before its work was done.
    */
   public static @Nullable Object invoke(Callable<@Nullable Object> method) throws Exception {
     try {
-      return finished(method.call());
+      Object result = finished(method.call());
+      RunningCall.current().ifPresent(RunningCall::requireNotAborted);
+      return result;
     } finally {
       Thread.interrupted();
     }

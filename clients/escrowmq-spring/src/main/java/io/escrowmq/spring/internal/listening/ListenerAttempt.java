@@ -1,7 +1,9 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
+import io.escrowmq.spring.internal.transactions.PartialCommitException;
 import io.escrowmq.tables.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,13 +13,14 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
+import org.springframework.core.Ordered;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Records, for the failure handler, whether a listener call has committed and which MDC the call
  * failed with. Confined to the listener's thread, except that a JTA manager may report the commit
- * from another thread.
+ * from another thread, and that another thread handles a timeout.
  */
 final class ListenerAttempt implements TransactionSynchronization {
 
@@ -25,7 +28,7 @@ final class ListenerAttempt implements TransactionSynchronization {
   private final @Nullable GroupSession session;
   private volatile boolean committed;
   private boolean called;
-  private boolean committing;
+  private volatile boolean committing;
   private boolean outage;
   private @Nullable Map<String, String> logContext;
 
@@ -36,8 +39,12 @@ final class ListenerAttempt implements TransactionSynchronization {
 
     final transient ListenerAttempt attempt;
 
-    Failure(ListenerAttempt attempt, Throwable cause) {
-      super(cause);
+    final Throwable thrown;
+
+    /** The client repeats a message for some causes, which is wrong once something is committed. */
+    Failure(ListenerAttempt attempt, Throwable thrown) {
+      super(thrown.toString(), attempt.isCommitted() || isPartialCommit(thrown) ? null : thrown);
+      this.thrown = thrown;
       this.attempt = attempt;
     }
   }
@@ -51,6 +58,10 @@ final class ListenerAttempt implements TransactionSynchronization {
   ListenerAttempt(@Nullable SharedCalls sharedCalls, @Nullable GroupSession session) {
     this.sharedCalls = sharedCalls;
     this.session = session;
+  }
+
+  static boolean isPartialCommit(Throwable failure) {
+    return CauseChain.of(failure).anyMatch(PartialCommitException.class::isInstance);
   }
 
   @Nullable GroupSession session() {
@@ -103,6 +114,17 @@ final class ListenerAttempt implements TransactionSynchronization {
     return committing
         && !committed
         && !TransactionSynchronizationManager.isActualTransactionActive();
+  }
+
+  /** Learns of the commit before the application's callbacks, which may time out. */
+  @Override
+  public int getOrder() {
+    return Ordered.HIGHEST_PRECEDENCE;
+  }
+
+  @Override
+  public void afterCommit() {
+    markCommitted();
   }
 
   /** Unlike {@code afterCommit}, this callback runs even if another callback throws. */

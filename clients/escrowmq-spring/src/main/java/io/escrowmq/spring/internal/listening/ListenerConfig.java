@@ -3,11 +3,16 @@ package io.escrowmq.spring.internal.listening;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
+import io.escrowmq.light.internal.KeyOrder;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.light.internal.ProgressGate;
+import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.light.internal.SubscriptionFilter;
+import io.escrowmq.spring.internal.client.CallRate;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
@@ -25,6 +30,7 @@ public record ListenerConfig(
     boolean temporary,
     DeliveryMode deliveryMode,
     ListenerRetryPolicy listenerRetryPolicy,
+    CallLimits limits,
     boolean autoStartup) {
 
   /**
@@ -34,13 +40,56 @@ public record ListenerConfig(
    * @param batch the maximum number of messages per call
    */
   record DeliveryMode(
-      boolean ordered,
+      KeyOrder order,
+      KeyBlocking blocking,
       boolean broadcast,
       boolean byPriority,
       int concurrency,
       int batch,
       boolean shareTransaction,
       boolean virtualThreads) {}
+
+  /** The dead letters for which the later messages of their ordering key wait. */
+  enum KeyBlocking {
+    ALWAYS,
+    /** Except after {@code notRetried} or the decision of an error handler. */
+    AFTER_LAST_ATTEMPT,
+    /** The listener has set its own number of attempts. */
+    ONLY_PARTIAL_COMMITS
+  }
+
+  /** The attributes {@code timeout}, {@code rate} and {@code pauseOn}. */
+  record CallLimits(
+      Optional<Duration> timeout,
+      Optional<CallRate> rate,
+      List<Class<? extends Throwable>> pauseOn) {
+
+    static final CallLimits NONE = new CallLimits(Optional.empty(), Optional.empty(), List.of());
+
+    /** Lets Spring's own timeout fail a statement first, which keeps the connection usable. */
+    private static final Duration TRANSACTION_GRACE = Duration.ofSeconds(1);
+
+    private static final Duration MIN_WAIT_FOR_CONNECTION = Duration.ofMinutes(30);
+
+    /**
+     * Returns the action that starts a call's timeout anew when its method begins. The wait for a
+     * connection is not the message's fault, so it must not count against a short timeout.
+     */
+    Runnable timeoutStarter(Optional<Duration> transactionTimeout) {
+      Optional<Duration> limit = timeout.or(() -> transactionTimeout.map(TRANSACTION_GRACE::plus));
+      return () -> limit.ifPresent(it -> RunningCall.current().ifPresent(call -> call.limitTo(it)));
+    }
+
+    @SuppressWarnings("unchecked") // an array of a generic type
+    Listening applyTo(Listening plain) {
+      Listening limited = rate.map(it -> plain.rate(it.calls(), it.per())).orElse(plain);
+      return timeout
+          .filter(it -> it.compareTo(MIN_WAIT_FOR_CONNECTION) > 0)
+          .map(limited::timeout)
+          .orElse(limited)
+          .pauseOn((Class<? extends Throwable>[]) pauseOn.toArray(Class<?>[]::new));
+    }
+  }
 
   /** Returns the group on the brokers and in the application's tables. */
   public String group() {
@@ -74,9 +123,9 @@ public record ListenerConfig(
 
   /**
    * Returns the consumer settings, which use pull mode unless the listener receives broadcasts, or
-   * receives by priority. Pull mode is preferred to POP for three reasons: instances with the
-   * official client can share the group during an upgrade; only failures count as attempts; and no
-   * message waits for a lease to expire after a crash.
+   * receives by priority. Pull mode is preferred to POP because instances with the official client
+   * can share the group during an upgrade, and a message that succeeds promptly costs the broker no
+   * write.
    */
   Listening listening(boolean usesInbox) {
     ConsumerGroupSpec.ConsumeMode consumeMode =
@@ -91,7 +140,13 @@ public record ListenerConfig(
     Listening any =
         Wire.listening(deliveryMode.byPriority() ? spec.withRetries() : spec)
             .concurrency(deliveryMode.concurrency())
-            .attempts(listenerRetryPolicy.limit());
-    return deliveryMode.ordered() ? any.ordered() : any;
+            .attempts(listenerRetryPolicy.limit())
+            .keyWaits(deliveryMode.blocking() != KeyBlocking.ONLY_PARTIAL_COMMITS);
+    return limits.applyTo(
+        switch (deliveryMode.order()) {
+          case NONE -> any.unordered();
+          case KEY -> any;
+          case KEY_OR_QUEUE -> any.ordered();
+        });
   }
 }

@@ -1,15 +1,20 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.light.internal.KeyOrder;
 import io.escrowmq.light.internal.SubscriptionFilter;
 import io.escrowmq.light.internal.TopicNames;
 import io.escrowmq.spring.EscrowDeadLetters;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.SetupException;
+import io.escrowmq.spring.internal.client.CallDurations;
+import io.escrowmq.spring.internal.client.CallRate;
 import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
@@ -43,7 +48,8 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
     checkName("The group of " + method, group);
     ListenerConfig.DeliveryMode deliveryMode =
         new ListenerConfig.DeliveryMode(
-            listener.ordered(),
+            order(listener, method),
+            blocking(listener),
             listener.broadcast(),
             listener.byPriority(),
             concurrency(listener, method),
@@ -58,10 +64,6 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         listener.shareTransaction() && deliveryMode.batch() > 1,
         method + " has both shareTransaction and batch",
         "Remove shareTransaction: the messages of a batch always share a transaction.");
-    rejectIf(
-        deliveryMode.batch() > 1 && deliveryMode.ordered(),
-        method + " is both ordered and a batch listener",
-        "Remove batch or ordered: one failed message would make the whole ordered batch fail.");
     List<String> names = names(listener, method);
     return new ListenerConfig(
         topics.stream().distinct().map(topic -> selection(topic, listener, method)).toList(),
@@ -69,9 +71,54 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         names.size() == 1 && TemporaryGroups.isTemporary(listener.group(), resolve),
         deliveryMode,
         attempts(listener, method),
+        limits(listener, method),
         listener.autoStartup().isEmpty()
             ? defaults.autoStartup()
             : flag(resolved(listener.autoStartup()), method));
+  }
+
+  private static KeyOrder order(EscrowListener listener, Method method) {
+    rejectIf(
+        listener.unordered() && (listener.ordered() || listener.keyWaits()),
+        method + " has unordered together with ordered or keyWaits",
+        "Remove unordered to keep the order of each key, or remove the other attribute.");
+    if (listener.ordered()) {
+      return KeyOrder.KEY_OR_QUEUE;
+    }
+    return listener.unordered() ? KeyOrder.NONE : KeyOrder.KEY;
+  }
+
+  private static ListenerConfig.KeyBlocking blocking(EscrowListener listener) {
+    if (listener.keyWaits()) {
+      return ListenerConfig.KeyBlocking.ALWAYS;
+    }
+    return specifiesAttempts(listener)
+        ? ListenerConfig.KeyBlocking.ONLY_PARTIAL_COMMITS
+        : ListenerConfig.KeyBlocking.AFTER_LAST_ATTEMPT;
+  }
+
+  private ListenerConfig.CallLimits limits(EscrowListener listener, Method method) {
+    Optional<Duration> timeout =
+        parsed("timeout", listener.timeout(), CallDurations::parse, "30s or 2h", method);
+    rejectIf(
+        timeout.filter(it -> it.toMillis() < 1).isPresent(),
+        "timeout of " + method + " is '" + resolved(listener.timeout()) + "'",
+        "It must be 1 ms or more.");
+    Optional<CallRate> rate =
+        parsed("rate", listener.rate(), CallRate::parse, "5/s, 100/m or 1000/h", method);
+    return new ListenerConfig.CallLimits(timeout, rate, List.of(listener.pauseOn()));
+  }
+
+  /** Returns empty if the attribute is not set. */
+  private <T> Optional<T> parsed(
+      String name, String text, Function<String, T> parser, String examples, Method method) {
+    try {
+      return Optional.of(resolved(text)).filter(it -> !it.isEmpty()).map(parser);
+    } catch (IllegalArgumentException e) {
+      throw new SetupException(
+          name + " of " + method + " is invalid: " + e.getMessage(),
+          "Write it like " + examples + ".");
+    }
   }
 
   /** Returns all names of a listener's group, oldest first. */
@@ -100,8 +147,17 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         List.of(SubscriptionFilter.all(DEAD_LETTERS + names.get(0))),
         names.stream().map(it -> it + DEAD_LETTERS_GROUP).toList(),
         names.size() == 1 && TemporaryGroups.isTemporary(deadLetters.of(), resolve),
-        new ListenerConfig.DeliveryMode(false, false, false, 1, 1, false, virtualThreads()),
+        new ListenerConfig.DeliveryMode(
+            KeyOrder.NONE,
+            ListenerConfig.KeyBlocking.ONLY_PARTIAL_COMMITS,
+            false,
+            false,
+            1,
+            1,
+            false,
+            virtualThreads()),
         ListenerRetryPolicy.forDeadLetters(ListenerDefaults.NONE.attempts()),
+        ListenerConfig.CallLimits.NONE,
         defaults.autoStartup());
   }
 
@@ -145,18 +201,14 @@ record ListenerConfigReader(UnaryOperator<String> resolve, ListenerDefaults defa
         listener.broadcast()
             && (specifiesAttempts(listener)
                 || !listener.backOff().isEmpty()
-                || listener.notRetried().length > 0),
+                || listener.notRetried().length > 0
+                || listener.keyWaits()),
         method + " receives broadcasts, which are never redelivered",
-        "Remove attempts, backOff and notRetried.");
+        "Remove attempts, backOff, notRetried and keyWaits.");
     List<Duration> pauses =
         splitList(listener.backOff()).stream().map(it -> pause(it, method)).toList();
     for (Duration pause : pauses) {
       String subject = "backOff of " + method + " has a delay of ";
-      Duration max = ListenerRetryPolicy.MAX_ORDERED_BACK_OFF;
-      rejectIf(
-          listener.ordered() && pause.compareTo(max) > 0,
-          subject + pause.toSeconds() + " s",
-          "An ordered listener waits at most " + max.toSeconds() + " s.");
       rejectIf(
           pause.compareTo(ListenerRetryPolicy.MIN_BACK_OFF) < 0,
           subject + pause.toMillis() + " ms",

@@ -15,9 +15,12 @@ import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.client.SharedClient;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,15 +44,19 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
   private volatile boolean enabled;
   private boolean stopped;
 
-  /** Completes when all earlier subscriptions are closed; each may take 20 s. */
-  private CompletableFuture<?> closing = CompletableFuture.completedFuture(true);
+  /** The earlier subscriptions whose calls are still running. */
+  private final Set<io.escrowmq.light.Subscription> closing = ConcurrentHashMap.newKeySet();
+
+  private final Duration shutdownWait;
 
   ListenerContainer(
       SharedClient client,
       ListenerInvoker listenerInvoker,
       boolean usesInbox,
       @Nullable CheckpointSupervisor checkpoints,
-      @Nullable GroupRenameGuard renameGuard) {
+      @Nullable GroupRenameGuard renameGuard,
+      Duration shutdownWait) {
+    this.shutdownWait = shutdownWait;
     this.renameGuard = renameGuard;
     this.client = client;
     this.usesInbox = usesInbox;
@@ -68,7 +75,8 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
         listenerConfig().topics(),
         toString(),
         !enabled,
-        trouble().orElse(""));
+        trouble().orElse(""),
+        Optional.ofNullable(receiving).flatMap(it -> it.pauseReason()).orElse(""));
   }
 
   /**
@@ -131,8 +139,7 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
     CompletableFuture<?> closed;
     synchronized (this) {
       session = null;
-      closeSubscription();
-      closed = closing;
+      closed = closeAll(shutdownWait);
     }
     closed.join();
   }
@@ -186,7 +193,7 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
     if (enabled) {
       enabled = false;
       log.info("{} is paused", this);
-      closeSubscription();
+      CompletableFuture<?> _ = closeAll(ChronoUnit.FOREVER.getDuration());
     }
   }
 
@@ -199,21 +206,28 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
   /** Stops receiving. The result completes when the messages in progress are finished. */
   public synchronized CompletableFuture<?> stop() {
     stopped = true;
-    closeSubscription();
-    return checkpoints == null ? closing : checkpoints.stop();
+    CompletableFuture<?> closed = closeAll(shutdownWait);
+    return checkpoints == null ? closed : checkpoints.stop();
   }
 
-  private void closeSubscription() {
+  /** Closes the subscription, and shortens the wait of earlier ones to this time. */
+  private CompletableFuture<?> closeAll(Duration wait) {
     io.escrowmq.light.Subscription current = receiving;
     receiving = null;
     if (current != null) {
       Wire.beginToClose(current);
-      closing =
-          CompletableFuture.allOf(
-              closing,
-              CompletableFuture.runAsync(
-                  current::close, task -> DaemonThreads.start("pause", task)));
+      closing.add(current);
     }
+    return CompletableFuture.allOf(
+        closing.stream()
+            .map(it ->
+                CompletableFuture.runAsync(
+                    () -> {
+                      it.close(wait);
+                      closing.remove(it);
+                    },
+                    task -> DaemonThreads.start("pause", task)))
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   /**

@@ -4,6 +4,8 @@ import io.escrowmq.inbox.ReusedKeyException;
 import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Verdict;
+import io.escrowmq.light.internal.CallAbortedException;
+import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.NextStep;
 import io.escrowmq.spring.ReceiveError;
@@ -117,6 +119,7 @@ final class ListenerInvoker {
       return;
     }
     ListenerAttempt attempt = new ListenerAttempt(null, session);
+    RunningCall.current().ifPresent(it -> it.attach(attempt));
     try {
       process(messages, attempt);
     } catch (Exception | Error e) { // any exception of the application
@@ -192,9 +195,14 @@ final class ListenerInvoker {
 
     if (thrown instanceof ListenerAttempt.Failure failure) {
       ListenerAttempt attempt = failure.attempt;
-      Throwable cause = Objects.requireNonNull(failure.getCause());
+      Throwable cause = failure.thrown;
       return attempt.withLogContext(
           () -> verdict(message, cause, attempt.isCommitted(), attempt.isOutage()).causedBy(cause));
+    }
+    if (thrown instanceof CallAbortedException timeout
+        && timeout.attachment() instanceof ListenerAttempt attempt) {
+      // Only another delivery can tell whether a commit in progress has succeeded.
+      return verdict(message, thrown, attempt.isCommitted(), attempt.hasReachedCommit());
     }
     return verdict(message, thrown, false, false);
   }
@@ -205,19 +213,32 @@ final class ListenerInvoker {
    * @param committed whether the listener's transaction has committed despite the failure. The
    *     message must then neither become a dead letter nor be reported as failed to a requester,
    *     because the application would compensate or repeat an effect that has happened
-   * @param outage whether the database failed before the method was called. The last attempt is
-   *     then repeated
+   * @param outage whether the database failed before the method was called, or has not ended the
+   *     commit in time. The last attempt is then repeated
    */
   private Verdict verdict(Received message, Throwable thrown, boolean committed, boolean outage) {
     Exception failure = thrown instanceof Exception known ? known : new ExecutionException(thrown);
     ListenerRetryPolicy listenerRetryPolicy = listenerConfig.listenerRetryPolicy();
     int attempt = listenerRetryPolicy.number(message);
-    NextStep wanted = decide(message, attempt, failure, committed, outage);
+    boolean last = !outage && attempt >= listenerRetryPolicy.maxAttempts();
+    NextStep usual = committed ? NextStep.DONE : stepAfterRollback(message, last, outage, failure);
+    NextStep chosen = askErrorHandler(message, attempt, failure, usual);
+    NextStep wanted = chosen == NextStep.RETRY && last ? NextStep.DEAD_LETTER : chosen;
     boolean done =
         committed
             ? wanted == NextStep.DEAD_LETTER
             : ListenerReplies.notifyRequester(message, failure);
     NextStep step = done ? NextStep.DONE : wanted;
+    logFailure(message, failure, committed, step);
+    return switch (step) {
+      case DONE -> Verdict.done();
+      case DEAD_LETTER -> Verdict.deadLetter().keyWaits(keyWaits(failure, last));
+      case RETRY -> retryAfter(attempt);
+    };
+  }
+
+  private void logFailure(Received message, Exception failure, boolean committed, NextStep step) {
+    ListenerRetryPolicy policy = listenerConfig.listenerRetryPolicy();
     log.warn(
         "{} failed {} message {} of topic {}{}, attempt {}: {}",
         method,
@@ -225,33 +246,34 @@ final class ListenerInvoker {
         message.id(),
         message.topic(),
         message.keys().isEmpty() ? "" : " with the keys " + String.join(" ", message.keys()),
-        listenerRetryPolicy.describe(attempt),
+        policy.describe(policy.number(message)),
         listenerConfig.deliveryMode().broadcast() ? "NOT DELIVERED AGAIN" : step,
         failure);
-    return switch (step) {
-      case DONE -> Verdict.done();
-      case DEAD_LETTER -> Verdict.deadLetter();
-      case RETRY ->
-          attempt >= listenerRetryPolicy.maxAttempts()
-              ? Verdict.postpone(OUTAGE_PAUSE)
-              : listenerRetryPolicy
-                  .backOffAfter(attempt, listenerConfig.deliveryMode().ordered())
-                  .map(Verdict::retryAfter)
-                  .orElseGet(Verdict::retry);
-    };
   }
 
-  private NextStep decide(
-      Received message, int attempt, Exception failure, boolean committed, boolean outage) {
+  private Verdict retryAfter(int attempt) {
+    ListenerRetryPolicy policy = listenerConfig.listenerRetryPolicy();
+    return attempt >= policy.maxAttempts()
+        ? Verdict.postpone(OUTAGE_PAUSE)
+        : policy.backOffAfter(attempt).map(Verdict::retryAfter).orElseGet(Verdict::retry);
+  }
+
+  /** Returns whether the later messages of a dead letter's ordering key wait for it. */
+  private boolean keyWaits(Exception failure, boolean lastAttempt) {
+    return ListenerAttempt.isPartialCommit(failure)
+        || switch (listenerConfig.deliveryMode().blocking()) {
+          case ALWAYS -> true;
+          case AFTER_LAST_ATTEMPT ->
+              lastAttempt && !listenerConfig.listenerRetryPolicy().givesUpOn(failure);
+          case ONLY_PARTIAL_COMMITS -> false;
+        };
+  }
+
+  private NextStep askErrorHandler(
+      Received message, int attempt, Exception failure, NextStep defaultStep) {
     if (listenerConfig.deliveryMode().broadcast()) {
       return NextStep.DONE;
     }
-    boolean last = !outage && attempt >= listenerConfig.listenerRetryPolicy().maxAttempts();
-    // A replayed sender has changed the content. Retries would only block an ordered queue.
-    boolean changedInReplay =
-        failure instanceof ReusedKeyException && DerivedIds.isDerived(message.id());
-    NextStep defaultStep =
-        committed ? NextStep.DONE : stepAfterRollback(last || changedInReplay, outage, failure);
     try {
       NextStep wanted =
           poolConsumer.call(() ->
@@ -264,10 +286,7 @@ final class ListenerInvoker {
                           attempt,
                           failure,
                           defaultStep)));
-      return Objects.requireNonNull(wanted, "the error handler returned null") == NextStep.RETRY
-              && last
-          ? NextStep.DEAD_LETTER
-          : wanted;
+      return Objects.requireNonNull(wanted, "the error handler returned null");
     } catch (Exception | LinkageError e) {
       log.error("The error handler of {} failed; the default handling applies", method, e);
       return defaultStep;
@@ -278,8 +297,16 @@ final class ListenerInvoker {
     }
   }
 
-  private NextStep stepAfterRollback(boolean last, boolean outage, Exception failure) {
-    boolean dead = last || !listenerConfig.listenerRetryPolicy().isRetriable(failure);
+  private NextStep stepAfterRollback(
+      Received message, boolean last, boolean outage, Exception failure) {
+    // A replayed sender has changed the content. Retries would only block the ordering key.
+    boolean changedInReplay =
+        failure instanceof ReusedKeyException && DerivedIds.isDerived(message.id());
+    boolean dead =
+        last
+            || changedInReplay
+            || ListenerAttempt.isPartialCommit(failure)
+            || listenerConfig.listenerRetryPolicy().givesUpOn(failure);
     return dead && !outage ? NextStep.DEAD_LETTER : NextStep.RETRY;
   }
 }

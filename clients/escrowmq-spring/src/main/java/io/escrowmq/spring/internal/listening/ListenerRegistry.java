@@ -9,6 +9,7 @@ import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.ServerAddress;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.listening.ListenerScanner.AnnotatedMethod;
@@ -158,7 +159,8 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
               invokerOf(binder, one, config),
               databaseOf(one) != null,
               checkpointsOf(shared, one, config),
-              renameGuardOf(identity, one, config));
+              renameGuardOf(identity, one, config),
+              CallDurations.shutdownWait(beans));
       requireOwnNames(container, one.method(), all.values());
       all.put(config.group(), container);
     }
@@ -268,15 +270,28 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
     if (config.deliveryMode().shareTransaction()) {
       TransactionSharing.validate(method, withRow, new ListenerBeanResolver(beans).interceptors());
     }
+    List<Runnable> timeoutStarters =
+        validators.stream()
+            .map(it -> config.limits().timeoutStarter(it.transactionTimeout()))
+            .toList();
     if (once == null) {
       List<CommitVerifyingInvoker> unfenced =
           validators.stream().map(HandlerMethodValidator::callWithoutRow).toList();
-      return (messages, attempt) ->
-          unfenced.get(method.handlerIndexOf(messages.get(0))).call(() -> method.call(messages));
+      return (messages, attempt) -> {
+        int handler = method.handlerIndexOf(messages.get(0));
+        return unfenced
+            .get(handler)
+            .call(() -> method.call(messages), timeoutStarters.get(handler));
+      };
     }
     return (messages, attempt) -> {
-      MethodTransaction chosen = withRow.get(method.handlerIndexOf(messages.get(0)));
-      return inbox.obtain().call(chosen, method, config.group(), messages, attempt);
+      int handler = method.handlerIndexOf(messages.get(0));
+      ListenerMethod limited =
+          some -> {
+            timeoutStarters.get(handler).run();
+            return method.call(some);
+          };
+      return inbox.obtain().call(withRow.get(handler), limited, config.group(), messages, attempt);
     };
   }
 

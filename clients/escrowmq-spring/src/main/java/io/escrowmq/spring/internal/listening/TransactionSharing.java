@@ -1,7 +1,9 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.light.Received;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
+import io.escrowmq.light.internal.KeyOrder;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.ReceiveInterceptor;
 import io.escrowmq.spring.SetupException;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -127,24 +130,37 @@ final class TransactionSharing {
     }
   }
 
+  /**
+   * The transactions run in the order of the result, which keeps the order of each ordering key.
+   */
   private List<List<IncomingMessage>> partition(List<IncomingMessage> messages, int size) {
     List<List<IncomingMessage>> all = new ArrayList<>();
-    Map<Object, List<IncomingMessage>> open = new HashMap<>();
+    Map<Object, Integer> openBySharingKey = new HashMap<>();
+    Map<String, Integer> lastByOrderingKey = new HashMap<>();
     for (IncomingMessage message : messages) {
       Object key = keyOf(message);
-      List<IncomingMessage> shared = open.get(key);
-      if (shared == null || shared.size() == size) {
-        if (config.deliveryMode().ordered()
-            || Wire.isOrdered(ReceivedMessage.of(message).received())) {
-          open.clear(); // only consecutive messages may share
-        }
-        shared = new ArrayList<>();
-        open.put(key, shared);
-        all.add(shared);
+      Optional<String> orderingKey = orderingKeyOf(ReceivedMessage.of(message).received());
+      int index = openBySharingKey.getOrDefault(key, -1);
+      if (index < orderingKey.map(lastByOrderingKey::get).orElse(0)
+          || all.get(index).size() == size) {
+        index = all.size();
+        openBySharingKey.put(key, index);
+        all.add(new ArrayList<>());
       }
-      shared.add(message);
+      all.get(index).add(message);
+      if (orderingKey.isPresent()) {
+        lastByOrderingKey.put(orderingKey.get(), index);
+      }
     }
     return all;
+  }
+
+  private Optional<String> orderingKeyOf(Received message) {
+    KeyOrder order = config.deliveryMode().order();
+    if (order == KeyOrder.KEY_OR_QUEUE || Wire.isOrdered(message)) {
+      return Optional.of("");
+    }
+    return order == KeyOrder.KEY ? message.orderingKey() : Optional.empty();
   }
 
   /**

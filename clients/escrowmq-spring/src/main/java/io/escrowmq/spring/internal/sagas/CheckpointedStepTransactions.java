@@ -9,7 +9,6 @@ import io.escrowmq.light.Listener;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Received;
 import io.escrowmq.light.Subscription;
-import io.escrowmq.light.Verdict;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.saga.CheckpointedTransactions;
@@ -24,29 +23,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Registers the transactions of a step with the checkpoints of one session. Thread-safe. */
 record CheckpointedStepTransactions(LocalTransactions plain, GroupSession session)
     implements CheckpointedTransactions {
 
-  private static final Logger log = LoggerFactory.getLogger(CheckpointedStepTransactions.class);
   private static final ThreadLocal<Command> CURRENT = new ThreadLocal<>();
 
   private record Command(String broker, String stepId) {}
 
   @Override
   public Subscription listen(
-      EscrowClient client, Listening listening, Listener<Received> listener) {
-    FailureHandler retrying =
-        (command, failure) -> {
-          log.warn("The command in {} is retried", command, failure);
-          return Verdict.retry();
-        };
+      EscrowClient client,
+      Listening listening,
+      FailureHandler onFailure,
+      Listener<Received> listener) {
     return new Wire(client)
         .listen(
-            listening.onFailure(session.postponing(retrying)),
+            listening.onFailure(session.postponing(onFailure)),
             new ListenerOptions(1, false, false, ListenerOptions.PLATFORM_THREADS, session),
             messages -> listener.handle(messages.get(0)));
   }
@@ -64,6 +58,11 @@ record CheckpointedStepTransactions(LocalTransactions plain, GroupSession sessio
     } finally {
       CURRENT.remove();
     }
+  }
+
+  @Override
+  public boolean abortsWithCall() {
+    return plain.abortsWithCall();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.escrowmq.saga.LocalTransactions.Purpose;
 import io.escrowmq.saga.Step;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.internal.database.InboxDatabase;
+import io.escrowmq.spring.internal.transactions.CallGuard;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.MethodTransaction;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
@@ -50,6 +51,11 @@ public record DeclaredStep(
         return fence;
       }
 
+      @Override
+      public boolean abortsWithCall() {
+        return CallGuard.find().isPresent();
+      }
+
       // This overload is used to store the answer of a step that called answerLater(). The caller
       // may already hold a connection, so the connection limit does not apply.
       @Override
@@ -83,6 +89,7 @@ public record DeclaredStep(
       if (TransactionSynchronizationManager.isSynchronizationActive()) {
         TransactionSynchronizationManager.registerSynchronization(new CompletionCallback(work));
       }
+      CallGuard.find().ifPresent(CallGuard::allowAbortOfCommit);
       return work.on(connection);
     }
 

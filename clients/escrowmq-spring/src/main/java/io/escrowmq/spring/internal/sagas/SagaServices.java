@@ -5,9 +5,11 @@ import io.escrowmq.light.internal.DaemonThreads;
 import io.escrowmq.saga.EscrowSagas;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaJson;
+import io.escrowmq.spring.ListenerState;
 import io.escrowmq.spring.Outbox;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.database.InboxDatabase;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -173,22 +176,46 @@ public final class SagaServices implements SmartLifecycle {
     return all;
   }
 
-  /** Waits for the commands in progress: up to 20 s for all steps together. */
+  /** Returns the current state of the steps that have subscribed. */
+  public List<ListenerState> states() {
+    List<ListenerState> all = new ArrayList<>();
+    running.forEach((description, subscription) -> {
+      if (description.startsWith("step ")) {
+        String step = description.substring("step ".length());
+        String trouble =
+            Optional.ofNullable(checkpoints.get(step))
+                .flatMap(CheckpointSupervisor::problem)
+                .or(() -> subscription.lastError().map(Exception::getMessage))
+                .orElse("");
+        all.add(
+            new ListenerState(
+                step,
+                List.of(step),
+                description,
+                false,
+                trouble,
+                subscription.pauseReason().orElse("")));
+      }
+    });
+    return all;
+  }
+
+  /** Waits for the commands in progress, within Spring's timeout for all steps together. */
   @Override
   public synchronized void stop() {
     running.values().forEach(Wire::beginToClose);
-    checkpoints.values().stream()
-        .map(CheckpointSupervisor::stop)
-        .toList()
-        .forEach(CompletableFuture::join);
-    checkpoints.keySet().forEach(step -> running.remove("step " + step));
+    List<CompletableFuture<?>> ends = new ArrayList<>();
+    checkpoints.values().forEach(it -> ends.add(it.stop()));
+    running.forEach((description, subscription) -> {
+      if (checkpoints.keySet().stream().noneMatch(step -> description.equals("step " + step))) {
+        Duration wait = CallDurations.shutdownWait(beans);
+        ends.add(
+            CompletableFuture.runAsync(
+                () -> subscription.close(wait), task -> DaemonThreads.start("stop", task)));
+      }
+    });
+    ends.forEach(CompletableFuture::join);
     checkpoints = Map.of();
-    List<CompletableFuture<Void>> closing =
-        running.values().stream()
-            .map(it ->
-                CompletableFuture.runAsync(it::close, task -> DaemonThreads.start("stop", task)))
-            .toList();
-    closing.forEach(CompletableFuture::join);
     running.clear();
   }
 

@@ -14,6 +14,7 @@ import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.SetupException;
 import io.escrowmq.spring.Undo;
 import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
+import io.escrowmq.spring.internal.client.CallDurations;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.listening.ListenerBeanResolver;
@@ -165,7 +166,8 @@ public final class StepMethods {
                 client, database.checkpointDatabase(), ProcessedRows.STEPS, name, List.of(name));
         supervisor.start(
             new StepSubscriber(
-                session -> serve.apply(new CheckpointedStepTransactions(plain, session))));
+                session -> serve.apply(new CheckpointedStepTransactions(plain, session)),
+                CallDurations.shutdownWait(beans)));
         supervisors.put(name, supervisor);
       } else {
         Subscription unused = serve.apply(plain);
@@ -191,10 +193,11 @@ public final class StepMethods {
     } else {
       methods.replaceAll((purpose, it) -> it.withoutRow(database.isPresent()));
     }
+    StepRetryReader reader = new StepRetryReader(beans, stepMethod.method());
     Step<Object, Object> step =
-        withFollowUps(create(name, methods), annotation, methods)
+        withFollowUps(reader.withRate(create(name, methods), annotation), annotation, methods)
             .concurrency(annotation.concurrency())
-            .retry(new StepRetryReader(beans, stepMethod.method()).read(annotation));
+            .retry(reader.read(annotation));
     if (annotation.outside()) {
       step = annotation.transactional() ? step.outside() : step.outsideWithoutTransaction();
     }

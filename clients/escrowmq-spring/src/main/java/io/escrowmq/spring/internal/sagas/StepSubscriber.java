@@ -3,6 +3,7 @@ package io.escrowmq.spring.internal.sagas;
 import io.escrowmq.light.Subscription;
 import io.escrowmq.spring.internal.checkpoints.CheckpointSupervisor;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
+import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 final class StepSubscriber implements CheckpointSupervisor.Subscriber {
 
   private final Function<GroupSession, Subscription> serve;
+  private final Duration shutdownWait;
   private @Nullable Subscription current;
 
-  StepSubscriber(Function<GroupSession, Subscription> serve) {
+  StepSubscriber(Function<GroupSession, Subscription> serve, Duration shutdownWait) {
+    this.shutdownWait = shutdownWait;
     this.serve = serve;
   }
 
@@ -24,7 +27,7 @@ final class StepSubscriber implements CheckpointSupervisor.Subscriber {
   @Override
   public void unsubscribe() {
     if (current != null) {
-      current.close();
+      current.close(shutdownWait);
       current = null;
     }
   }

@@ -21,10 +21,20 @@ public record CommitVerifyingInvoker(Optional<String> transactionName) {
 
   /** Returns the result of the method, and rethrows its exceptions. */
   public @Nullable Object call(Callable<@Nullable Object> method) throws Exception {
+    return call(method, () -> {});
+  }
+
+  /**
+   * Like {@link #call(Callable)}, and runs an action when the method needs to wait no longer for
+   * its connection.
+   */
+  public @Nullable Object call(Callable<@Nullable Object> method, Runnable onStart)
+      throws Exception {
     if (transactionName.isEmpty()) {
+      onStart.run();
       return method.call();
     }
-    Outcome outcome = new Outcome(transactionName.get());
+    Outcome outcome = new Outcome(transactionName.get(), onStart);
     CURRENT.set(outcome);
     try {
       Object result = method.call();
@@ -44,15 +54,18 @@ public record CommitVerifyingInvoker(Optional<String> transactionName) {
     if (outcome != null && outcome.name.equals(name)) {
       TransactionSynchronizationManager.registerSynchronization(outcome);
       transaction.reserveCommit();
+      outcome.onStart.run();
     }
   }
 
   /** The outcome of the method's last transaction; a retry advice may begin several. */
   private static final class Outcome implements TransactionSynchronization {
     private final String name;
+    private final Runnable onStart;
     private boolean rolledBack;
 
-    private Outcome(String name) {
+    private Outcome(String name, Runnable onStart) {
+      this.onStart = onStart;
       this.name = name;
     }
 

@@ -135,6 +135,10 @@ public record MethodTransaction(
     T result;
     // The work lifts the timeout while the application's method runs.
     try (Reset _ = WorkTransaction.limitWaits(WatchingProxy.targetOf(connection))) {
+      Optional<CallGuard> guard = CallGuard.obtain(() -> Optional.of(database.source()));
+      if (guard.isPresent()) {
+        guard.get().onUse(WatchingProxy.targetOf(connection));
+      }
       result = work.on(connection);
     } catch (Exception e) { // any exception of the application
       throw new Failure(e);

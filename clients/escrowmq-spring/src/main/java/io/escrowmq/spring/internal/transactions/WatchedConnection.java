@@ -41,6 +41,7 @@ public final class WatchedConnection {
   private final Connection target;
   private final CurrentTransaction transaction;
   private final IdentityHashMap<Savepoint, Snapshot> savepoints = new IdentityHashMap<>(0);
+  private final @Nullable CallGuard guard = CallGuard.find().orElse(null);
   private TransactionProof proof;
   private @Nullable Waiting waiting;
   private boolean exposed;
@@ -67,6 +68,9 @@ public final class WatchedConnection {
   }
 
   Dialect begin() throws SQLException {
+    if (guard != null) {
+      guard.onUse(target);
+    }
     return proof.begin();
   }
 
@@ -222,7 +226,9 @@ public final class WatchedConnection {
     if (transaction.hasMessages()) {
       commitVerified();
     } else {
-      target.commit();
+      try (Reset _ = guard == null ? null : guard.beginCommit()) {
+        target.commit();
+      }
     }
     // The application itself may commit, and continue.
     proof = new TransactionProof(target);
@@ -243,7 +249,8 @@ public final class WatchedConnection {
       transaction.runLastSteps();
       proof.requireNoEnd();
       // A sender's commit may take any time, for example to check a bulk load's constraints.
-      try (Reset _ = transaction.isOwnedByMethod() ? WorkTransaction.limitWaits(target) : null) {
+      try (Reset _ = transaction.isOwnedByMethod() ? WorkTransaction.limitWaits(target) : null;
+          Reset _ = guard == null ? null : guard.beginCommit()) {
         writeAndCommit(takeWaiting());
       }
     } catch (SQLException | RuntimeException | Error e) {

@@ -146,6 +146,7 @@ public final class WatchedTransactions implements BeanPostProcessor, PriorityOrd
         CurrentTransaction begun =
             new CurrentTransaction(transaction, jta, taken instanceof Set<?> it ? it : Set.of());
         TransactionSynchronizationManager.registerSynchronization(begun);
+        CallGuard.obtain(source);
         if (jta == null && !transaction.isReadOnly()) {
           watch(begun);
         }

@@ -41,7 +41,7 @@ class InboxCleanerTest {
         new InboxCleaner(
             database,
             ServerAddress.of("unused:9876"),
-            () -> List.of(new ListenerState("bank", List.of("t"), "", false, "")),
+            () -> List.of(new ListenerState("bank", List.of("t"), "", false, "", "")),
             Duration.ofHours(1));
 
     cleaner.clean(listener -> Duration.ZERO, () -> cluster);

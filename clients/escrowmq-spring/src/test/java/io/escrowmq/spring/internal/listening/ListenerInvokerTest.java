@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Outgoing;
 import io.escrowmq.light.Received;
+import io.escrowmq.light.RetryAfter;
 import io.escrowmq.light.Verdict;
+import io.escrowmq.light.internal.CallAbortedException;
+import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.NextStep;
 import io.escrowmq.spring.ReceiveError;
@@ -15,6 +19,7 @@ import io.escrowmq.spring.ReceiveInterceptor;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.database.InboxDatabase;
 import io.escrowmq.spring.internal.messages.MessageObservations;
+import io.escrowmq.spring.internal.transactions.PartialCommitException;
 import io.escrowmq.tables.SqlErrors;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.reflect.Method;
@@ -202,6 +207,52 @@ class ListenerInvokerTest {
         };
 
     assertFailsWith(Verdict.done(), 1);
+  }
+
+  /** Lets the current call time out, as its subscription would. */
+  private static void timeOut() {
+    RunningCall call = RunningCall.current().orElseThrow();
+    call.limitTo(Duration.ZERO);
+    call.abortIfOverdue(ClientClock.SYSTEM.nanos());
+  }
+
+  private void assertTimesOutWith(Verdict verdict, int credits) {
+    ListenerInvoker invoker = invoker();
+    Received message = Received.of(Outgoing.to("transfers", "1"), 1);
+
+    Throwable thrown =
+        new RunningCall(ClientClock.SYSTEM, Duration.ofDays(1))
+            .run(() -> invoker.call(List.of(message), null));
+
+    assertThat(thrown).isInstanceOf(CallAbortedException.class);
+    assertThat(invoker.onFailure(message, thrown)).hasToString(verdict.toString());
+    assertThat(sql.queryForList("select * from credit")).hasSize(credits);
+  }
+
+  @Test
+  void aMethodThatReturnsAfterItsTimeoutDoesNotCommit() {
+    inMethod = ListenerInvokerTest::timeOut;
+
+    assertTimesOutWith(Verdict.deadLetter(), 0);
+  }
+
+  @Test
+  void aTimeoutDuringTheCommitCausesNoDeadLetter() {
+    manager.aroundCommit =
+        commit -> {
+          commit.run();
+          timeOut();
+          assertThat(RunningCall.current().orElseThrow().abortReason()).isPresent();
+        };
+
+    assertTimesOutWith(Verdict.done(), 1);
+  }
+
+  @Test
+  void aPartialCommitHidesItsCauseFromTheClientsRetries() {
+    Exception partial = new PartialCommitException(new RetryAfter(Duration.ZERO));
+
+    assertThat(new ListenerAttempt.Failure(new ListenerAttempt(null, null), partial)).hasNoCause();
   }
 
   @Test

@@ -56,7 +56,19 @@ class ListenerRulesTest {
   void finallyGivenUp(String text) {}
 
   @EscrowListener(topic = "t", group = "slow", ordered = true, backOff = "1m")
-  void tooSlow(String text) {}
+  void slow(String text) {}
+
+  @EscrowListener(topic = "t", group = "g", ordered = true, unordered = true)
+  void bothOrders(String text) {}
+
+  @EscrowListener(topic = "t", group = "g", keyWaits = true, unordered = true)
+  void waitsInDisorder(String text) {}
+
+  @EscrowListener(topic = "t", group = "g", timeout = "30")
+  void bareTimeout(String text) {}
+
+  @EscrowListener(topic = "t", group = "g", rate = "5")
+  void bareRate(String text) {}
 
   @EscrowListener(topic = "t", group = "words", backOff = "soon")
   void inWords(String text) {}
@@ -125,16 +137,14 @@ class ListenerRulesTest {
   @Test
   void pausesAreAsADeveloperSaid() {
     ListenerRetryPolicy own = attempts("finallyGivenUp", ListenerDefaults.NONE);
-    ListenerRetryPolicy slow =
-        new ListenerRetryPolicy(9, List.of(Duration.ofMinutes(1)), List.of());
 
-    assertThat(attempts("ordered", ListenerDefaults.NONE).backOffAfter(1, true)).isEmpty();
+    assertThat(attempts("ordered", ListenerDefaults.NONE).backOffAfter(1)).isEmpty();
     assertThat(
             IntStream.rangeClosed(1, 3)
-                .mapToObj(it -> own.backOffAfter(it, true).orElseThrow().toSeconds()))
+                .mapToObj(it -> own.backOffAfter(it).orElseThrow().toSeconds()))
         .containsExactly(2L, 9L, 9L);
-    assertThat(slow.backOffAfter(1, true)).contains(Duration.ofSeconds(30));
-    assertThat(slow.backOffAfter(1, false)).contains(Duration.ofMinutes(1));
+    assertThat(attempts("slow", ListenerDefaults.NONE).backOffAfter(1))
+        .contains(Duration.ofMinutes(1));
   }
 
   @Test
@@ -172,7 +182,16 @@ class ListenerRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"tooSlow", "inWords", "batchInOrder", "news", "nameless"})
+  @ValueSource(
+      strings = {
+        "bothOrders",
+        "waitsInDisorder",
+        "bareTimeout",
+        "bareRate",
+        "inWords",
+        "news",
+        "nameless"
+      })
   void whatCannotBeKeptIsRefused(String method) {
     assertThatThrownBy(() -> attempts(method, ListenerDefaults.NONE))
         .isInstanceOf(SetupException.class)

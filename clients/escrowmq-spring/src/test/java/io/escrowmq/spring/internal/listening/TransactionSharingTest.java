@@ -43,7 +43,7 @@ class TransactionSharingTest {
   }
 
   @EscrowListener(topic = "t", group = "g", shareTransaction = true)
-  void unordered() {}
+  void plain() {}
 
   @EscrowListener(topic = "t", group = "g", shareTransaction = true, ordered = true)
   void ordered() {}
@@ -90,23 +90,35 @@ class TransactionSharingTest {
     List<IncomingMessage> mixed =
         Stream.of("a", "a", "b", "x", "x", "a", "b").map(it -> message(it, 1)).toList();
 
-    assertThat(transactions(sharing("unordered", new TenantInterceptor()), mixed))
+    assertThat(transactions(sharing("plain", new TenantInterceptor()), mixed))
         .containsExactly("aaa", "bb", "x", "x");
     assertThat(transactions(sharing("ordered", new TenantInterceptor()), mixed))
         .containsExactly("aa", "b", "x", "x", "a", "b");
   }
 
   @Test
+  void aMessageJoinsNoTransactionBeforeAnEarlierMessageOfItsKey() throws Exception {
+    List<IncomingMessage> mixed =
+        Stream.of("a1", "b2", "a3", "a2")
+            .map(it -> Outgoing.to(it.substring(0, 1), "").orderedBy(it.substring(1)))
+            .<IncomingMessage>map(it -> new ReceivedMessage(Received.of(it, 1)))
+            .toList();
+
+    assertThat(transactions(sharing("plain", new TenantInterceptor()), mixed))
+        .containsExactly("aa", "b", "a");
+  }
+
+  @Test
   void aRedeliveredMessageRunsAlone() throws Exception {
     assertThat(
             transactions(
-                sharing("unordered"), List.of(message("a", 1), message("r", 2), message("a", 1))))
+                sharing("plain"), List.of(message("a", 1), message("r", 2), message("a", 1))))
         .containsExactly("aa", "r");
   }
 
   @Test
   void onlyConflictsHalveTheSizeWhichThenRecovers() throws Exception {
-    TransactionSharing sharing = sharing("unordered");
+    TransactionSharing sharing = sharing("plain");
     failWith(sharing, new IllegalStateException("the account is closed"));
     assertThat(transactions(sharing, SIXTEEN)).hasSize(1);
 
@@ -124,7 +136,7 @@ class TransactionSharingTest {
   void aBatchOrAnInterceptorWithoutAKeyIsRefused() {
     assertThatThrownBy(() -> sharing("batch"))
         .hasMessageContaining("both shareTransaction and batch");
-    assertThatThrownBy(() -> sharing("unordered", (group, messages, listener) -> listener.call()))
+    assertThatThrownBy(() -> sharing("plain", (group, messages, listener) -> listener.call()))
         .isInstanceOf(SetupException.class)
         .hasMessageContaining("TransactionSharingInterceptor");
   }
