@@ -7,15 +7,18 @@ import io.escrowmq.broker.checkpoints.ReplayTracker;
 import io.escrowmq.broker.consuming.PullService;
 import io.escrowmq.broker.consuming.ResentMessageMover;
 import io.escrowmq.broker.filter.FilterCompiler;
+import io.escrowmq.broker.layouts.QueueProgress;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.offsets.DeliveryHorizon;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.offsets.StartOffsets;
+import io.escrowmq.broker.offsets.StoredProgress;
 import io.escrowmq.broker.operating.StoredRequestModes;
 import io.escrowmq.broker.outbox.SenderStates;
 import io.escrowmq.broker.pop.PopService;
+import io.escrowmq.broker.pop.ReaderService;
 import io.escrowmq.broker.recovery.QueueQuarantineRow;
 import io.escrowmq.broker.sagas.SagaEngine;
 import io.escrowmq.broker.sending.RedeliveryService;
@@ -67,7 +70,7 @@ public final class ReadComponents {
                 core.topicManager().layouts(),
                 core.storage().tables(),
                 core.runtime(),
-                ReadComponents::finishedOffsets),
+                this::progressOf),
             replays,
             holds);
     startOffsets =
@@ -97,9 +100,13 @@ public final class ReadComponents {
             core.failed());
   }
 
-  private static Map<QueueId, Long> finishedOffsets(Tables tables, String group, String topic) {
-    return QueueQuarantineRow.belowBlocking(
-        tables, group, topic, () -> GroupCursors.storedIn(tables, group, topic));
+  private Map<QueueId, QueueProgress> progressOf(Tables tables, String group, String topic) {
+    return StoredProgress.of(
+        tables,
+        core.runtime().time(),
+        group,
+        topic,
+        positions -> QueueQuarantineRow.belowBlocking(tables, group, topic, positions));
   }
 
   private PullService createPullService(RedeliveryService redelivery) {
@@ -125,6 +132,15 @@ public final class ReadComponents {
         filters,
         core.registry(),
         popService,
+        new ReaderService(
+            core.storage(),
+            popService,
+            core.offsets(),
+            checks,
+            startOffsets,
+            core.rewinds().guard(),
+            core.registry().consumers(),
+            core.runtime()),
         core.settings(),
         core.rewinds().guard());
   }

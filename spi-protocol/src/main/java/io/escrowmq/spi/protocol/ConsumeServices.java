@@ -1,6 +1,5 @@
 package io.escrowmq.spi.protocol;
 
-import io.escrowmq.spi.protocol.readers.ProgressReport;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Collection;
 import java.util.Set;

@@ -11,6 +11,7 @@ import io.escrowmq.spi.protocol.Subscription;
 import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,18 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
   /** The offsets that POP consumers have not finished, or null for all. */
   volatile @Nullable LongPredicate unacknowledged;
 
+  /** Null unless the pull's reader sends progress reports. */
+  volatile @Nullable KeyedRead keyed;
+
+  /**
+   * The state of a reader's current attempt to read.
+   *
+   * @param screened whether each message must be examined
+   * @param wakeUps the queue's count of wake-ups when the attempt began
+   * @param stoppedAt the offset of a message whose key waits for a resize
+   */
+  record KeyedRead(boolean screened, long wakeUps, long stoppedAt) {}
+
   PendingPull(
       PullRequest request,
       Subscription subscription,
@@ -63,7 +76,11 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
 
   /** Whether the pull may get record batches as stored. A filter needs each message. */
   boolean acceptsStoredBatches() {
-    return recordBatches && filter.matchesAll() && unacknowledged == null;
+    KeyedRead read = keyed;
+    return recordBatches
+        && filter.matchesAll()
+        && unacknowledged == null
+        && (read == null || !read.screened());
   }
 
   /**
@@ -75,11 +92,13 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
   boolean skipFinished() {
     GroupCursor.PopProgress progress = cursor.popProgress();
     unacknowledged = null;
-    if (nextOffset < progress.committed()) {
-      nextOffset = progress.committed();
+    // A reader gets the unfinished messages below the cursor with leases.
+    long first = request.reader().reports() ? progress.cursor() : progress.committed();
+    if (nextOffset < first) {
+      nextOffset = first;
       return true;
     }
-    if (request.offset() < progress.cursor()) {
+    if (request.offset() < progress.cursor() && !request.reader().reports()) {
       LongPredicate stored = cursor.unacknowledged();
       // A reset may have deleted the leases during the read.
       unacknowledged = cursor.popProgress().cursor() >= progress.cursor() ? stored : null;
@@ -91,6 +110,9 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
   void recordRead(long until, boolean delivered) {
     OffsetRange range = new OffsetRange(nextOffset, until);
     cursor.onRead(request, takesTurns, range, RangeEvidence.Read.of(subscription), delivered);
+    if (delivered && request.reader().reports()) {
+      cursor.tenure().onServed(until);
+    }
   }
 
   void subscribe(Subscription newest, MessageFilter compiled) {
@@ -106,6 +128,17 @@ final class PendingPull extends WaitingRequest<PullAnswer> {
 
   void respondEmpty(PullAnswer.Status status, long next, QueueBounds bounds) {
     respond(new PullAnswer(status, List.of(), next, bounds, MessageBatch.owned(List.of(), bounds)));
+  }
+
+  void respondRevoked(QueueBounds bounds) {
+    respond(
+        new PullAnswer(
+            PullAnswer.Status.OFFSET_MOVED,
+            List.of(),
+            request.offset(),
+            bounds,
+            MessageBatch.owned(List.of(), bounds),
+            Set.of(PullAnswer.Flag.REVOKED)));
   }
 
   void timedOut(QueueBounds bounds) {

@@ -3,12 +3,15 @@ package io.escrowmq.broker.consuming;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ReplayFilter;
 import io.escrowmq.broker.filter.ReplayGate;
+import io.escrowmq.broker.layouts.KeyLimits;
 import io.escrowmq.broker.layouts.LockingGroups;
 import io.escrowmq.broker.layouts.ResizeGate;
 import io.escrowmq.broker.members.ConsumerGroups;
+import io.escrowmq.broker.pop.RecordedMessages;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.ReadChecks;
 import io.escrowmq.spi.protocol.PullRequest;
+import io.escrowmq.spi.protocol.readers.KeyOrder;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.ReadLimits;
 import java.util.List;
@@ -30,9 +33,15 @@ final class PullLimits {
   private final ResizeGate gate;
   private final QueueLocks locks;
   private final ConsumerGroups consumers;
+  private final RecordedMessages recorded;
 
   PullLimits(
-      ReadChecks checks, QueueLocks locks, ConsumerGroups consumers, BrokerSettings.Limits limits) {
+      ReadChecks checks,
+      QueueLocks locks,
+      ConsumerGroups consumers,
+      RecordedMessages recorded,
+      BrokerSettings.Limits limits) {
+    this.recorded = recorded;
     this.limits = limits;
     this.checks = checks;
     this.gate = checks.resizeGate();
@@ -52,7 +61,12 @@ final class PullLimits {
   }
 
   int maxMessages(PendingPull pull) {
-    int limit = limits.maxPullMessages();
+    PendingPull.KeyedRead keyed = pull.keyed;
+    // Each screened message can add a row to the batch of its round.
+    int limit =
+        keyed != null && keyed.screened()
+            ? Math.min(limits.maxPullMessages(), FILTERED_READ_MESSAGES)
+            : limits.maxPullMessages();
     boolean batches = pull.acceptsStoredBatches();
     return Math.clamp(
         pull.request.maxMessages(), 1, batches ? Math.max(limit, MAX_BATCHED_MESSAGES) : limit);
@@ -63,9 +77,31 @@ final class PullLimits {
     return checks.isPaused(pull.request.consumerGroup())
         || (pull.takesTurns && pull.cursor.blocksPulls())
         || pull.nextOffset >= limit(pull)
+        || isHeldForKeys(pull)
         || (pull.nextOffset
                 >= checks.replayGate().limit(pull.request.consumerGroup(), pull.request.queue())
             && isScreened(pull));
+  }
+
+  private boolean isHeldForKeys(PendingPull pull) {
+    PendingPull.KeyedRead keyed = pull.keyed;
+    return keyed != null
+        && (recorded.hintOf(pull.cursor).full()
+            || (pull.nextOffset >= keyed.stoppedAt()
+                && keyed.stoppedAt() >= keyLimits(pull).limit()));
+  }
+
+  /** Whether a recorded message may have become due since the pull looked for one. */
+  boolean hasMissedWakeUp(PendingPull pull) {
+    PendingPull.KeyedRead keyed = pull.keyed;
+    return keyed != null && keyed.wakeUps() != recorded.hintOf(pull.cursor).wakeUps();
+  }
+
+  KeyLimits keyLimits(PendingPull pull) {
+    PullRequest request = pull.request;
+    return request.reader().order() == KeyOrder.NONE
+        ? KeyLimits.NONE
+        : gate.keyLimits(request.consumerGroup(), request.queue(), pull.nextOffset);
   }
 
   /** Returns the filter for one read. Only one that matches all may read stored record batches. */
@@ -120,7 +156,8 @@ final class PullLimits {
    */
   boolean mustCommit(PendingPull pull) {
     PullRequest request = pull.request;
-    return (isGated(request) && gate.passesEnd(request.queue(), request.offset(), pull.nextOffset))
+    return ((isGated(request) || request.reader().reports())
+            && gate.passesEnd(request.queue(), request.offset(), pull.nextOffset))
         || (pull.nextOffset > request.offset()
             && checks.replays().isReplaying(request.consumerGroup(), request.queue()));
   }
@@ -164,7 +201,7 @@ final class PullLimits {
 
   private boolean isGated(PullRequest request) {
     String topic = request.queue().topic();
-    if (!gate.isResized(topic)) {
+    if (!gate.isResized(topic) || request.reader().reports()) {
       return false;
     }
     LockingGroups stored = checks.topics().layouts().lockingGroups();

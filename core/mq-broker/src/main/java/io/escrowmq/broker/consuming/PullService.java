@@ -7,18 +7,18 @@ import io.escrowmq.broker.members.ConsumeModeTracker;
 import io.escrowmq.broker.members.ConsumerGroups;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.members.QueueHandovers;
-import io.escrowmq.broker.messages.AttemptExceptions;
 import io.escrowmq.broker.offsets.GroupCursor;
 import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.offsets.OffsetCommit;
 import io.escrowmq.broker.offsets.OffsetCommit.Kind;
 import io.escrowmq.broker.offsets.RewindGuard;
 import io.escrowmq.broker.pop.PopService;
+import io.escrowmq.broker.pop.ReaderService;
+import io.escrowmq.broker.pop.RecordedMessages;
 import io.escrowmq.broker.runtime.BrokerAdmissionControl;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
-import io.escrowmq.broker.runtime.DeliverySpans;
 import io.escrowmq.broker.runtime.PeriodicTaskRunner;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
@@ -29,43 +29,26 @@ import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.Heartbeat;
+import io.escrowmq.spi.protocol.ProgressReport;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.Subscription;
-import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.MessageBatch;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
-import io.escrowmq.spi.storage.batch.RecordBatch;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves pull requests: validates each request, reads and filters messages, and long-polls if none
  * are available.
  */
 public final class PullService implements ConsumeServices, BrokerFeature.QueueWatcher {
-
-  /**
-   * The maximum number of reads for one response when no message passes the filter. The client then
-   * receives the offset reached so far.
-   */
-  private static final int MAX_READS = 16;
-
-  /**
-   * After this time a pull returns the messages found so far, so that an expensive filter cannot
-   * monopolize the server.
-   */
-  private static final long MAX_SCAN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The time that a push consumer gets to act on the notification of a reset. */
   private static final long NOTIFICATION_TIMEOUT_MS = 1_000;
@@ -81,7 +64,9 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   private final PopService popService;
   private final BrokerSettings settings;
   private final PullValidator validator;
-  private final PullLimits pullLimits;
+  private final ReaderService readers;
+  private final RecordedMessages recorded;
+  private final PullReader reader;
   private final PullWaiters waiters;
   private final RewindGuard rewindGuard;
 
@@ -94,6 +79,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       FilterCompiler filters,
       MembershipService.Registry registry,
       PopService popService,
+      ReaderService readers,
       BrokerSettings settings,
       RewindGuard rewindGuard) {
     this.rewindGuard = rewindGuard;
@@ -108,10 +94,15 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     this.popService = popService;
     this.settings = settings;
     this.validator = new PullValidator(checks, registry);
-    this.pullLimits = new PullLimits(checks, locks, registry.consumers(), settings.limits());
+    this.readers = readers;
+    this.recorded = new RecordedMessages(popService, checks, runtime.time());
+    PullLimits pullLimits =
+        new PullLimits(checks, locks, registry.consumers(), recorded, settings.limits());
     this.waiters =
         new PullWaiters(
             storage, runtime, pullLimits, settings.limits().maxWaitingPulls(), this::resume);
+    KeyedPulls keyed = new KeyedPulls(storage, runtime, checks, recorded, pullLimits);
+    this.reader = new PullReader(storage, runtime, checks, pullLimits, waiters, keyed);
   }
 
   /** Completes all waiting requests and stops new requests from waiting. */
@@ -155,6 +146,10 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
     return checks.resizeGate();
   }
 
+  public RecordedMessages recorded() {
+    return recorded;
+  }
+
   public QueueLocks locks() {
     return locks;
   }
@@ -165,12 +160,22 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
    */
   private boolean respondIfOffsetReset(PendingPull pull) {
     PullRequest request = pull.request;
+    if (request.reader().reports() && !owns(pull.cursor, request)) {
+      pull.respondRevoked(storage.log().bounds(request.queue()));
+      return true;
+    }
     OptionalLong reset = pull.cursor.redirection(request, pull.takesTurns);
     OptionalLong offset = reset.isPresent() ? reset : rewindGuard.correction(pull.cursor, request);
     offset.ifPresent(to ->
         pull.respondEmpty(
             PullAnswer.Status.OFFSET_MOVED, to, storage.log().bounds(request.queue())));
     return offset.isPresent();
+  }
+
+  private static boolean owns(GroupCursor cursor, PullRequest request) {
+    // Loading the state can reveal a reset, which revokes the reader.
+    boolean _ = cursor.hasPopState();
+    return cursor.tenure().admits(request.reader().id(), request.connection());
   }
 
   /** Wakes the requests that wait for messages in the queue. Does not block. */
@@ -225,8 +230,15 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       MessageFilter filter = filters.of(subscription);
       recordMode(request);
       GroupCursor cursor = cursors.of(request.consumerGroup(), request.queue());
-      boolean takesTurns = cursor.onPull(request);
-      commitPiggybackedOffset(cursor, request);
+      // A former reader's pull must not count as that of the queue's owner.
+      boolean revoked = request.reader().reports() && !owns(cursor, request);
+      boolean takesTurns = !revoked && cursor.onPull(request);
+      if (!revoked) {
+        commitPiggybackedOffset(cursor, request);
+      }
+      if (request.reader().reports()) {
+        recorded.onPull(cursor, request);
+      }
       long suspendMs =
           Math.clamp(request.suspendMs(), 0, settings.timings().maxSuspend().toMillis());
       long deadline = runtime.time().nanos() + TimeUnit.MILLISECONDS.toNanos(suspendMs);
@@ -242,7 +254,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       subscribe(pull, subscription, filter);
       if (!respondIfOffsetReset(pull)) {
         cursor.setLastReader(request, request.offset());
-        serve(pull);
+        reader.serve(pull);
       }
       return registry.consumers().modes().track(request, pull.answer());
     });
@@ -273,6 +285,11 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   }
 
   @Override
+  public ProgressReport.Result report(ProgressReport report) {
+    return readers.report(report);
+  }
+
+  @Override
   public Set<QueueId> lock(String consumerGroup, String clientId, Collection<QueueId> queues) {
     admissionControl.checkOpen();
     TopicNames.checkGroup(consumerGroup);
@@ -297,7 +314,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
   private void commitPiggybackedOffset(GroupCursor cursor, PullRequest request) {
     String clientId = request.clientId();
     boolean handedOver = !handover().recordPull(cursor.group(), clientId, cursor.queue());
-    long offset = request.commitOffset().orElse(-1);
+    long offset = request.reader().reports() ? -1 : request.commitOffset().orElse(-1);
     if (offset >= 0) {
       boolean foreign = rewindGuard.isForeignCommit(cursor, Kind.PULL, clientId, offset);
       cursors.commitAsync(
@@ -319,7 +336,7 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
       pull.failed(e);
       return;
     }
-    serve(pull);
+    reader.serve(pull);
   }
 
   /**
@@ -343,158 +360,5 @@ public final class PullService implements ConsumeServices, BrokerFeature.QueueWa
         pull.takesTurns
             ? registry.consumers().filterConflicts().track(group, subscription, filter)
             : filter);
-  }
-
-  /** Serves the pull, or parks it while POP consumers have the queue. May block. */
-  private void serve(PendingPull pull) {
-    try {
-      if (!pull.takesTurns) {
-        read(pull);
-      } else if (pull.cursor.tryBeginPull()) {
-        readInTurn(pull);
-      } else {
-        parkOrTimeOut(pull, storage.log().bounds(pull.request.queue()));
-      }
-    } catch (RuntimeException e) {
-      pull.failed(e);
-    }
-  }
-
-  private void readInTurn(PendingPull pull) {
-    try {
-      if (pull.skipFinished()) {
-        // The client presents the new offset in its next pull, which a reset can still redirect.
-        pull.timedOut(storage.log().bounds(pull.request.queue()));
-      } else {
-        read(pull);
-      }
-    } finally {
-      pull.cursor.endPull();
-    }
-  }
-
-  /**
-   * Reads until a message passes the filter, or parks the pull at the end of the queue. May block.
-   */
-  private void read(PendingPull pull) {
-    if (pullLimits.isHeld(pull)) {
-      parkOrTimeOut(pull, storage.log().bounds(pull.request.queue()));
-      return;
-    }
-    QueueBounds bounds = QueueBounds.EMPTY;
-    long stopNanos = runtime.time().nanos() + MAX_SCAN_NANOS;
-    for (int reads = 0; reads < MAX_READS && (reads == 0 || isBefore(stopNanos)); reads++) {
-      QueueBounds seen = readOnce(pull, stopNanos);
-      if (seen == null) {
-        return;
-      }
-      bounds = seen;
-      if (pull.nextOffset >= seen.max() || pullLimits.isHeld(pull)) {
-        parkOrTimeOut(pull, seen);
-        return;
-      }
-    }
-    pull.respondEmpty(PullAnswer.Status.NONE_MATCHED, pull.nextOffset, bounds);
-  }
-
-  /** Performs one read and returns the queue's bounds, or null if the pull was completed. */
-  private @Nullable QueueBounds readOnce(PendingPull pull, long stopNanos) {
-    long offset = pull.nextOffset;
-    MessageFilter filter = pullLimits.filterOf(pull);
-    MessageBatch batch =
-        // A filter needs each message, so only an unfiltered pull gets the batches as stored.
-        pull.acceptsStoredBatches() && filter.matchesAll()
-            ? storage
-                .log()
-                .readRecordBatches(pull.request.queue(), offset, pullLimits.readLimits(pull))
-            : storage.log().read(pull.request.queue(), offset, pullLimits.readLimits(pull));
-    boolean handedOver = false;
-    try {
-      QueueBounds bounds = batch.bounds();
-      if (offset < bounds.min() || offset > bounds.max()) {
-        pull.cursor.onOutOfBounds(pull.request);
-        long nearest = offset < bounds.min() ? bounds.min() : bounds.max();
-        pull.respondEmpty(PullAnswer.Status.OFFSET_MOVED, nearest, bounds);
-        return null;
-      }
-      // The check follows the read, which can stall until its client has given up.
-      if (pull.cursor.mustRepeat(pull.request)) {
-        pull.respondEmpty(PullAnswer.Status.OFFSET_MOVED, pull.request.offset(), bounds);
-        return null;
-      }
-      PullLimits.ReadableRecords readable = pullLimits.readable(pull, batch.messages(), filter);
-      if (readable.records().isEmpty()) {
-        long next = Math.max(pull.nextOffset, readable.skipTo());
-        pull.recordRead(next, false); // may have passed a gap
-        pull.nextOffset = next;
-        return bounds;
-      }
-      FilterResult filterResult =
-          applyFilter(pull, readable.filter(), readable.records(), stopNanos);
-      pull.recordRead(filterResult.nextOffset(), !filterResult.matching().isEmpty());
-      if (filterResult.matching().isEmpty()) {
-        pull.nextOffset = filterResult.nextOffset();
-        return bounds;
-      }
-      handedOver = true;
-      count(pull, filterResult);
-      pull.respond(
-          new PullAnswer(
-              PullAnswer.Status.FOUND,
-              AttemptExceptions.asDelivered(pull.request.queue().topic(), filterResult.matching()),
-              filterResult.nextOffset(),
-              bounds,
-              batch));
-      return null;
-    } finally {
-      if (!handedOver) {
-        batch.close();
-      }
-    }
-  }
-
-  private record FilterResult(List<Message> matching, long nextOffset) {}
-
-  private FilterResult applyFilter(
-      PendingPull pull, MessageFilter filter, List<Message> messages, long stopNanos) {
-    long end = messages.getLast().queueOffset() + RecordBatch.messageCount(messages.getLast());
-    if (filter.matchesAll()) {
-      return new FilterResult(messages, end);
-    }
-    int max = pullLimits.maxMessages(pull);
-    List<Message> matching = new ArrayList<>();
-    for (Message message : messages) {
-      if (filter.matches(message)) {
-        matching.add(message);
-      }
-      if (matching.size() == max || !isBefore(stopNanos)) {
-        return new FilterResult(matching, message.queueOffset() + 1);
-      }
-    }
-    return new FilterResult(matching, end);
-  }
-
-  private boolean isBefore(long nanos) {
-    return runtime.time().nanos() - nanos < 0;
-  }
-
-  private void parkOrTimeOut(PendingPull pull, QueueBounds bounds) {
-    if (pull.remainingNanos(runtime.time()) <= 0 || pullLimits.mustCommit(pull)) {
-      pull.timedOut(bounds);
-    } else {
-      waiters.park(pull);
-    }
-  }
-
-  private void count(PendingPull pull, FilterResult result) {
-    List<Message> records = result.matching();
-    long bytes = records.stream().mapToLong(Message::size).sum();
-    int messages =
-        records.stream().mapToInt(RecordBatch::messageCount).sum()
-            // The first record batch may begin before the requested offset.
-            - (int) Math.max(0, pull.nextOffset - records.getFirst().queueOffset());
-    checks.recordDelivery(
-        pull.request.consumerGroup(), pull.request.queue().topic(), messages, bytes);
-    DeliverySpans.record(runtime, pull.request.consumerGroup(), records, pull.nextOffset);
   }
 }

@@ -70,7 +70,8 @@ final class PullWaiters {
     // would not have woken this pull.
     if (closed) {
       unpark(pull, this::respondEmpty);
-    } else if (!limits.isHeld(pull) && storage.log().bounds(queue).max() > pull.nextOffset) {
+    } else if (limits.hasMissedWakeUp(pull)
+        || (!limits.isHeld(pull) && storage.log().bounds(queue).max() > pull.nextOffset)) {
       unpark(pull, resume);
     }
   }

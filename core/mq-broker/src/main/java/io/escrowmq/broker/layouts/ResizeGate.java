@@ -1,6 +1,7 @@
 package io.escrowmq.broker.layouts;
 
-import io.escrowmq.broker.layouts.LayoutRow.Epoch;
+import io.escrowmq.broker.layouts.ResizeProgress.OfShard;
+import io.escrowmq.broker.layouts.ResizeProgress.Unfinished;
 import io.escrowmq.broker.layouts.ResizeWait.Reason;
 import io.escrowmq.broker.runtime.BrokerFeature;
 import io.escrowmq.broker.runtime.BrokerRuntime;
@@ -21,8 +22,10 @@ import java.util.function.Consumer;
 
 /**
  * Limits an ordered group to the oldest {@linkplain LayoutRow epoch} that the group has not
- * finished on all shards. That epoch is always readable, so shards cannot wait for each other.
- * Progress is read from the stored offsets, and needs no state of its own. Thread-safe; blocks.
+ * finished on all shards. That epoch is always readable, so shards cannot wait for each other. A
+ * group that keeps the order by key only has to read an epoch to its end: after that, only the keys
+ * wait that are still recorded there. Progress is read from the stored offsets, and needs no state
+ * of its own. Thread-safe; blocks.
  */
 public final class ResizeGate implements BrokerFeature {
 
@@ -39,41 +42,22 @@ public final class ResizeGate implements BrokerFeature {
    */
   private static final long RESET_HOLD_MS = 2_000;
 
+  /** Keys can wait for days, and their rows are many. */
+  private static final long KEY_POLL_INTERVAL_MS = 1_000;
+
   private final TopicLayouts layouts;
   private final Tables tables;
   private final BrokerRuntime runtime;
   private final OffsetReader offsets;
-  private final Map<GroupTopic, Progress> known = new ConcurrentHashMap<>();
+  private final Map<GroupTopic, ResizeProgress> known = new ConcurrentHashMap<>();
   private final Map<GroupTopic, Long> heldAtMs = new ConcurrentHashMap<>();
   private final List<GroupTopic> recentResets = new CopyOnWriteArrayList<>();
   private final PeerPoller poller;
   private volatile Consumer<String> listener = _ -> {};
 
-  /** Reads a group's offsets in a topic from the tables of any shard. */
+  /** Reads a group's progress in a topic from the tables of any shard. */
   public interface OffsetReader {
-    Map<QueueId, Long> read(Tables tables, String group, String topic);
-  }
-
-  /** A shard's oldest epoch that a group has not finished. */
-  private record Unfinished(int epoch, int shard, Reason reason, long messages) {}
-
-  /**
-   * A group's unfinished epochs before that of the row's layout, oldest first.
-   *
-   * @param stale whether it must be read again; it still applies to shards that cannot be read
-   */
-  private record Progress(LayoutRow row, List<Unfinished> unfinished, boolean stale) {
-    boolean isComplete() {
-      return unfinished.isEmpty();
-    }
-
-    int epoch() {
-      return isComplete() ? row.currentEpoch() : unfinished.getFirst().epoch();
-    }
-
-    long limit(int queue) {
-      return isComplete() ? NO_LIMIT : row.limit(queue, epoch());
-    }
+    Map<QueueId, QueueProgress> read(Tables tables, String group, String topic);
   }
 
   public ResizeGate(
@@ -116,8 +100,8 @@ public final class ResizeGate implements BrokerFeature {
   }
 
   /**
-   * Returns the first offset that an ordered group must not receive yet. The result applies to the
-   * messages that were read before the call.
+   * Returns the first offset that a group must not receive yet if it reads each queue in order. The
+   * result applies to the messages that were read before the call.
    *
    * @param position the offset from which the group reads
    */
@@ -125,29 +109,48 @@ public final class ResizeGate implements BrokerFeature {
     if (!isResized(queue.topic())) {
       return NO_LIMIT;
     }
-    GroupTopic key = new GroupTopic(group, queue.topic());
-    if (recentResets.contains(key)) {
-      return 0;
+    return progressOf(new GroupTopic(group, queue.topic()), queue, position, false)
+        .map(it -> it.limitOf(it.unfinished, queue.queue()))
+        .orElse(0L);
+  }
+
+  /** Like {@link #limit}, for a group that keeps the order by key. */
+  public KeyLimits keyLimits(String group, QueueId queue, long position) {
+    if (!isResized(queue.topic())) {
+      return KeyLimits.NONE;
     }
-    Progress progress = known.get(key);
-    if (progress == null || isOutdated(key, progress, queue, position)) {
+    return progressOf(new GroupTopic(group, queue.topic()), queue, position, true)
+        .map(it -> it.keyLimits(queue.queue()))
+        .orElse(new KeyLimits(0, Map.of()));
+  }
+
+  /** Returns empty just after a reset. */
+  private Optional<ResizeProgress> progressOf(
+      GroupTopic key, QueueId queue, long position, boolean byKey) {
+    if (recentResets.contains(key)) {
+      return Optional.empty();
+    }
+    ResizeProgress progress = known.get(key);
+    if (progress == null || isOutdated(key, progress, queue, position, byKey)) {
       progress = refresh(key);
     }
     if (!progress.isComplete() && heldAtMs.put(key, runtime.time().steadyMs()) == null) {
       poller.wake();
     }
-    return progress.limit(queue.queue());
+    return Optional.of(progress);
   }
 
-  private boolean isOutdated(GroupTopic key, Progress progress, QueueId queue, long position) {
-    if (progress.stale() || !progress.row().equals(layouts.state(queue.topic()).row())) {
+  private boolean isOutdated(
+      GroupTopic key, ResizeProgress progress, QueueId queue, long position, boolean byKey) {
+    if (progress.stale || !progress.row.equals(layouts.state(queue.topic()).row())) {
       return true;
     }
-    if (progress.isComplete()) {
-      return position < progress.row().lastEnd(queue.queue());
+    List<Unfinished> pending = byKey ? progress.unread : progress.unfinished;
+    if (pending.isEmpty()) {
+      return position < progress.row.lastEnd(queue.queue());
     }
     // A single server releases the next epoch at once. In a cluster, only the poll reads again.
-    return position >= progress.limit(queue.queue())
+    return position >= progress.limitOf(pending, queue.queue())
         && (runtime.peers().count() == 1 || !heldAtMs.containsKey(key));
   }
 
@@ -174,8 +177,10 @@ public final class ResizeGate implements BrokerFeature {
    * have returned the group on another shard, after a restore of its database. Does not block.
    */
   public void onReaderStarting(String group, String topic) {
-    known.computeIfPresent(
-        new GroupTopic(group, topic), (_, it) -> new Progress(it.row(), it.unfinished(), true));
+    ResizeProgress progress = known.get(new GroupTopic(group, topic));
+    if (progress != null) {
+      progress.stale = true;
+    }
   }
 
   /** Discards a group's known progress, after its offsets were deleted. Does not block. */
@@ -192,82 +197,83 @@ public final class ResizeGate implements BrokerFeature {
         .toList();
   }
 
-  private static Optional<ResizeWait> waitOf(String topic, Progress progress) {
-    List<Unfinished> oldest =
-        progress.unfinished().stream().filter(it -> it.epoch() == progress.epoch()).toList();
+  private static Optional<ResizeWait> waitOf(String topic, ResizeProgress progress) {
+    // A group that has read to the end waits only with single keys, which are listed elsewhere.
+    List<Unfinished> pending =
+        progress.epochByKey.isEmpty() ? progress.unfinished : progress.unread;
+    int epoch = progress.epochOf(pending);
+    List<Unfinished> oldest = pending.stream().filter(it -> it.epoch() == epoch).toList();
     return oldest.stream()
         .map(Unfinished::reason)
         .max(Comparator.naturalOrder())
         .map(reason ->
             new ResizeWait(
                 topic,
-                Math.max(TopicLayout.FIRST_VERSION, progress.epoch() / 2),
+                Math.max(TopicLayout.FIRST_VERSION, epoch / 2),
                 reason,
                 oldest.stream().filter(it -> it.reason() == reason).map(Unfinished::shard).toList(),
                 oldest.stream().mapToLong(Unfinished::messages).sum()));
   }
 
-  private Progress refresh(GroupTopic key) {
+  private ResizeProgress refresh(GroupTopic key) {
     LayoutRow row = layouts.state(key.topic()).row();
-    List<Unfinished> unfinished =
-        row.shards().stream()
-            .map(shard -> read(key, shard, row))
-            .filter(it -> it.epoch() < row.currentEpoch())
-            .sorted(Comparator.comparingInt(Unfinished::epoch))
-            .toList();
-    Progress progress = new Progress(row, unfinished, false);
-    Progress before = known.put(key, progress);
-    if (before == null || before.epoch() < progress.epoch()) {
+    List<OfShard> shards = row.shards().stream().map(shard -> read(key, shard, row)).toList();
+    ResizeProgress progress = new ResizeProgress(row, shards, runtime.time().steadyMs());
+    ResizeProgress before = known.put(key, progress);
+    if (before == null || progress.releasesAfter(before)) {
       listener.accept(key.topic());
     }
     return progress;
   }
 
-  private Unfinished read(GroupTopic key, int shard, LayoutRow own) {
+  private OfShard read(GroupTopic key, int shard, LayoutRow own) {
     try {
       if (shard == runtime.peers().self()) {
-        return oldestUnfinished(key, shard, own, tables);
+        return read(key, shard, own, tables);
       }
       Tables peer = runtime.peers().tables(shard);
-      return oldestUnfinished(key, shard, layouts.peerRow(shard, key.topic(), own), peer);
+      return read(key, shard, layouts.peerRow(shard, key.topic(), own), peer);
     } catch (StorageException _) {
       // The group's view reports the shard, and the next poll reads it again.
-      Progress last = known.get(key);
-      return new Unfinished(
-          last == null ? LayoutRow.initial().currentEpoch() : last.epoch(), shard, Reason.SHARD, 0);
+      ResizeProgress last = known.get(key);
+      int first = LayoutRow.initial().currentEpoch();
+      return new OfShard(
+          new Unfinished(
+              last == null ? first : last.epochOf(last.unfinished), shard, Reason.SHARD, 0),
+          new Unfinished(last == null ? first : last.epochOf(last.unread), shard, Reason.SHARD, 0),
+          last == null ? Map.of() : last.epochByKey);
     }
   }
 
-  private Unfinished oldestUnfinished(GroupTopic key, int shard, LayoutRow row, Tables source) {
-    Map<QueueId, Long> committed =
+  private OfShard read(GroupTopic key, int shard, LayoutRow row, Tables source) {
+    Map<QueueId, QueueProgress> stored =
         row.epochs().isEmpty() ? Map.of() : offsets.read(source, key.group(), key.topic());
     // No group can finish a removed queue, which stays in the row until the next update.
     int queues =
         shard == runtime.peers().self() ? layouts.readQueues(key.topic()) : Integer.MAX_VALUE;
-    for (Epoch epoch : row.epochs()) {
-      if (epoch.ends().contains(LayoutRow.OPEN)) {
-        return new Unfinished(epoch.number(), shard, Reason.TRANSACTIONS, 0);
-      }
-      long messages = 0;
-      for (int queue = 0; queue < Math.min(queues, epoch.ends().size()); queue++) {
-        messages +=
-            Math.max(
-                0, epoch.end(queue) - committed.getOrDefault(new QueueId(key.topic(), queue), 0L));
-      }
-      if (messages > 0) {
-        return new Unfinished(epoch.number(), shard, Reason.BACKLOG, messages);
-      }
-    }
-    return new Unfinished(row.currentEpoch(), shard, Reason.SHARD, 0);
+    return OfShard.of(
+        shard,
+        row,
+        queues,
+        queue -> stored.getOrDefault(new QueueId(key.topic(), queue), QueueProgress.NONE));
   }
 
   private boolean poll() {
     heldAtMs.forEach((key, atMs) -> {
-      if (runtime.time().steadyMs() - atMs > IDLE_TIMEOUT_MS || refresh(key).isComplete()) {
+      if (runtime.time().steadyMs() - atMs > IDLE_TIMEOUT_MS
+          || (isDue(key) && refresh(key).isComplete())) {
         heldAtMs.remove(key, atMs);
       }
     });
     return false;
+  }
+
+  private boolean isDue(GroupTopic key) {
+    ResizeProgress last = known.get(key);
+    return last == null
+        || last.epochByKey.isEmpty()
+        || !last.unread.isEmpty()
+        || runtime.time().steadyMs() - last.readAtMs >= KEY_POLL_INTERVAL_MS;
   }
 
   @Override

@@ -54,8 +54,7 @@ final class CommitRules {
    * @throws BrokerException if the commit is refused
    */
   static Verdict decide(GroupCursors shard, GroupCursor cursor, OffsetCommit commit) {
-    // After a handover, the final commit of the queue's former owner may have overtaken the pull.
-    if (commit.handedOver() || skipsReusedOffsets(cursor, commit)) {
+    if (isHandedOver(cursor, commit) || skipsReusedOffsets(cursor, commit)) {
       return Verdict.DROP;
     }
     boolean member = isFromMember(shard, cursor, commit);
@@ -70,6 +69,12 @@ final class CommitRules {
     boolean replaying =
         fence != null && shard.replays().isReplaying(cursor.group(), cursor.queue());
     return new Verdict(true, member, !replaying);
+  }
+
+  /** Handover: the final commit of the queue's former owner may have overtaken a pull. */
+  private static boolean isHandedOver(GroupCursor cursor, OffsetCommit commit) {
+    return commit.handedOver()
+        || (!commit.reader().isEmpty() && !cursor.tenure().isOwner(commit.reader()));
   }
 
   /** Rewind: a pull is corrected in its response, and any other client needs an error. */
@@ -97,7 +102,7 @@ final class CommitRules {
   }
 
   private static boolean isFromMember(GroupCursors shard, GroupCursor cursor, OffsetCommit commit) {
-    if (cursor.isPulledBy(commit.clientId())) {
+    if (!commit.reader().isEmpty() || cursor.isPulledBy(commit.clientId())) {
       return true;
     }
     return cursor.popProgress().committed() >= 0

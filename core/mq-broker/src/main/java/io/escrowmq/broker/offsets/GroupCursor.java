@@ -158,8 +158,14 @@ public final class GroupCursor {
     /** Whether nothing was served, and the pull's connection has yet to be told to repeat. */
     private boolean awaitsRepeat(PullRequest request) {
       return servedUntil == offset
+          && !request.reader().reports()
           && repeatingConnections.size() < MAX_INFORMED_CONNECTIONS
           && !repeatingConnections.contains(request.connection().id());
+    }
+
+    /** A reader that owns the queue has fetched its position after the reset. */
+    private void extendTo(PullRequest request, long popped) {
+      servedUntil = Math.max(servedUntil, request.reader().reports() ? request.offset() : popped);
     }
 
     private boolean covers(long position) {
@@ -170,6 +176,7 @@ public final class GroupCursor {
   private static final class PopSide {
     private volatile @Nullable PopRounds rounds;
     private volatile boolean restored;
+    private volatile boolean loaded;
     private PopProgress progress = PopProgress.UNKNOWN;
     private long leasedUntilMs = Long.MIN_VALUE;
     private long processingUntilMs = Long.MIN_VALUE;
@@ -183,6 +190,8 @@ public final class GroupCursor {
   }
 
   private static final class PullSide {
+    private final ReaderTenure tenure = new ReaderTenure();
+
     /** The last pull of a consumer that takes turns. */
     private @Nullable PullRequest owner;
 
@@ -286,6 +295,19 @@ public final class GroupCursor {
    * @throws BrokerException if the rules refuse the commit
    */
   synchronized boolean commit(OffsetCommit commit) {
+    boolean accepted = accept(commit, false);
+    if (accepted) {
+      setUnwrittenOffset(commit.offset());
+    }
+    return accepted;
+  }
+
+  /** Like {@link #commit}, for a reader's position, which the caller stores in the POP state. */
+  public synchronized boolean acceptPosition(OffsetCommit commit) {
+    return accept(commit, true);
+  }
+
+  private boolean accept(OffsetCommit commit, boolean passesLeases) {
     CommitRules.Verdict verdict = CommitRules.decide(shard, this, commit);
     if (!verdict.accepted()) {
       return false;
@@ -295,7 +317,7 @@ public final class GroupCursor {
       boolean _ = removeFence(WHOLE_GROUP, fence());
     }
     if (verdict.fromMember()) {
-      pull.committed = offset;
+      pull.committed = passesLeases ? NONE : offset;
       pull.lastRequestMs = nowMs();
     } else {
       moveTo(offset);
@@ -306,7 +328,6 @@ public final class GroupCursor {
       lastRead = last.afterCommit(offset, nowMs());
     }
     passUnread(offset);
-    setUnwrittenOffset(offset);
     return true;
   }
 
@@ -586,15 +607,9 @@ public final class GroupCursor {
     if (committed >= to) {
       return List.of();
     }
-    return shard
-        .popSnapshot(Optional.of(List.of(group())))
-        .of(group(), queue())
-        .filter(it -> it.unacknowledged().firstKey() >= committed)
-        .map(it ->
-            Stream.concat(
-                    it.unacknowledged().headMap(to).keySet().stream().map(OffsetRange::of),
-                    Stream.of(new OffsetRange(Math.min(it.cursor(), to), to)))
-                .toList())
+    return PopDeliveryStatus.read(shard.storage(), shard.runtime().time(), group(), queue())
+        .filter(it -> it.committed() >= committed && it.committed() < it.cursor())
+        .map(it -> it.unfinishedRanges(to))
         .orElse(List.of(new OffsetRange(committed, to)));
   }
 
@@ -621,6 +636,7 @@ public final class GroupCursor {
     mayHaveRow = true;
     if (OffsetRows.isReset(row)) {
       fences = Map.of(WHOLE_GROUP, new ResetFence(OffsetRows.decode(row), true));
+      pull.tenure.revoke();
     }
   }
 
@@ -645,13 +661,13 @@ public final class GroupCursor {
     boolean covered;
     synchronized (this) {
       popped = takesTurns ? pop.progress.committed() : NONE;
-      fence.servedUntil = Math.max(fence.servedUntil, popped);
+      fence.extendTo(request, popped);
       Set<String> informed = fence.informedConnections;
       first = informed.size() < MAX_INFORMED_CONNECTIONS && informed.add(request.connection().id());
       covered = fence.covers(request.offset());
     }
     if (covered) {
-      onCoveredPull(reader, fence, request.offset());
+      onCoveredPull(reader, fence, request);
       return OptionalLong.empty();
     }
     if (isReplaying(reader)) {
@@ -703,17 +719,17 @@ public final class GroupCursor {
     return reader.equals(WHOLE_GROUP) && shard.replays().isReplaying(group(), queue());
   }
 
-  private void onCoveredPull(String reader, ResetFence fence, long offset) {
+  private void onCoveredPull(String reader, ResetFence fence, PullRequest request) {
     synchronized (this) {
-      if (fence.passed || offset == fence.offset) {
+      if (fence.passed || request.offset() == fence.offset) {
         return;
       }
       fence.passed = true;
     }
-    if (reader.equals(WHOLE_GROUP)) {
-      shard.clearResetMark(this, fence.offset);
-    } else {
+    if (!reader.equals(WHOLE_GROUP)) {
       endFence(reader, fence);
+    } else if (!request.reader().reports() || !pop.loaded) { // else the next round removes the mark
+      shard.clearResetMark(this, fence.offset);
     }
   }
 
@@ -801,6 +817,7 @@ public final class GroupCursor {
    */
   private boolean precedesHeartbeat(PullRequest request) {
     return request.commitOffset().isPresent()
+        || request.reader().reports()
         || (request.subscription().isEmpty()
             && shard.consumers().all(group()).stream()
                 .allMatch(it -> it.membership().model() == Heartbeat.MessageModel.CLUSTERING));
@@ -808,6 +825,10 @@ public final class GroupCursor {
 
   private Optional<Heartbeat.Consumer> membershipOf(PullRequest request) {
     return shard.consumers().membership(group(), request.connection(), request.clientId());
+  }
+
+  public ReaderTenure tenure() {
+    return pull.tenure;
   }
 
   /** Whether pulls must wait. If so, they are woken at their turn. */
@@ -847,8 +868,8 @@ public final class GroupCursor {
   }
 
   /** Excludes pulls until {@link #endRound}, or returns false and wakes the pops at their turn. */
-  public synchronized boolean tryBeginPop(long committed) {
-    if (isHeldByPull(committed)) {
+  public synchronized boolean tryBeginPop(PopQueueState state) {
+    if (isHeldByPull(new PopProgress(state.committed(), state.cursor()))) {
       pop.waiting = true;
       scheduleRecheck();
       return false;
@@ -885,6 +906,7 @@ public final class GroupCursor {
 
   /** Records an offset that was set on purpose, and so replaces the progress of both modes. */
   private void moveTo(long offset) {
+    pull.tenure.revoke();
     pull.committed = NONE;
     pull.inFlightUntil = NONE;
     pop.progress = PopProgress.UNKNOWN;
@@ -896,7 +918,7 @@ public final class GroupCursor {
     boolean pops;
     boolean pulls;
     synchronized (this) {
-      pops = pop.waiting && !isHeldByPull(pop.progress.committed());
+      pops = pop.waiting && !isHeldByPull(pop.progress);
       pulls = pull.waiting && !isHeldByPop();
       pop.waiting &= !pops;
       pull.waiting &= !pulls;
@@ -925,14 +947,20 @@ public final class GroupCursor {
     wakeWaiters();
   }
 
-  private boolean isHeldByPull(long committed) {
-    return pull.readers > 0 || hasPulledMessages(committed);
+  private boolean isHeldByPull(PopProgress progress) {
+    return pull.readers > 0
+        || hasPulledMessages(isPulledByReader() ? progress.cursor() : progress.committed());
+  }
+
+  /** Such a member has finished or recorded all messages below the POP cursor. */
+  private boolean isPulledByReader() {
+    return pull.owner != null && pull.owner.reader().reports();
   }
 
   private boolean isHeldByPop() {
     long nowMs = nowMs();
     return pop.reading
-        || (nowMs < pop.leasedUntilMs && hasPoppedWithin(POP_TIMEOUT_MS))
+        || (nowMs < pop.leasedUntilMs && !isPulledByReader() && hasPoppedWithin(POP_TIMEOUT_MS))
         || (nowMs < pop.processingUntilMs && hasPoppedWithin(SILENCE_TIMEOUT_MS));
   }
 
@@ -972,6 +1000,22 @@ public final class GroupCursor {
     return PopDeliveryStatus.unacknowledged(shard.storage(), time, group(), queue());
   }
 
+  /** Whether the group's position is the cursor of a POP state. The first call blocks. */
+  public boolean hasPopState() {
+    restorePopState();
+    return pop.loaded;
+  }
+
+  /** Returns the target of a reset or a tool's commit that the POP state does not reflect yet. */
+  public synchronized OptionalLong pendingMove() {
+    return pop.movingTo == NONE ? OptionalLong.empty() : OptionalLong.of(pop.movingTo);
+  }
+
+  /** Wakes the pulls of the queue, whose reader may now receive a recorded message. */
+  public void wakePulls() {
+    shard.dependents().wakePulls.accept(queue());
+  }
+
   /** Makes the turn reflect the stored POP state. The first call blocks. */
   private void restorePopState() {
     if (!pop.restored) {
@@ -994,8 +1038,9 @@ public final class GroupCursor {
   public synchronized void endRound(@Nullable PopQueueState state) {
     pop.reading = false;
     if (state != null) {
+      pop.loaded = true;
       pop.leasedUntilMs = state.lastExpiry(_ -> true);
-      pop.processingUntilMs = state.lastExpiry(it -> it == MessageLease.State.DELIVERED);
+      pop.processingUntilMs = state.lastExpiry(MessageLease.State::isRunning);
       if (pop.movingTo == NONE) {
         pop.progress = new PopProgress(state.committed(), state.cursor());
       }
@@ -1010,6 +1055,7 @@ public final class GroupCursor {
   }
 
   public synchronized void onPopStateUnloaded() {
+    pop.loaded = false;
     pop.progress = PopProgress.UNKNOWN;
     pop.leasedUntilMs = Long.MIN_VALUE;
     pop.processingUntilMs = Long.MIN_VALUE;

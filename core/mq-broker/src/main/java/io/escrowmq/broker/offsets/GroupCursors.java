@@ -198,7 +198,7 @@ public final class GroupCursors implements AutoCloseable {
    * Applies commits and returns when they are written. If the store rejects the write, the offsets
    * stay effective in memory and are written later.
    */
-  void commit(Map<GroupCursor, OffsetCommit> commits) {
+  public void commit(Map<GroupCursor, OffsetCommit> commits) {
     commits.forEach(GroupCursor::beforeCommit);
     Map<GroupCursor, OffsetCommit> accepted = new LinkedHashMap<>(commits);
     synchronized (lock) {

@@ -7,9 +7,15 @@ package io.escrowmq.broker.offsets;
  * @param handedOver whether {@code QueueHandovers} has seen the queue change its owner since the
  *     client's previous pull
  * @param foreign whether the {@link RewindGuard} dates the offset from before a rewind
+ * @param reader the id in the progress report that has the offset, or empty
  */
 public record OffsetCommit(
-    Kind kind, String clientId, long offset, boolean handedOver, boolean foreign) {
+    Kind kind, String clientId, long offset, boolean handedOver, boolean foreign, String reader) {
+
+  public OffsetCommit(
+      Kind kind, String clientId, long offset, boolean handedOver, boolean foreign) {
+    this(kind, clientId, offset, handedOver, foreign, "");
+  }
 
   static OffsetCommit ofBroker(long offset) {
     return new OffsetCommit(Kind.BROKER, "", offset, false, false);

@@ -3,40 +3,44 @@ package io.escrowmq.broker.offsets;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
 
 /**
- * The stored delivery status of one message for a POP group.
+ * The stored delivery status of one message for a group with a POP state.
  *
- * @param inFlight whether the message has been delivered and is not yet acknowledged or
- *     dead-lettered
+ * @param inFlight whether the message has a lease
  * @param failures the number of deliveries that have failed or timed out
+ * @param waitsForKey whether the message waits for an earlier message of its ordering key
  */
-public record PopDeliveryStatus(boolean inFlight, int failures) {
+public record PopDeliveryStatus(boolean inFlight, int failures, boolean waitsForKey) {
 
   /**
-   * Returns the status, or empty if the group does not pop from the queue or has not reached the
+   * Returns the status, or empty if the group has no POP state in the queue, or has not reached the
    * offset. Reads the store.
    */
   public static Optional<PopDeliveryStatus> of(
       Storage storage, TimeSource time, String group, QueueId queue, long offset) {
+    return read(storage, time, group, queue)
+        .flatMap(state -> {
+          MessageLease lease = state.leaseOf(offset);
+          if (lease != null) {
+            return Optional.of(
+                new PopDeliveryStatus(true, lease.failures(offset, time.steadyMs()), false));
+          }
+          boolean waits = state.keys().keyOfWaiting(offset) != KeyHashes.NONE;
+          return Optional.of(new PopDeliveryStatus(false, 0, waits))
+              .filter(_ -> waits || offset < state.cursor());
+        });
+  }
+
+  static Optional<PopQueueState> read(
+      Storage storage, TimeSource time, String group, QueueId queue) {
     PopRows rows = new PopRows(group, queue);
-    OptionalLong cursor = rows.cursor(storage.tables());
-    if (cursor.isEmpty() || offset >= cursor.getAsLong()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        rows.leases(storage.tables(), time).stream()
-            .filter(lease -> lease.attempts().containsKey(offset))
-            .map(lease -> lease.failures(offset, time.steadyMs()))
-            .findFirst()
-            .map(failures -> new PopDeliveryStatus(true, failures))
-            .orElse(new PopDeliveryStatus(false, 0)));
+    return rows.cursor(storage.tables()).map(it -> rows.read(storage.tables(), time, it));
   }
 
   /** Whether a consumer may be processing a message of the queue. Reads the store. */
@@ -46,23 +50,23 @@ public record PopDeliveryStatus(boolean inFlight, int failures) {
     return leases.stream().anyMatch(it -> it.isProcessing(time.steadyMs()));
   }
 
-  /** Returns a snapshot of the offsets that are in flight or undelivered. Reads the store. */
+  /**
+   * Returns a snapshot of the offsets that are in flight, waiting or undelivered. Reads the store.
+   */
   public static LongPredicate unacknowledged(
       Storage storage, TimeSource time, String group, QueueId queue) {
-    PopRows rows = new PopRows(group, queue);
-    long cursor = rows.cursor(storage.tables()).orElse(0);
-    Set<Long> leased =
-        rows.leases(storage.tables(), time).stream()
-            .flatMap(lease -> lease.attempts().keySet().stream())
-            .collect(Collectors.toSet());
-    return offset -> offset >= cursor || leased.contains(offset);
+    Optional<PopQueueState> state = read(storage, time, group, queue);
+    long cursor = state.map(PopQueueState::cursor).orElse(0L);
+    long[] recorded = state.map(PopQueueState::unfinishedOffsets).orElse(new long[0]);
+    return offset -> offset >= cursor || Arrays.binarySearch(recorded, offset) >= 0;
   }
 
-  /**
-   * Returns the group's cursor, or empty if the group has never popped from the queue. Reads the
-   * store.
-   */
+  /** Returns the group's cursor, or empty unless POP consumers have moved it. Reads the store. */
   public static OptionalLong cursor(Storage storage, String group, QueueId queue) {
-    return new PopRows(group, queue).cursor(storage.tables());
+    return new PopRows(group, queue)
+        .cursor(storage.tables()).stream()
+            .filter(it -> !it.pulled())
+            .mapToLong(PopRows.CursorRow::cursor)
+            .findFirst();
   }
 }

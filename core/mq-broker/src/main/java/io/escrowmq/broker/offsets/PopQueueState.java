@@ -2,6 +2,7 @@ package io.escrowmq.broker.offsets;
 
 import io.escrowmq.spi.protocol.Delivery;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,15 +14,25 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The POP state of one group in one queue. All offsets below the cursor have been examined, and
- * every delivered but unacknowledged message belongs to a lease. Tracks which leases have changed
+ * every unfinished message among them belongs to a lease, or waits for its key. A reader that pulls
+ * also records messages beyond the cursor, which is its position. Tracks which leases have changed
  * since they were last written. All times are on the monotonic clock. Does no I/O and reads no
  * clock; not thread-safe.
  */
 public final class PopQueueState {
+
+  /** At this number of leased messages, a group receives only redeliveries from the queue. */
+  public static final int MAX_IN_FLIGHT = 20_000;
+
+  /** Likewise for the messages that wait for their keys, and for those keys. */
+  private static final int MAX_WAITING = 4_000_000;
+
+  private static final int MAX_KEYS = 100_000;
 
   private long cursor;
   private long notifiedMs = Long.MIN_VALUE;
@@ -29,6 +40,9 @@ public final class PopQueueState {
   private final NavigableSet<MessageLease> byExpiry = new TreeSet<>(MessageLease.BY_EXPIRY);
   private final Map<LeaseId, MessageLease> byId = new HashMap<>();
   private final Set<LeaseId> changed = new HashSet<>();
+  private final KeyBacklogs keys = new KeyBacklogs();
+  private final Set<LeaseId> confirmed = new HashSet<>();
+  private boolean pulled;
 
   /** Starts at the given offset with no messages in flight. */
   public PopQueueState(long cursor) {
@@ -41,30 +55,27 @@ public final class PopQueueState {
     return restored;
   }
 
-  /**
-   * @param expired the state in which the last lease has expired; null if no new attempt begins
-   */
-  public record RedeliveryCandidate(
-      long offset, int attempt, MessageLease.@Nullable State expired) {
+  public KeyBacklogs keys() {
+    return keys;
+  }
 
-    public RedeliveryCandidate(long offset, int attempt) {
-      this(offset, attempt, null);
-    }
+  /** Whether the cursor is the position of a reader that pulls. */
+  public boolean isPulled() {
+    return pulled;
+  }
 
-    public static RedeliveryCandidate afterExpiry(long offset, MessageLease lease) {
-      return new RedeliveryCandidate(offset, lease.attemptsAfterExpiry(offset), lease.state());
-    }
+  public void setPulled(boolean byReader) {
+    pulled = byReader;
+  }
 
-    /**
-     * Whether the message needs a response of its own, so that a message that crashes its consumer
-     * does not use up the attempts of others. Most crashes have other causes, so a first retry
-     * stays in its batch unless it is the last one. A last retry also comes alone after a reported
-     * failure, because a consumer may report its whole batch.
-     */
-    public boolean needsIsolation(int maxRetries) {
-      boolean lastRetry = expired != null && attempt > 0 && attempt >= maxRetries;
-      return lastRetry || (expired == MessageLease.State.DELIVERED && attempt >= 2);
-    }
+  /** Whether no further message may be read, because no more can be recorded. */
+  public boolean isFull() {
+    return size() >= MAX_IN_FLIGHT || keys.waitingCount() >= MAX_WAITING || keys.size() >= MAX_KEYS;
+  }
+
+  /** Whether any message is leased, waits, or blocks its key. */
+  public boolean hasRecords() {
+    return size() > 0 || !keys.isEmpty();
   }
 
   /** Returns the first offset that has never been examined. */
@@ -77,7 +88,8 @@ public final class PopQueueState {
    * committed offset.
    */
   public long committed() {
-    return byOffset.isEmpty() ? cursor : Math.min(cursor, byOffset.firstKey());
+    return Math.min(
+        keys.firstWaiting(), byOffset.isEmpty() ? cursor : Math.min(cursor, byOffset.firstKey()));
   }
 
   /** Returns the number of delivered but unacknowledged messages. */
@@ -85,9 +97,35 @@ public final class PopQueueState {
     return byOffset.size();
   }
 
+  /** Returns the ascending offsets of the leased and the waiting messages. */
+  long[] unfinishedOffsets() {
+    return LongStream.concat(
+            byOffset.keySet().stream().mapToLong(it -> it),
+            keys.all().stream().flatMapToLong(it -> it.waiting.stream()))
+        .sorted()
+        .toArray();
+  }
+
+  /** Returns the unfinished ranges below an offset. */
+  List<OffsetRange> unfinishedRanges(long to) {
+    List<OffsetRange> ranges = new ArrayList<>();
+    for (long offset : unfinishedOffsets()) {
+      if (offset < Math.min(cursor, to)) {
+        // Beyond the limit, a range also covers the finished messages in between.
+        boolean extend =
+            !ranges.isEmpty()
+                && (ranges.getLast().to() == offset || ranges.size() == MAX_IN_FLIGHT);
+        ranges.add(new OffsetRange(extend ? ranges.removeLast().from() : offset, offset + 1));
+      }
+    }
+    ranges.add(new OffsetRange(Math.min(cursor, to), to));
+    return ranges;
+  }
+
   /** Advances the cursor; offsets below it need not be examined again. */
   public void advance(long to) {
     cursor = Math.max(cursor, to);
+    keys.onAdvanced(cursor);
   }
 
   /**
@@ -105,57 +143,17 @@ public final class PopQueueState {
     return false;
   }
 
-  /**
-   * Returns up to {@code max} messages with expired leases, each with the number of its next
-   * attempt.
-   */
-  public List<RedeliveryCandidate> due(long nowMs, int max) {
-    List<RedeliveryCandidate> due = new ArrayList<>();
-    for (MessageLease lease : byExpiry) {
-      if (!lease.isExpired(nowMs) || due.size() >= max) {
-        break;
-      }
-      for (long offset : lease.attempts().keySet()) {
-        if (due.size() >= max) {
-          break;
-        }
-        due.add(RedeliveryCandidate.afterExpiry(offset, lease));
-      }
-    }
-    return due;
+  /** Returns the leases in the order of their expiry. */
+  Collection<MessageLease> leases() {
+    return byExpiry;
   }
 
-  /**
-   * Returns the first in-flight messages for an ordered request that is not blocked, in offset
-   * order. A message with an expired lease counts as a new attempt; a message still leased to this
-   * same request does not.
-   */
-  public List<RedeliveryCandidate> inOrder(long nowMs, int max) {
-    List<RedeliveryCandidate> next = new ArrayList<>();
-    long lastLeased = lastLeasedOffset(nowMs);
-    for (Map.Entry<Long, MessageLease> entry : byOffset.entrySet()) {
-      if (next.size() >= max && entry.getKey() > lastLeased) {
-        break;
-      }
-      int attempt = attemptOf(entry.getKey(), entry.getValue());
-      boolean expired = entry.getValue().isExpired(nowMs);
-      next.add(
-          expired
-              ? RedeliveryCandidate.afterExpiry(entry.getKey(), entry.getValue())
-              : new RedeliveryCandidate(entry.getKey(), attempt));
-    }
-    return next;
+  public @Nullable MessageLease leaseOf(long offset) {
+    return byOffset.get(offset);
   }
 
-  private long lastLeasedOffset(long nowMs) {
-    long last = -1;
-    for (MessageLease lease : byExpiry.descendingSet()) {
-      if (lease.isExpired(nowMs)) {
-        break;
-      }
-      last = Math.max(last, lease.attempts().lastKey());
-    }
-    return last;
+  NavigableMap<Long, MessageLease> byOffset() {
+    return byOffset;
   }
 
   /** Whether any message has an unexpired lease. */
@@ -163,23 +161,30 @@ public final class PopQueueState {
     return !byExpiry.isEmpty() && !byExpiry.last().isExpired(nowMs);
   }
 
-  /** Returns the latest expiry of the leases in some states, or {@link Long#MIN_VALUE}. */
+  /**
+   * Returns the latest expiry of POP consumers' leases in some states, or {@link Long#MIN_VALUE}.
+   */
   long lastExpiry(Predicate<MessageLease.State> states) {
-    for (MessageLease lease : byExpiry.descendingSet()) {
-      if (states.test(lease.state())) {
-        return lease.endsAtMs();
+    if (!pulled) {
+      for (MessageLease lease : byExpiry.descendingSet()) {
+        if (states.test(lease.state())) {
+          return lease.endsAtMs();
+        }
       }
     }
     return Long.MIN_VALUE;
   }
 
+  /** Returns the number of recorded messages that are due, not counting their keys' later ones. */
   public int dueCount(long nowMs) {
-    int count = 0;
+    int count = keys.ready().size();
     for (MessageLease lease : byExpiry) {
       if (!lease.isExpired(nowMs)) {
         break;
       }
-      count += lease.attempts().size();
+      for (long offset : lease.attempts().keySet()) {
+        count += keys.isFirst(offset, lease.traitsOf(offset).key()) ? 1 : 0;
+      }
     }
     return count;
   }
@@ -206,7 +211,7 @@ public final class PopQueueState {
 
   /** Leases messages, removing them from their previous leases. */
   public void lease(MessageLease lease) {
-    lease.attempts().keySet().forEach(this::remove);
+    lease.attempts().keySet().forEach(this::endLease);
     put(lease);
     changed.add(lease.id());
   }
@@ -227,6 +232,9 @@ public final class PopQueueState {
   public Delivery.Outcome checkLease(long offset, LeaseId id) {
     MessageLease lease = byOffset.get(offset);
     if (lease == null) {
+      if (keys.keyOfWaiting(offset) != KeyHashes.NONE) {
+        return Delivery.Outcome.STALE;
+      }
       return offset < cursor ? Delivery.Outcome.DONE : Delivery.Outcome.UNKNOWN;
     }
     return lease.id().equals(id) ? Delivery.Outcome.DONE : Delivery.Outcome.STALE;
@@ -237,13 +245,30 @@ public final class PopQueueState {
     Delivery.Outcome outcome = checkLease(offset, id);
     MessageLease lease = byOffset.get(offset);
     if (lease != null && outcome == Delivery.Outcome.DONE && lease.endsAtMs() != endsAtMs) {
-      byExpiry.remove(lease);
-      put(
-          new MessageLease(
-              id, visibleAtMs, endsAtMs, lease.attemptId(), lease.attempts(), lease.state()));
-      changed.add(id);
+      renew(lease, visibleAtMs, endsAtMs, lease.state());
     }
     return outcome;
+  }
+
+  /** Records that a lease's reader is known to have its messages. Not stored. */
+  public void confirm(LeaseId id) {
+    if (byId.containsKey(id)) {
+      confirmed.add(id);
+    }
+  }
+
+  boolean isConfirmed(LeaseId id) {
+    return confirmed.contains(id);
+  }
+
+  /** Changes a lease for all its messages, and keeps their receipts valid. */
+  public void renew(MessageLease lease, long visibleAtMs, long endsAtMs, MessageLease.State state) {
+    MessageLease renewed = lease.with(lease.id(), visibleAtMs, endsAtMs, state);
+    byExpiry.remove(lease);
+    byExpiry.add(renewed);
+    byId.put(lease.id(), renewed);
+    renewed.attempts().keySet().forEach(offset -> byOffset.put(offset, renewed));
+    changed.add(lease.id());
   }
 
   /**
@@ -264,14 +289,24 @@ public final class PopQueueState {
     if (!lease.id().equals(id)) {
       return Delivery.Outcome.STALE;
     }
-    NavigableMap<Long, Integer> one = new TreeMap<>();
-    one.put(offset, attemptOf(offset, lease));
-    lease(new MessageLease(newId, visibleAtMs, endsAtMs, "", one, state));
+    lease(lease.only(offset).with(newId, visibleAtMs, endsAtMs, state));
     return Delivery.Outcome.DONE;
   }
 
-  /** Removes the message from its lease, so that it is never delivered again. */
+  /** Finishes a recorded message. */
   public void remove(long offset) {
+    MessageLease lease = byOffset.get(offset);
+    remove(offset, lease == null ? keys.keyOfWaiting(offset) : lease.traitsOf(offset).key());
+  }
+
+  /** Like {@link #remove(long)}, without a search for the key of a waiting message. */
+  public void remove(long offset, long key) {
+    endLease(offset);
+    keys.remove(offset, key);
+  }
+
+  /** Takes a message out of its lease. Its key keeps counting the message as leased. */
+  void endLease(long offset) {
     MessageLease lease = byOffset.remove(offset);
     if (lease == null) {
       return;
@@ -281,7 +316,16 @@ public final class PopQueueState {
     if (lease.attempts().isEmpty()) {
       byExpiry.remove(lease);
       byId.remove(lease.id());
+      confirmed.remove(lease.id());
     }
+  }
+
+  /** Lets a message wait for its key, and ends its lease if it has one. */
+  public void addWaiting(long offset, long key) {
+    if (isInFlight(offset)) {
+      remove(offset);
+    }
+    keys.addWaiting(offset, key, cursor);
   }
 
   /** Whether the message has been delivered and is not yet acknowledged or dead-lettered. */
@@ -300,7 +344,8 @@ public final class PopQueueState {
 
   /** Finishes a message without an acknowledgement. Returns false if the message is finished. */
   public boolean skip(long offset) {
-    boolean unfinished = offset >= cursor || isInFlight(offset);
+    boolean unfinished =
+        offset >= cursor || isInFlight(offset) || keys.keyOfWaiting(offset) != KeyHashes.NONE;
     remove(offset);
     advance(offset + 1);
     return unfinished;
@@ -309,6 +354,7 @@ public final class PopQueueState {
   /** Finishes all messages below the offset, and keeps the state of the later ones. */
   void finishBelow(long offset) {
     List.copyOf(byOffset.headMap(offset).keySet()).forEach(this::remove);
+    keys.removeWaitingBelow(offset);
     advance(offset);
   }
 
@@ -318,24 +364,20 @@ public final class PopQueueState {
       if (!lease.isExpired(nowMs)) {
         // A different id makes the owner's receipts stale. Generations are unique.
         LeaseId id = new LeaseId(lease.id().popTimeMs() - 1, lease.id().generation());
-        lease(
-            new MessageLease(
-                id, wallClockMs, nowMs, "", lease.attempts(), MessageLease.State.SUSPENDED));
+        lease(lease.with(id, wallClockMs, nowMs, MessageLease.State.SUSPENDED));
       }
     }
   }
 
-  /** Drops all leases and continues at the given offset. */
+  /** Drops all leases and waiting messages, and continues at the given offset. */
   void reset(long offset) {
-    changed.addAll(byId.keySet());
-    byOffset.clear();
-    byExpiry.clear();
-    byId.clear();
+    finishBelow(Long.MAX_VALUE);
+    keys.rewindDead(offset);
     cursor = offset;
   }
 
   int changes() {
-    return changed.size();
+    return changed.size() + keys.changeCount();
   }
 
   /**
@@ -352,7 +394,10 @@ public final class PopQueueState {
   private void put(MessageLease lease) {
     byId.put(lease.id(), lease);
     byExpiry.add(lease);
-    lease.attempts().keySet().forEach(offset -> byOffset.put(offset, lease));
+    for (long offset : lease.attempts().keySet()) {
+      byOffset.put(offset, lease);
+      keys.onLeased(offset, lease.traitsOf(offset).key());
+    }
   }
 
   private static int attemptOf(long offset, MessageLease lease) {

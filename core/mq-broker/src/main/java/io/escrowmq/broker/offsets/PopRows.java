@@ -10,12 +10,12 @@ import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -34,6 +34,8 @@ import java.util.function.Predicate;
  *       significant first. A last byte follows if the consumer has failed (1) or has given the
  *       messages back without an attempt (2).
  * </ul>
+ *
+ * <p>Order by key appends fields to both rows; see {@code docs/internals/formats/key-order.md}.
  */
 final class PopRows {
 
@@ -45,19 +47,60 @@ final class PopRows {
       List.of(
           MessageLease.State.DELIVERED, MessageLease.State.FAILED, MessageLease.State.SUSPENDED);
 
+  /**
+   * The row of a cursor.
+   *
+   * @param firstWaiting the first message below the cursor that waits for its key, or else the
+   *     cursor
+   * @param waiting the number of waiting messages below the cursor
+   * @param hasWaiting whether any message waits, also beyond the cursor
+   */
+  record CursorRow(
+      long firstWaiting, long cursor, boolean pulled, boolean hasWaiting, long waiting) {
+
+    static final CursorRow ABSENT = new CursorRow(-1, -1, false, false, 0);
+
+    static CursorRow of(PopQueueState state) {
+      KeyBacklogs keys = state.keys();
+      return new CursorRow(
+          Math.min(keys.firstWaiting(), state.cursor()),
+          state.cursor(),
+          state.isPulled(),
+          keys.waitingCount() > 0,
+          keys.waitingBelowCursor());
+    }
+
+    static CursorRow of(TableRow row) {
+      ByteReader in = ByteReader.ofRow("a cursor", row.value().toArray());
+      long first = in.int64();
+      return in.hasMore()
+          ? new CursorRow(first, in.number(), in.flag(), in.flag(), in.number())
+          : new CursorRow(first, first, false, false, 0);
+    }
+  }
+
   private final Bytes cursorKey;
   private final String leasePrefix;
+  final KeyRows keys;
 
   PopRows(String group, QueueId queue) {
     String key = keyOf(group, queue);
     this.cursorKey = Bytes.utf8(key);
     this.leasePrefix = key + "@";
+    this.keys = new KeyRows(group, queue);
   }
 
-  /** Returns the cursor, or empty if the group has never popped from the queue. Reads the store. */
-  OptionalLong cursor(Tables tables) {
-    Optional<TableRow> row = tables.get(CURSORS, cursorKey);
-    return row.isEmpty() ? OptionalLong.empty() : OptionalLong.of(cursorOf(row.get()));
+  /** Returns the cursor, or empty if the group has no POP state in the queue. Reads the store. */
+  Optional<CursorRow> cursor(Tables tables) {
+    return tables.get(CURSORS, cursorKey).map(CursorRow::of);
+  }
+
+  /** Returns the whole state that belongs to a cursor. Reads the store. */
+  PopQueueState read(Tables tables, TimeSource time, CursorRow cursor) {
+    PopQueueState state = PopQueueState.restored(cursor.cursor(), leases(tables, time));
+    state.setPulled(cursor.pulled());
+    keys.restore(tables, state.keys(), cursor.cursor(), cursor.hasWaiting());
+    return state;
   }
 
   /** Returns all leases, with their expiry converted to the monotonic clock. Reads the store. */
@@ -76,17 +119,17 @@ final class PopRows {
     return decode(id, value.toArray(), time);
   }
 
-  static long cursorOf(TableRow row) {
-    return ByteReader.ofRow("a cursor", row.value().toArray()).int64();
-  }
-
   static String keyOf(String group, QueueId queue) {
     return group + "@" + queue.topic() + "@" + queue.queue();
   }
 
-  Mutation putCursor(long cursor) {
-    return new Mutation.Put(
-        CURSORS, cursorKey, Bytes.wrap(new ByteWriter(Long.BYTES).int64(cursor).toArray()));
+  Mutation put(CursorRow row) {
+    // Release 1.2.0 reads only the first number, and so delivers the waiting messages.
+    ByteWriter out = new ByteWriter().int64(row.firstWaiting());
+    if (row.pulled() || row.hasWaiting()) {
+      out.number(row.cursor()).flag(row.pulled()).flag(row.hasWaiting()).number(row.waiting());
+    }
+    return new Mutation.Put(CURSORS, cursorKey, Bytes.wrap(out.toArray()));
   }
 
   Mutation put(MessageLease lease) {
@@ -101,7 +144,7 @@ final class PopRows {
   static List<Mutation> deletionsOf(Tables tables, String group, Predicate<String> topics) {
     List<Mutation> deletions = new ArrayList<>();
     Bytes prefix = Bytes.utf8(group + "@");
-    for (String table : List.of(CURSORS, LEASES)) {
+    for (String table : List.of(KeyRows.TABLE, CURSORS, LEASES)) {
       TableScan.all(tables, table, prefix).stream()
           .filter(row -> topics.test(row.key().asUtf8().split("@", -1)[1]))
           .forEach(row -> deletions.add(new Mutation.Delete(table, row.key())));
@@ -122,8 +165,17 @@ final class PopRows {
       out.varint(entry.getKey() - before).varint(entry.getValue());
       before = entry.getKey();
     }
-    if (lease.state() != MessageLease.State.DELIVERED) {
-      out.int8(STATES.indexOf(lease.state()));
+    boolean extended =
+        !lease.reader().isEmpty()
+            || !lease.traits().values().stream().allMatch(MessageLease.Traits.NONE::equals);
+    if (extended || !lease.state().isRunning()) {
+      out.int8(lease.state().isRunning() ? 0 : STATES.indexOf(lease.state()));
+    }
+    if (extended) {
+      out.text(lease.reader()).flag(lease.state() == MessageLease.State.ALONE);
+      lease.attempts().keySet().stream()
+          .map(lease::traitsOf)
+          .forEach(it -> out.int64(it.key()).number(it.crashes()));
     }
     return Bytes.wrap(out.toArray());
   }
@@ -151,7 +203,24 @@ final class PopRows {
     // back.
     long leftMs = Math.min(visibleAtMs - time.nowMs(), Math.max(0, visibleAtMs - id.popTimeMs()));
     long endsAtMs = time.steadyMs() + leftMs;
+    MessageLease.State state = STATES.get(in.hasMore() ? in.uint8() : 0);
+    if (!in.hasMore()) {
+      return new MessageLease(id, visibleAtMs, endsAtMs, attemptId, attempts, state);
+    }
+    String reader = in.text();
+    boolean alone = in.flag();
+    Map<Long, MessageLease.Traits> traits = new HashMap<>();
+    attempts
+        .keySet()
+        .forEach(it -> traits.put(it, new MessageLease.Traits(in.int64(), in.count())));
     return new MessageLease(
-        id, visibleAtMs, endsAtMs, attemptId, attempts, STATES.get(in.hasMore() ? in.uint8() : 0));
+        id,
+        visibleAtMs,
+        endsAtMs,
+        attemptId,
+        attempts,
+        alone ? MessageLease.State.ALONE : state,
+        reader,
+        traits);
   }
 }

@@ -27,8 +27,19 @@ public final class PopSnapshot {
    */
   public record Unacknowledged(int failures, boolean inFlight) {}
 
-  /** The state of one queue: below the cursor, only the listed offsets are not consumed. */
-  public record Backlog(long cursor, NavigableMap<Long, Unacknowledged> unacknowledged) {}
+  /**
+   * The state of one queue: below the cursor, only the listed offsets and the waiting messages are
+   * not consumed. The first waiting message is listed.
+   *
+   * @param waiting the number of further messages that wait for their keys
+   */
+  public record Backlog(
+      long cursor, NavigableMap<Long, Unacknowledged> unacknowledged, long waiting) {
+
+    public Backlog(long cursor, NavigableMap<Long, Unacknowledged> unacknowledged) {
+      this(cursor, unacknowledged, 0);
+    }
+  }
 
   private final Map<String, Backlog> backlogs = new HashMap<>();
 
@@ -49,13 +60,21 @@ public final class PopSnapshot {
           time.steadyMs(),
           leased.computeIfAbsent(key.substring(0, key.lastIndexOf('@')), _ -> new TreeMap<>()));
     }
-    if (leased.isEmpty()) {
+    if (leased.isEmpty() && !KeyRows.exist(tables, prefix)) {
       return;
     }
     for (TableRow row : TableScan.all(tables, PopRows.CURSORS, prefix)) {
-      NavigableMap<Long, Unacknowledged> messages = leased.get(row.key().asUtf8());
-      if (messages != null) {
-        backlogs.put(row.key().asUtf8(), new Backlog(PopRows.cursorOf(row), messages));
+      PopRows.CursorRow cursor = PopRows.CursorRow.of(row);
+      NavigableMap<Long, Unacknowledged> messages =
+          leased.getOrDefault(row.key().asUtf8(), new TreeMap<>());
+      messages.tailMap(cursor.cursor()).clear();
+      if (cursor.waiting() > 0) {
+        messages.put(cursor.firstWaiting(), new Unacknowledged(0, false));
+      }
+      if (!messages.isEmpty()) {
+        backlogs.put(
+            row.key().asUtf8(),
+            new Backlog(cursor.cursor(), messages, Math.max(0, cursor.waiting() - 1)));
       }
     }
   }

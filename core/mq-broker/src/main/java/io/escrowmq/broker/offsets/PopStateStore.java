@@ -1,13 +1,15 @@
 package io.escrowmq.broker.offsets;
 
+import io.escrowmq.broker.offsets.PopRows.CursorRow;
 import io.escrowmq.broker.runtime.StoreWrites;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.Storage;
+import io.escrowmq.spi.storage.Tables;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,11 +44,15 @@ public final class PopStateStore {
   private @Nullable SkipRequest skip;
   private long deadLetterBytes;
 
-  /** The stored POP cursor and offset; -1 if the row does not exist. */
-  private long writtenCursor;
+  private CursorRow writtenCursor = CursorRow.ABSENT;
 
+  /** The stored offset; -1 if the row does not exist. */
   private long writtenOffset;
+
   private boolean writeNow;
+
+  /** A reset's mark keeps a reader from before the reset out, also after the broker's restart. */
+  private boolean marksReset;
 
   public PopStateStore(GroupCursors shard, GroupCursor owner) {
     this.shard = shard;
@@ -58,7 +64,7 @@ public final class PopStateStore {
   /** Creates the state for the group's first pop from the queue, once the group has started. */
   public PopQueueState create() {
     OptionalLong offset = flushedOffset();
-    writtenCursor = -1;
+    writtenCursor = CursorRow.ABSENT;
     // Write immediately, so that a group's start offset does not depend on when its first message
     // arrives.
     writeNowOver(offset.orElse(-1));
@@ -67,45 +73,58 @@ public final class PopStateStore {
 
   /** Returns the stored state, or null if the group has never popped from the queue. */
   public @Nullable PopQueueState restore() {
-    PopQueueState restored = read();
-    if (restored == null) {
+    Optional<CursorRow> cursor = rows.cursor(storage.tables());
+    if (cursor.isEmpty()) {
       return null;
     }
-    writtenCursor = restored.cursor();
+    PopQueueState restored = rows.read(storage.tables(), shard.runtime().time(), cursor.get());
+    writtenCursor = cursor.get();
     writtenOffset = restored.committed();
     OptionalLong offset = flushedOffset();
     // The POP rows and the group's offset are written together, so a difference means that the
     // offset was reset in the meantime.
-    if (offset.isPresent() && offset.getAsLong() != restored.committed()) {
-      restored.reset(offset.getAsLong());
+    if (offset.isPresent() && restored.isPulled() && hasResetMark()) {
+      reset(restored, offset.getAsLong());
+    } else if (offset.isPresent() && offset.getAsLong() != restored.committed()) {
+      moveTo(restored, offset.getAsLong());
       writeNowOver(offset.getAsLong());
     }
     long end = storage.log().bounds(owner.queue()).max();
     if (restored.cursor() > end) {
-      restored.reset(end);
+      moveTo(restored, end);
       writeNow = true;
     }
     return restored;
   }
 
-  private @Nullable PopQueueState read() {
-    OptionalLong cursor = rows.cursor(storage.tables());
-    return cursor.isEmpty()
-        ? null
-        : PopQueueState.restored(
-            cursor.getAsLong(), rows.leases(storage.tables(), shard.runtime().time()));
+  private boolean hasResetMark() {
+    return storage
+        .tables()
+        .get(GroupCursors.TABLE, owner.key().bytes())
+        .filter(OffsetRows::isReset)
+        .isPresent();
   }
 
-  /** Whether the store has a POP state that no later commit has replaced. */
+  /** A reader would pass the messages that the state forgets. */
+  private void moveTo(PopQueueState state, long offset) {
+    state.reset(offset);
+    owner.tenure().revoke();
+  }
+
+  /** Whether the store has a reader's state, or a POP state that no later commit has replaced. */
   boolean hasCurrentRows() {
-    PopQueueState stored = read();
-    return stored != null && stored.committed() == committedOffset();
+    Tables tables = storage.tables();
+    return rows.cursor(tables)
+        .filter(it ->
+            it.pulled()
+                || rows.read(tables, shard.runtime().time(), it).committed() == committedOffset())
+        .isPresent();
   }
 
   /** Whether the group has changed to pulling, so that its commits need not update the state. */
   public boolean isObsolete(PopQueueState state) {
     return owner.hasChangedToPulling()
-        && state.size() == 0
+        && !state.hasRecords()
         && !mustWrite(state)
         && committedOffset() > state.cursor();
   }
@@ -129,7 +148,7 @@ public final class PopStateStore {
           before,
           to,
           owner.queue());
-      state.reset(to);
+      moveTo(state, to);
       writeNowOver(to);
     }
     return state.committed() != before;
@@ -137,7 +156,8 @@ public final class PopStateStore {
 
   /** Applies an operator's reset, even if the offset stays the same. */
   public void reset(PopQueueState state, long offset) {
-    state.reset(offset);
+    moveTo(state, offset);
+    marksReset = state.isPulled();
     // An earlier round may have overwritten the row of the reset, so write the offset again.
     writeNowOver(-1);
   }
@@ -161,6 +181,11 @@ public final class PopStateStore {
     this.writeNow = writeNow;
   }
 
+  /** Writes the position in this round. That also removes the mark of a reset from its row. */
+  public void onReaderProgress() {
+    writeNowOver(-1);
+  }
+
   public void addDeadLetter(Mutation.Append append) {
     deadLetters.add(append);
     deadLetterBytes += append.message().size();
@@ -180,7 +205,7 @@ public final class PopStateStore {
   }
 
   public boolean hasUnwrittenPosition(PopQueueState state) {
-    return state.cursor() != writtenCursor || state.committed() != writtenOffset;
+    return !CursorRow.of(state).equals(writtenCursor) || state.committed() != writtenOffset;
   }
 
   /** Whether there are changes that must be written before the round's requests complete. */
@@ -198,13 +223,25 @@ public final class PopStateStore {
         skip == null
             ? owner.pendingEvidence()
             : owner.prepareSkip(List.of(OffsetRange.of(skip.offset())), skip.evidence());
-    WriteBatch.Builder builder = batch(state, offset, requiresDurability);
-    evidence.rows().forEach(builder::add);
-    WriteBatch batch = builder.build();
+    List<Mutation> changes = changes(state, offset);
+    changes.addAll(0, evidence.rows());
+    // Only a reset or a commit outside POP changes more rows than one batch takes. Its offset is in
+    // the first batch, and a state that disagrees with the offset is reset again when it is loaded.
+    int end = Math.min(changes.size(), WriteBatch.MAX_MUTATIONS);
+    boolean lazy = !requiresDurability && deadLetters.isEmpty() && !writeNow;
+    WriteBatch batch =
+        new WriteBatch(
+            List.copyOf(changes.subList(0, end)),
+            Optional.of(Durability.WRITTEN).filter(_ -> lazy));
     shard
         .leaseRows()
-        .write(batch.mutations(), () -> StoreWrites.atomic(storage, batch, evidence.onApplied()));
-    writtenCursor = state.cursor();
+        .write(
+            changes,
+            () -> {
+              StoreWrites.atomic(storage, batch, evidence.onApplied());
+              StoreWrites.inChunks(storage, changes.subList(end, changes.size()));
+            });
+    writtenCursor = CursorRow.of(state);
     writtenOffset = offset;
     clearPending();
   }
@@ -214,25 +251,24 @@ public final class PopStateStore {
     skip = null;
     deadLetters.clear();
     deadLetterBytes = 0;
+    marksReset = false;
     writeNow = false;
   }
 
-  private WriteBatch.Builder batch(PopQueueState state, long offset, boolean requiresDurability) {
-    WriteBatch.Builder batch = WriteBatch.builder();
-    if (!requiresDurability && deadLetters.isEmpty() && !writeNow) {
-      batch.durability(Durability.WRITTEN);
+  private List<Mutation> changes(PopQueueState state, long offset) {
+    List<Mutation> changes = new ArrayList<>(deadLetters);
+    if (!CursorRow.of(state).equals(writtenCursor)) {
+      changes.add(rows.put(CursorRow.of(state)));
     }
-    deadLetters.forEach(batch::add);
-    for (Map.Entry<LeaseId, @Nullable MessageLease> change : state.takeChanges().entrySet()) {
-      MessageLease lease = change.getValue();
-      batch.add(lease == null ? rows.delete(change.getKey()) : rows.put(lease));
+    if (marksReset) {
+      changes.add(OffsetRows.putReset(owner.key(), offset));
+    } else if (offset != writtenOffset) {
+      changes.add(owner.offsetRow(offset));
     }
-    if (state.cursor() != writtenCursor) {
-      batch.add(rows.putCursor(state.cursor()));
-    }
-    if (offset != writtenOffset) {
-      batch.add(owner.offsetRow(offset));
-    }
-    return batch;
+    state
+        .takeChanges()
+        .forEach((id, lease) -> changes.add(lease == null ? rows.delete(id) : rows.put(lease)));
+    changes.addAll(rows.keys.takeChanges(state.keys()));
+    return changes;
   }
 }

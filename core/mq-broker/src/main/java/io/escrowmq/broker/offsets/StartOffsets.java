@@ -166,7 +166,7 @@ public final class StartOffsets implements BrokerFeature {
    * Returns the start of a pulling group that has no offset in the queue, or empty if the group is
    * new and its client chooses, for example by time.
    */
-  OptionalLong ofPull(String group, QueueId queue) {
+  public OptionalLong ofPull(String group, QueueId queue) {
     Optional<GroupStartPosition> position = checks.groups().startPosition(group, queue.topic());
     if (position.isEmpty() && storage.hasFirstMessageLocally(queue)) {
       return OptionalLong.of(oldest(queue));

@@ -234,7 +234,7 @@ final class LagCalculator {
               new TreeMap<>(it.unacknowledged().tailMap(first));
           storage.removeCompacted(queue, stored.navigableKeySet());
           stored.keySet().removeIf(failed.cancelledIn(group, queue)::contains);
-          return new Backlog(Math.max(first, it.cursor()), stored);
+          return new Backlog(Math.max(first, it.cursor()), stored, it.waiting());
         })
         .orElseGet(() -> new Backlog(first, Collections.emptyNavigableMap()));
   }
@@ -242,7 +242,9 @@ final class LagCalculator {
   /** Returns the number of unconsumed messages at or after an offset. */
   private long lagFrom(String group, QueueId queue, Backlog backlog, long offset) {
     long undelivered = Math.max(offset, backlog.cursor());
+    // The offsets of the waiting messages are not in the snapshot.
     return backlog.unacknowledged().tailMap(offset).size()
+        + Math.min(backlog.waiting(), undelivered - offset)
         + countFrom(queue, undelivered)
         - cancelledFrom(group, queue, undelivered);
   }

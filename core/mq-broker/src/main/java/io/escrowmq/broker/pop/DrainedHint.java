@@ -16,7 +16,7 @@ record DrainedHint(long cursor, long untilMs) {
   static final DrainedHint NOT_DRAINED = new DrainedHint(-1, 0);
 
   static DrainedHint of(@Nullable PopQueueState state, long nowMs) {
-    return state == null || state.dueCount(nowMs) > 0
+    return state == null || state.dueCount(nowMs) > 0 || state.keys().waitsForResize()
         ? NOT_DRAINED
         : new DrainedHint(state.cursor(), state.nextExpiry().orElse(Long.MAX_VALUE));
   }

@@ -46,6 +46,7 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
     long remaining;
     boolean unfinished;
     boolean full;
+    boolean alone;
 
     Progress(PopLease lease) {
       this.lease = lease;
@@ -57,6 +58,7 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
       remaining += result.remaining();
       unfinished |= result.unfinished();
       full |= result.full();
+      alone |= result.alone();
       bytes += result.messages().stream().mapToLong(Message::size).sum();
     }
   }
@@ -77,8 +79,13 @@ final class PendingPop extends WaitingRequest<PopAnswer> {
 
   void end(Status status) {
     Progress found = progress;
-    PopAnswer made =
-        new PopAnswer(status, found.messages, found.lease, found.remaining, found.sources);
+    PopLease lease =
+        new PopLease(
+            found.lease.popTimeMs(),
+            found.lease.invisibleMs(),
+            found.lease.generation(),
+            found.alone);
+    PopAnswer made = new PopAnswer(status, found.messages, lease, found.remaining, found.sources);
     if (!end(made)) {
       made.close();
     }

@@ -3,6 +3,7 @@ package io.escrowmq.broker.pop;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.readers.ReaderOptions;
 
 /** Validates POP requests, and limits the number of messages in a response. Stateless. */
 final class PopLimits {
@@ -15,6 +16,7 @@ final class PopLimits {
   private PopLimits() {}
 
   static void check(PopRequest request, int readQueues) {
+    check(request.reader());
     if (request.queue() != PopRequest.ANY_QUEUE
         && (request.queue() < 0 || request.queue() >= readQueues)) {
       throw BrokerExceptions.invalidParameter(
@@ -32,6 +34,14 @@ final class PopLimits {
       throw BrokerExceptions.invalidParameter(
           "the attempt id is too long: " + request.attemptId().length() + " characters",
           "Use at most " + PopRequest.MAX_ATTEMPT_ID_LENGTH + ".");
+    }
+  }
+
+  static void check(ReaderOptions reader) {
+    if (reader.id().length() > ReaderOptions.MAX_ID_LENGTH) {
+      throw BrokerExceptions.invalidParameter(
+          "the reader's id is too long: " + reader.id().length() + " characters",
+          "Use at most " + ReaderOptions.MAX_ID_LENGTH + ".");
     }
   }
 

@@ -1,6 +1,9 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.offsets.KeyBacklog.DeadMessage;
+import io.escrowmq.broker.offsets.MessageLease.Traits;
 import io.escrowmq.broker.offsets.PopQueueState;
+import io.escrowmq.broker.offsets.RedeliveryCandidate;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.MessageBatch;
@@ -8,9 +11,12 @@ import io.escrowmq.spi.storage.Mutation;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -23,14 +29,48 @@ final class PopPlan {
   final List<MessageBatch> sources = new ArrayList<>();
   final NavigableMap<Long, Integer> attempts = new TreeMap<>();
 
-  /** The dead letters to append, by the offset of the original message. */
-  final Map<Long, Mutation.Append> deadLetters = new HashMap<>();
+  /** The messages that leave their queue without a delivery. */
+  final Removals removals = new Removals();
 
-  /** The offsets of messages that retention or compaction has deleted, and of cancelled retries. */
-  final List<Long> lost = new ArrayList<>();
+  /** The state of the keys that the plan has met. */
+  final Keys keys = new Keys();
 
-  /** The exception that the dead letters name. */
-  ConsumerFailure failure = ConsumerFailure.UNKNOWN;
+  /**
+   * @param blocksKey whether the key's later messages wait for the letter
+   */
+  record DeadLetter(
+      Mutation.Append append,
+      DeadMessage message,
+      long key,
+      ConsumerFailure failure,
+      boolean blocksKey) {}
+
+  static final class Removals {
+    final List<DeadLetter> deadLetters = new ArrayList<>();
+
+    /** The messages that retention or compaction has deleted, and cancelled retries. */
+    final List<RedeliveryCandidate> lost = new ArrayList<>();
+
+    boolean isEmpty() {
+      return deadLetters.isEmpty() && lost.isEmpty();
+    }
+  }
+
+  static final class Keys {
+    /** By offset, for the delivered messages that have any. */
+    final Map<Long, Traits> traits = new HashMap<>();
+
+    /** By offset, the keys of the new messages that must wait. */
+    final Map<Long, Long> waiting = new LinkedHashMap<>();
+
+    /** By key, the number of new messages in the response. */
+    final Map<Long, Integer> delivered = new HashMap<>();
+
+    /** The keys with a recorded message that is due, but stays out of the response. */
+    final Set<Long> stalled = new HashSet<>();
+
+    boolean alone;
+  }
 
   long cursor;
   long end;
@@ -59,7 +99,7 @@ final class PopPlan {
    * Adds a message to the response, or returns false if the response would exceed the limit. The
    * first message is added regardless of its size.
    */
-  boolean addDelivery(Message message, int attempt, int maxBytes) {
+  boolean addDelivery(Message message, int attempt, Traits traits, int maxBytes) {
     full |= responseBytes > 0 && responseBytes + message.size() > maxBytes;
     if (full) {
       stopped = true;
@@ -69,19 +109,23 @@ final class PopPlan {
     messages.add(
         attempt == 0 ? message : message.withReconsumeTimes(message.reconsumeTimes() + attempt));
     attempts.put(message.queueOffset(), attempt);
+    if (!traits.equals(Traits.NONE)) {
+      keys.traits.put(message.queueOffset(), traits);
+    }
     return true;
   }
 
   /** Adds the message if the response is empty, and ends the response in either case. */
-  void addOnlyDelivery(Message message, int attempt) {
-    boolean _ = addDelivery(message, attempt, 0);
+  void addOnlyDelivery(Message message, RedeliveryCandidate candidate) {
+    keys.alone |=
+        addDelivery(message, candidate.attempt(), candidate.traits(), 0) && candidate.runsAlone();
     full = true;
     stopped = true;
   }
 
   /** Whether the plan ends leases, and delivers nothing. */
   boolean removesOnly() {
-    return messages.isEmpty() && !(deadLetters.isEmpty() && lost.isEmpty());
+    return messages.isEmpty() && !removals.isEmpty();
   }
 
   int redeliveries() {
@@ -95,6 +139,7 @@ final class PopPlan {
   QueuePopResult toResult(PopQueueState state, long now) {
     long remaining = end - cursor + state.dueCount(now);
     boolean more = unfinished || removesOnly();
-    return new QueuePopResult(List.copyOf(messages), List.copyOf(sources), remaining, more, full);
+    return new QueuePopResult(
+        List.copyOf(messages), List.copyOf(sources), remaining, more, full, keys.alone);
   }
 }

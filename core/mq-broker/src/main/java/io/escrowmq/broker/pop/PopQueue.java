@@ -1,7 +1,7 @@
 package io.escrowmq.broker.pop;
 
+import io.escrowmq.broker.offsets.DeliveryOrder;
 import io.escrowmq.broker.offsets.GroupCursor;
-import io.escrowmq.broker.offsets.LeaseId;
 import io.escrowmq.broker.offsets.MessageLease;
 import io.escrowmq.broker.offsets.OffsetRange;
 import io.escrowmq.broker.offsets.PopQueueState;
@@ -13,16 +13,12 @@ import io.escrowmq.broker.runtime.OverdueWrites;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.ReadChecks;
-import io.escrowmq.spi.protocol.Delivery;
-import io.escrowmq.spi.protocol.PopLease;
-import io.escrowmq.spi.protocol.PopServices.Changed;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
+import io.escrowmq.spi.protocol.readers.ReaderOptions;
 import io.escrowmq.spi.storage.LateOutcome;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -50,15 +46,18 @@ final class PopQueue implements GroupCursor.PopRounds {
   private final PopWaiters waiters;
   private final PopCounters counters;
   private final QueueReader reader;
+  private final RedeliveryReader redeliveries;
   private final GroupCommitExecutor executor;
   private final Round round;
   private volatile DrainedHint drainedHint = DrainedHint.NOT_DRAINED;
+  private volatile PullHint pullHint = PullHint.EMPTY;
   private volatile long failingUntilMs = Long.MIN_VALUE;
 
   PopQueue(
       GroupCursor cursor,
       PopStateStore store,
       QueueReader reader,
+      RedeliveryReader redeliveries,
       StartOffsets startOffsets,
       BrokerSettings settings,
       Storage storage,
@@ -70,6 +69,7 @@ final class PopQueue implements GroupCursor.PopRounds {
     this.group = cursor.group();
     this.queue = cursor.queue();
     this.reader = reader;
+    this.redeliveries = redeliveries;
     this.startOffsets = startOffsets;
     this.settings = settings;
     this.storage = storage;
@@ -100,6 +100,14 @@ final class PopQueue implements GroupCursor.PopRounds {
     failingUntilMs = failed ? runtime.time().steadyMs() + FAILURE_BACKOFF_MS : Long.MIN_VALUE;
   }
 
+  PullHint pullHint() {
+    return pullHint;
+  }
+
+  RedeliveryReader redeliveries() {
+    return redeliveries;
+  }
+
   GroupCursor cursor() {
     return cursor;
   }
@@ -114,6 +122,10 @@ final class PopQueue implements GroupCursor.PopRounds {
    */
   <T> CompletionStage<T> submit(Function<Round, T> operation) {
     return executor.submit(() -> operation.apply(round));
+  }
+
+  <T> CompletionStage<T> changeLeases(Function<LeaseChanges, T> operation) {
+    return submit(it -> operation.apply(new LeaseChanges(it, redeliveries, runtime.time())));
   }
 
   @Override
@@ -168,9 +180,11 @@ final class PopQueue implements GroupCursor.PopRounds {
       if (!tryBeginRead(state, request, now)) {
         return QueuePopResult.EMPTY;
       }
+      state.setPulled(false);
       long from = state.cursor();
       PopPlan plan = reader.plan(state, request, now);
-      if (request.ordered() && checks.resizeGate().passesEnd(queue, state.cursor(), plan.cursor)) {
+      if ((request.ordered() || request.byKey())
+          && checks.resizeGate().passesEnd(queue, state.cursor(), plan.cursor)) {
         store.setWriteNow(true);
       }
       apply(state, plan);
@@ -183,22 +197,37 @@ final class PopQueue implements GroupCursor.PopRounds {
       }
       cursor.keepEvidenceBelow(from);
       cursor.onRead(new OffsetRange(from, state.cursor()), request.evidence());
+      long endsAtMs = now + request.visibleAtMs() - request.lease().popTimeMs();
+      return deliver(
+          state,
+          plan,
+          new MessageLease(
+              request.lease(),
+              request.visibleAtMs(),
+              endsAtMs,
+              request.ordered() ? request.attemptId() : "",
+              plan.attempts,
+              MessageLease.State.DELIVERED,
+              request.reader().id(),
+              plan.keys.traits));
+    }
+
+    /** Leases the messages of an applied plan. */
+    QueuePopResult deliver(PopQueueState state, PopPlan plan, MessageLease lease) {
       if (!plan.attempts.isEmpty()) {
-        String attempt = request.ordered() ? request.attemptId() : "";
-        long endsAtMs = now + request.visibleAtMs() - request.lease().popTimeMs();
-        state.lease(
-            new MessageLease(
-                request.lease(), request.visibleAtMs(), endsAtMs, attempt, plan.attempts));
+        state.lease(lease);
+        // A reset has delivered these messages again, and their outcomes replace their letters.
+        plan.keys.traits.keySet().forEach(state.keys()::removeDead);
         counts.popped += plan.messages.size();
         counts.poppedBytes += plan.messages.stream().mapToLong(Message::size).sum();
         counts.redelivered += plan.redeliveries();
       }
-      return plan.toResult(state, now);
+      return plan.toResult(state, runtime.time().steadyMs());
     }
 
     private boolean tryBeginRead(PopQueueState state, QueuePopRequest request, long now) {
       return !(request.ordered() && state.blocks(request.attemptId(), now))
-          && cursor.tryBeginPop(state.committed());
+          && cursor.tryBeginPop(state);
     }
 
     /** Returns the messages that a pop would deliver, without leasing them. */
@@ -221,95 +250,12 @@ final class PopQueue implements GroupCursor.PopRounds {
       if (!tryBeginRead(state, request, now)) {
         return QueuePopResult.EMPTY;
       }
-      long remaining = state.dueCount(now);
+      // A resize may keep a due message from this request.
+      long remaining = checks.resizeGate().isResized(queue.topic()) ? 0 : state.dueCount(now);
       if (remaining == 0) {
         remaining = reader.countAvailable(state, request, now);
       }
-      return new QueuePopResult(List.of(), List.of(), remaining, false, false);
-    }
-
-    /** Acknowledges the deliveries, all of which must belong to this queue. */
-    List<Delivery.Outcome> ack(List<Delivery> deliveries) {
-      PopQueueState state = beginLeaseChange();
-      boolean full = state != null && state.size() >= QueueReader.MAX_IN_FLIGHT;
-      List<Delivery.Outcome> outcomes = new ArrayList<>(deliveries.size());
-      for (Delivery delivery : deliveries) {
-        outcomes.add(
-            state == null
-                ? Delivery.Outcome.UNKNOWN
-                : state.ack(delivery.offset(), idOf(delivery)));
-      }
-      int stale = (int) outcomes.stream().filter(it -> it != Delivery.Outcome.DONE).count();
-      counts.stale += stale;
-      counts.acknowledged += outcomes.size() - stale;
-      if (state != null) {
-        wakeWaiters |= full;
-        wakeWaiters |= ordered && !state.blocks("", runtime.time().steadyMs());
-      }
-      return outcomes;
-    }
-
-    Changed change(Delivery delivery, PopLease asked, MessageLease.State result, boolean failed) {
-      PopQueueState state = beginLeaseChange();
-      PopLease lease =
-          asked.invisibleMs() > 0 || result == MessageLease.State.SUSPENDED
-              ? asked
-              : reader.leaseFromRetryPolicy(state, delivery, asked, failed);
-      long visibleAtMs = lease.popTimeMs() + lease.invisibleMs();
-      LeaseId id = new LeaseId(lease.popTimeMs(), lease.generation());
-      Delivery.Outcome outcome =
-          state == null
-              ? Delivery.Outcome.UNKNOWN
-              : state.move(
-                  delivery.offset(),
-                  idOf(delivery),
-                  id,
-                  visibleAtMs,
-                  runtime.time().steadyMs() + lease.invisibleMs(),
-                  result);
-      wakeWaiters |= outcome == Delivery.Outcome.DONE && lease.invisibleMs() == 0;
-      return new Changed(
-          outcome,
-          outcome == Delivery.Outcome.DONE
-              ? lease
-              : new PopLease(delivery.popTimeMs(), 0, delivery.generation()));
-    }
-
-    /**
-     * Changes the lease expiry of these messages and of all messages that were leased together with
-     * them.
-     */
-    List<Delivery.Outcome> hold(List<Delivery> deliveries, long invisibleMs) {
-      PopQueueState state = beginLeaseChange();
-      if (state == null) {
-        return Collections.nCopies(deliveries.size(), Delivery.Outcome.UNKNOWN);
-      }
-      wakeWaiters |= invisibleMs == 0;
-      long visibleAtMs = runtime.time().nowMs() + invisibleMs;
-      long endsAtMs = runtime.time().steadyMs() + invisibleMs;
-      return deliveries.stream()
-          .map(it -> state.hold(it.offset(), idOf(it), visibleAtMs, endsAtMs))
-          .toList();
-    }
-
-    boolean isLastAttempt(Delivery delivery) {
-      PopQueueState state = loadedOrNull();
-      return state != null
-          && reader.failuresOf(state, delivery.offset()) >= checks.maxRetries(group);
-    }
-
-    /** Moves the message to the dead-letter topic. */
-    Delivery.Outcome giveUp(Delivery delivery, ConsumerFailure failure) {
-      PopQueueState state = beginLeaseChange();
-      if (state == null) {
-        return Delivery.Outcome.UNKNOWN;
-      }
-      Delivery.Outcome outcome = state.checkLease(delivery.offset(), idOf(delivery));
-      if (outcome == Delivery.Outcome.DONE && state.isInFlight(delivery.offset())) {
-        apply(state, reader.deadLetterOnRequest(state, delivery.offset(), failure));
-        wakeWaiters |= ordered && !state.blocks("", runtime.time().steadyMs());
-      }
-      return outcome;
+      return new QueuePopResult(List.of(), List.of(), remaining, false, false, false);
     }
 
     boolean onOffsetChanged(long offset) {
@@ -370,39 +316,83 @@ final class PopQueue implements GroupCursor.PopRounds {
         return;
       }
       long now = runtime.time().steadyMs();
-      apply(state, reader.exhausted(state, state.due(now, MAX_EXPIRED_PER_TICK)));
+      DeliveryOrder order = new DeliveryOrder(state, now);
+      apply(
+          state,
+          redeliveries.exhausted(
+              state, order.due(MAX_EXPIRED_PER_TICK, ReaderOptions.NONE, Long.MAX_VALUE)));
       wakeWaiters |= state.dueCount(now) > 0;
       state.markNotified(now);
     }
 
-    private void apply(PopQueueState state, PopPlan plan) {
-      plan.lost.forEach(state::remove);
-      plan.deadLetters.forEach((offset, append) -> {
-        state.remove(offset);
-        store.addDeadLetter(append);
-      });
+    /** Applies all changes of a plan except its deliveries. */
+    void apply(PopQueueState state, PopPlan plan) {
+      DeliveryOrder order = new DeliveryOrder(state, runtime.time().steadyMs());
+      plan.removals.lost.forEach(it -> state.remove(it.offset(), it.traits().key()));
+      for (PopPlan.DeadLetter letter : plan.removals.deadLetters) {
+        long offset = letter.message().offset();
+        ConsumerFailure failure =
+            letter.failure().equals(ConsumerFailure.UNKNOWN)
+                ? order.failureOf(offset, letter.key())
+                : letter.failure();
+        state.remove(offset, letter.key());
+        store.addDeadLetter(letter.append());
+        if (letter.blocksKey()) {
+          order.block(letter.message(), letter.key(), failure);
+        }
+      }
+      plan.keys.waiting.forEach(state::addWaiting);
       state.advance(plan.cursor);
-      counts.lost += plan.lost.size();
-      counts.deadLettered += plan.deadLetters.size();
+      counts.lost += plan.removals.lost.size();
+      counts.deadLettered += plan.removals.deadLetters.size();
+      onFinished(state, !plan.removals.isEmpty());
     }
 
-    private @Nullable PopQueueState beginLeaseChange() {
+    /** Wakes the requests for which finished messages may have released others. */
+    void onFinished(PopQueueState state, boolean any) {
+      long now = runtime.time().steadyMs();
+      wakeWaiters |=
+          any
+              && (ordered
+                  ? !state.blocks("", now)
+                  : state.keys().size() > 0 && state.dueCount(now) > 0);
+    }
+
+    void wake() {
+      wakeWaiters = true;
+    }
+
+    RoundCounts counts() {
+      return counts;
+    }
+
+    PopStateStore store() {
+      return store;
+    }
+
+    @Nullable PopQueueState beginLeaseChange() {
       counts.requiresDurability = true;
       cursor.onPopActivity();
       return loadedOrNull();
     }
 
     private PopQueueState loaded(boolean fromEnd) {
+      if (loadedOrNull() == null) {
+        startOffsets.start(group, queue.topic(), fromEnd);
+      }
+      return loadedOrCreated();
+    }
+
+    PopQueueState loadedOrCreated() {
       PopQueueState state = loadedOrNull();
       if (state == null) {
-        startOffsets.start(group, queue.topic(), fromEnd);
         state = store.create();
         loadedState = state;
       }
       return state;
     }
 
-    private @Nullable PopQueueState loadedOrNull() {
+    @Nullable PopQueueState loadedOrNull() {
       if (loadedState == null) {
         overdue.requireNone();
         loadedState = store.restore();
@@ -421,6 +411,9 @@ final class PopQueue implements GroupCursor.PopRounds {
       writeChanges();
       cursor.endRound(loadedState);
       drainedHint = DrainedHint.of(loadedState, runtime.time().steadyMs());
+      PullHint before = pullHint;
+      pullHint = before.next(loadedState, drainedHint, wakeWaiters);
+      wakeWaiters |= before.full() && !pullHint.full();
     }
 
     private void writeChanges() {
@@ -444,6 +437,7 @@ final class PopQueue implements GroupCursor.PopRounds {
       counts = new RoundCounts();
       loadedState = null;
       drainedHint = DrainedHint.NOT_DRAINED;
+      pullHint = pullHint.unknown();
       store.clearPending();
       cursor.endRound(null);
     }
@@ -466,6 +460,9 @@ final class PopQueue implements GroupCursor.PopRounds {
       if (wakeWaiters) {
         wakeWaiters = false;
         waiters.wake(group, queue);
+        if (state != null && state.isPulled()) {
+          cursor.wakePulls();
+        }
       }
     }
 
@@ -476,9 +473,5 @@ final class PopQueue implements GroupCursor.PopRounds {
         runtime.scheduler().after(afterMs, () -> executor.submit(this::writeLazily));
       }
     }
-  }
-
-  private static LeaseId idOf(Delivery delivery) {
-    return new LeaseId(delivery.popTimeMs(), delivery.generation());
   }
 }

@@ -119,12 +119,30 @@ public final class PopService implements PopServices, PopLeases {
   /** Creates the rounds of a cursor, which take a few hundred bytes besides their leases. */
   public GroupCursor.PopRounds newRounds(GroupCursor cursor) {
     int maxBytes = settings.limits().maxPullBytes();
+    RedeliveryReader redeliveries =
+        new RedeliveryReader(cursor.group(), cursor.queue(), storage, checks, redelivery, maxBytes);
     QueueReader reader =
         new QueueReader(
-            cursor.group(), cursor.queue(), storage, runtime.time(), checks, redelivery, maxBytes);
+            cursor.group(),
+            cursor.queue(),
+            storage,
+            runtime.time(),
+            checks,
+            redeliveries,
+            maxBytes);
     PopStateStore store = new PopStateStore(cursors, cursor);
     return new PopQueue(
-        cursor, store, reader, startOffsets, settings, storage, runtime, checks, waiters, counters);
+        cursor,
+        store,
+        reader,
+        redeliveries,
+        startOffsets,
+        settings,
+        storage,
+        runtime,
+        checks,
+        waiters,
+        counters);
   }
 
   PopQueue queueOf(String group, QueueId queue) {
@@ -213,7 +231,7 @@ public final class PopService implements PopServices, PopLeases {
   @Override
   public CompletionStage<List<Delivery.Outcome>> ack(
       String consumerGroup, List<Delivery> deliveries) {
-    return perQueue(consumerGroup, deliveries, PopQueue.Round::ack);
+    return perQueue(consumerGroup, deliveries, LeaseChanges::ack);
   }
 
   /**
@@ -223,7 +241,7 @@ public final class PopService implements PopServices, PopLeases {
   private CompletionStage<List<Delivery.Outcome>> perQueue(
       String consumerGroup,
       List<Delivery> seen,
-      BiFunction<PopQueue.Round, List<Delivery>, List<Delivery.Outcome>> operation) {
+      BiFunction<LeaseChanges, List<Delivery>, List<Delivery.Outcome>> operation) {
     return translated(() -> {
       List<Delivery> deliveries = seen.stream().map(it -> asStored(consumerGroup, it)).toList();
       Map<QueueId, List<Delivery>> byQueue = new LinkedHashMap<>();
@@ -238,7 +256,7 @@ public final class PopService implements PopServices, PopLeases {
           byQueue.entrySet().stream()
               .map(some ->
                   queueOf(consumerGroup, some.getKey())
-                      .submit(round -> operation.apply(round, some.getValue()))
+                      .changeLeases(leases -> operation.apply(leases, some.getValue()))
                       .thenAccept(results -> {
                         for (int i = 0; i < results.size(); i++) {
                           outcomes.put(some.getValue().get(i), results.get(i));
@@ -289,6 +307,10 @@ public final class PopService implements PopServices, PopLeases {
                     : CompletableFuture.completedFuture(changed)));
   }
 
+  FailureListener failureListener() {
+    return failures;
+  }
+
   public void setFailureListener(FailureListener listener) {
     failures = listener;
   }
@@ -311,12 +333,7 @@ public final class PopService implements PopServices, PopLeases {
       consumers.modes().recordActivity(consumerGroup, seen.queue().topic());
       PopLease lease = newLease(Math.min(invisibleMs, MAX_INVISIBLE_MS));
       return queueOf(consumerGroup, delivery.queue())
-          .submit(round ->
-              failure.isPresent() && round.isLastAttempt(delivery)
-                  ? new Changed(
-                      round.giveUp(delivery, failure.get()),
-                      new PopLease(delivery.popTimeMs(), 0, delivery.generation()))
-                  : round.change(delivery, lease, result, failure.isPresent()));
+          .changeLeases(leases -> leases.change(delivery, lease, result, failure));
     });
   }
 
@@ -329,7 +346,7 @@ public final class PopService implements PopServices, PopLeases {
   public CompletionStage<List<Delivery.Outcome>> hold(
       String consumerGroup, List<Delivery> deliveries, long invisibleMs) {
     long time = Math.clamp(invisibleMs, 0, MAX_INVISIBLE_MS);
-    return perQueue(consumerGroup, deliveries, (round, some) -> round.hold(some, time));
+    return perQueue(consumerGroup, deliveries, (leases, some) -> leases.hold(some, time));
   }
 
   @Override
@@ -344,7 +361,7 @@ public final class PopService implements PopServices, PopLeases {
     return translated(() ->
         isKnownQueue(consumerGroup, delivery)
             ? queueOf(consumerGroup, delivery.queue())
-                .submit(round -> round.giveUp(delivery, failure))
+                .changeLeases(leases -> leases.giveUp(delivery, failure, false))
             : CompletableFuture.completedFuture(Delivery.Outcome.UNKNOWN));
   }
 
@@ -454,7 +471,7 @@ public final class PopService implements PopServices, PopLeases {
     }
   }
 
-  private PopLease newLease(long invisibleMs) {
+  PopLease newLease(long invisibleMs) {
     int generation = generations.getAndIncrement() & Integer.MAX_VALUE;
     if (generation == RESERVED_GENERATION) {
       generation = generations.getAndIncrement() & Integer.MAX_VALUE;
@@ -466,10 +483,7 @@ public final class PopService implements PopServices, PopLeases {
     return BrokerExceptions.translateStage(() -> BrokerExceptions.unwrapped(call.get()));
   }
 
-  /**
-   * Returns the subscription's filter, or a filter that matches all messages if there is no
-   * subscription.
-   */
+  /** Returns the subscription's filter; without a subscription, all messages match. */
   private MessageFilter filterOf(PopRequest request, Kind kind) {
     Subscription subscription =
         request

@@ -3,6 +3,8 @@ package io.escrowmq.broker.pop;
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.offsets.LeaseId;
 import io.escrowmq.broker.offsets.RangeEvidence;
+import io.escrowmq.spi.protocol.readers.KeyOrder;
+import io.escrowmq.spi.protocol.readers.ReaderOptions;
 
 /**
  * The part of a POP request that is directed at one queue.
@@ -23,4 +25,11 @@ record QueuePopRequest(
     RangeEvidence.Read evidence,
     boolean fromEnd,
     boolean ordered,
-    String attemptId) {}
+    String attemptId,
+    ReaderOptions reader) {
+
+  /** Whether a message waits for the earlier messages of its key, instead of its queue. */
+  boolean byKey() {
+    return !ordered && reader.order() != KeyOrder.NONE;
+  }
+}

@@ -12,22 +12,25 @@ import java.util.List;
  * @param unfinished whether the scan ended early without finding a message, so that it should be
  *     repeated
  * @param full whether the next message did not fit into the response
+ * @param alone whether the only message must run alone
  */
-record QueuePopResult(
+public record QueuePopResult(
     List<Message> messages,
     List<MessageBatch> sources,
     long remaining,
     boolean unfinished,
-    boolean full) {
+    boolean full,
+    boolean alone) {
 
-  static final QueuePopResult EMPTY = new QueuePopResult(List.of(), List.of(), 0, false, false);
+  static final QueuePopResult EMPTY =
+      new QueuePopResult(List.of(), List.of(), 0, false, false, false);
 
   /** Whether another read of the queue may find more messages immediately. */
   boolean endedEarly() {
     return unfinished || (!messages.isEmpty() && remaining > 0);
   }
 
-  void close() {
+  public void close() {
     sources.forEach(MessageBatch::close);
   }
 }

@@ -5,6 +5,7 @@ import io.escrowmq.broker.offsets.LeaseId;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PopRequest.Batching;
+import io.escrowmq.spi.protocol.readers.ReaderOptions;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -130,7 +131,8 @@ final class QueueScan {
                 .orElse(RangeEvidence.Read.ALL),
             pop.request.fromEnd() && !queue.hasResentMessages(),
             pop.request.ordered(),
-            pop.request.attemptId());
+            pop.request.attemptId(),
+            pop.request.ordered() ? ReaderOptions.NONE : pop.request.reader());
     queue
         .submit(round ->
             switch (pop.kind) {

@@ -106,7 +106,8 @@ public final class ResentMessages {
         stored.sources(),
         stored.remaining(),
         stored.unfinished(),
-        stored.full());
+        stored.full(),
+        stored.alone());
   }
 
   private static Message asDelivered(Message stored, QueueId queue) {

@@ -198,7 +198,13 @@ public final class RedeliveryService {
    *     attempt
    */
   public Mutation.Append deadLetterOf(String group, Message last, ConsumerFailure failure) {
-    return deadLetterOf(group, last, failure, reason(last, groups.maxRetries(group)));
+    return deadLetterOf(group, last, failure, groups.maxRetries(group));
+  }
+
+  /** Builds a dead letter under a consumer's own limit of retries. May block. */
+  public Mutation.Append deadLetterOf(
+      String group, Message last, ConsumerFailure failure, int maxRetries) {
+    return deadLetterOf(group, last, failure, reason(last, maxRetries));
   }
 
   private Mutation.Append deadLetterOf(

@@ -58,7 +58,8 @@ final class GroupCursorsTest {
   void aDeletionDropsEverythingOfItsTopicsAndNothingElse() {
     site.broker.operations().groups().progress().move("g", Map.of(ORDERS, 2L, NEWS, 2L));
     for (QueueId queue : List.of(ORDERS, NEWS)) {
-      StoreWrites.atomic(site.storage, new PopRows("g", queue).putCursor(1));
+      StoreWrites.atomic(
+          site.storage, new PopRows("g", queue).put(new PopRows.CursorRow(1, 1, false, false, 0)));
     }
     GroupCursors cursors = load();
     read(cursors, ORDERS);

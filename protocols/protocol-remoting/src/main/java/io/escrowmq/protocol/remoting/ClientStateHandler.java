@@ -67,6 +67,7 @@ final class ClientStateHandler {
     // Only the light client reads the following fields.
     fields.put("recordBatches", "true");
     fields.put("priorities", "true");
+    fields.put(ProgressReportHandler.KEY_ORDER, "true");
     // The light client sends a separate heartbeat for each group.
     effective.consumers().stream()
         .filter(Heartbeat.Consumer::groupDefaults)

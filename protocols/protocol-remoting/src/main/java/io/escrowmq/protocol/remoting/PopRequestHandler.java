@@ -120,7 +120,7 @@ final class PopRequestHandler {
             from);
     return from.runConcurrently(() -> popServices().pop(request))
         .thenCompose(waiting -> waiting)
-        .thenApply(found -> answer(found, request.ordered()));
+        .thenApply(found -> answer(found, request));
   }
 
   /**
@@ -149,21 +149,28 @@ final class PopRequestHandler {
             .map(expression ->
                 new Subscription(topic, header.textOr("expType", Subscription.TAG), expression, 0)),
         header.flag("order", false),
-        header.textOr("attemptId", ""));
+        header.textOr("attemptId", ""),
+        PopRequest.Batching.PREFETCHED,
+        ProgressReportHandler.readerOf(header));
   }
 
-  private static RemotingResponse answer(PopAnswer found, boolean ordered) {
+  private static RemotingResponse answer(PopAnswer found, PopRequest request) {
+    Map<String, String> fields = fields(found.lease(), found.rest());
+    if (request.reader().reports()) {
+      fields.put(ProgressReportHandler.KEY_ORDER, "true");
+      fields.put("alone", Boolean.toString(found.lease().alone()));
+    }
     return switch (found.status()) {
-      case FOUND -> foundResponse(found, ordered);
-      case NOTHING_NEW -> emptyResponse(found, ResponseCodes.POLLING_TIMEOUT);
-      case TOO_MANY_WAITING -> emptyResponse(found, ResponseCodes.POLLING_FULL);
+      case FOUND -> foundResponse(found, fields, request.ordered());
+      case NOTHING_NEW -> emptyResponse(found, fields, ResponseCodes.POLLING_TIMEOUT);
+      case TOO_MANY_WAITING -> emptyResponse(found, fields, ResponseCodes.POLLING_FULL);
     };
   }
 
   private static RemotingResponse peekResponse(PopAnswer found) {
     return found.status() == PopAnswer.Status.FOUND
-        ? foundResponse(found, false)
-        : emptyResponse(found, ResponseCodes.PULL_NOT_FOUND);
+        ? foundResponse(found, fields(found.lease(), found.rest()), false)
+        : emptyResponse(found, fields(found.lease(), found.rest()), ResponseCodes.PULL_NOT_FOUND);
   }
 
   /** Returns the response header fields, which the client reads regardless of the outcome. */
@@ -176,13 +183,13 @@ final class PopRequestHandler {
     return fields;
   }
 
-  private static RemotingResponse emptyResponse(PopAnswer found, int code) {
-    return new RemotingResponse(
-        code, found.status().name(), fields(found.lease(), found.rest()), List.of(), found::close);
+  private static RemotingResponse emptyResponse(
+      PopAnswer found, Map<String, String> fields, int code) {
+    return new RemotingResponse(code, found.status().name(), fields, List.of(), found::close);
   }
 
-  private static RemotingResponse foundResponse(PopAnswer found, boolean ordered) {
-    Map<String, String> fields = fields(found.lease(), found.rest());
+  private static RemotingResponse foundResponse(
+      PopAnswer found, Map<String, String> fields, boolean ordered) {
     Map<Integer, List<Message>> byQueue = new LinkedHashMap<>();
     List<ByteBuffer> body = new ArrayList<>(found.messages().size());
     for (Message message : found.messages()) {

@@ -15,6 +15,7 @@ import io.escrowmq.spi.storage.QueueBounds;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -58,7 +59,8 @@ final class PullRequestHandler {
             commitOffset(header, flags),
             Math.clamp(waitMs, 0, MAX_SUSPEND_MS),
             subscription(header, flags),
-            header.longOr("subVersion", 0));
+            header.longOr("subVersion", 0),
+            ProgressReportHandler.readerOf(header));
     Callable<CompletionStage<RemotingResponse>> pull = () -> serve(header, from, request);
     CompletionStage<CompletionStage<RemotingResponse>> started =
         (flags & COMMITS_OFFSET) != 0
@@ -79,6 +81,9 @@ final class PullRequestHandler {
     OptionalLong correction =
         from.positions().correction(services, header, from, request.queue(), request.offset());
     Map<String, String> fields = ConnectionPositions.responseFields(services, header);
+    if (request.reader().reports()) {
+      fields.put(ProgressReportHandler.KEY_ORDER, "true");
+    }
     if (correction.isPresent()) {
       addOffsets(fields, correction.getAsLong(), services.offsets().bounds(request.queue()));
       return CompletableFuture.completedFuture(
@@ -118,6 +123,7 @@ final class PullRequestHandler {
 
   private static RemotingResponse toResponse(PullAnswer found, Map<String, String> fields) {
     addOffsets(fields, found.nextOffset(), found.bounds());
+    found.flags().forEach(flag -> fields.put(flag.name().toLowerCase(Locale.ROOT), "true"));
     List<ByteBuffer> body = found.messages().stream().map(Message::bytes).toList();
     return switch (found.status()) {
       case FOUND ->

@@ -91,6 +91,8 @@ final class RequestDispatcher {
           SagaRequestHandler.handle(services, fields, from);
       case RemotingRequest.Outbox(RequestFields fields, ByteBuffer body) ->
           OutboxRequestHandler.handle(services.outboxes(), fields, body, from);
+      case RemotingRequest.Progress(RequestFields fields, ByteBuffer body) ->
+          ProgressReportHandler.handle(services, fields, body, from);
       case RemotingRequest.Route route -> from.runConcurrently(() -> topics.route(route));
       case RemotingRequest.CreateTopic create -> {
         Author author = from.author();

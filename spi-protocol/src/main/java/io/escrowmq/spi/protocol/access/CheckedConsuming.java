@@ -2,11 +2,11 @@ package io.escrowmq.spi.protocol.access;
 
 import io.escrowmq.spi.protocol.ConsumeServices;
 import io.escrowmq.spi.protocol.PopServices;
+import io.escrowmq.spi.protocol.ProgressReport;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.QueueHandover;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
-import io.escrowmq.spi.protocol.readers.ProgressReport;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Collection;

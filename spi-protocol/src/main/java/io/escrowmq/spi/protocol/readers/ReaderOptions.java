@@ -5,10 +5,12 @@ package io.escrowmq.spi.protocol.readers;
  *
  * @param maxPerKey the most leased messages of one key in a response, 1 to {@link #MAX_PER_KEY}.
  *     With more than one, the consumer must run them in order
- * @param id the consumer's id in its {@link ProgressReport}s; empty if it sends none
+ * @param id the consumer's id in its progress reports; empty if it sends none
  * @param leaseMs the duration of the leases that a pull creates, in milliseconds
+ * @param leasedResponses the number of responses with leases that a reader that pulls has received
  */
-public record ReaderOptions(KeyOrder order, int maxPerKey, String id, long leaseMs) {
+public record ReaderOptions(
+    KeyOrder order, int maxPerKey, String id, long leaseMs, long leasedResponses) {
 
   public static final int MAX_PER_KEY = 256;
   public static final int MAX_ID_LENGTH = 64;
@@ -23,7 +25,11 @@ public record ReaderOptions(KeyOrder order, int maxPerKey, String id, long lease
     maxPerKey = Math.clamp(maxPerKey, 1, MAX_PER_KEY);
   }
 
-  /** Whether the consumer sends {@link ProgressReport}s. */
+  public ReaderOptions(KeyOrder order, int maxPerKey, String id, long leaseMs) {
+    this(order, maxPerKey, id, leaseMs, 0);
+  }
+
+  /** Whether the consumer sends progress reports. */
   public boolean reports() {
     return !id.isEmpty();
   }

@@ -153,6 +153,9 @@ public sealed interface RemotingRequest {
   /** A request of an outbox relay. The body is valid only until the handler returns. */
   record Outbox(RequestFields fields, ByteBuffer body) implements Unparsed {}
 
+  /** A progress report of a reader that keeps the order by key. */
+  record Progress(RequestFields fields, ByteBuffer body) implements RemotingRequest {}
+
   /** Any other request, which may be an admin request. */
   record Admin(RequestFields fields) implements Unparsed {}
 

@@ -94,6 +94,7 @@ public final class RequestParser {
           RequestCodes.LINK_REPORT ->
           new RemotingRequest.Link(command.code(), fields.text("site"), body);
       case RequestCodes.REQUEST_PERMITS -> new RemotingRequest.Permits(fields);
+      case RequestCodes.REPORT_PROGRESS -> new RemotingRequest.Progress(fields, body);
       case RequestCodes.VIEW_SAGA, RequestCodes.CANCEL_SAGA -> new RemotingRequest.Saga(fields);
       case RequestCodes.OUTBOX_CLAIM,
           RequestCodes.OUTBOX_APPEND,

@@ -20,7 +20,9 @@ public enum WireEnum {
   REQUEST_MODE("mode", "PULL POP"),
   INIT_MODE("initMode", "MIN MAX"),
   BOUNDARY_TYPE("boundaryType", "LOWER UPPER"),
-  INDEX_TYPE("indexType", "K U T");
+  INDEX_TYPE("indexType", "K U T"),
+  KEY_ORDER("keyOrder", "NONE KEY KEY_OR_QUEUE"),
+  REPORT_STEP("step", "ACQUIRE CONTINUE RELEASE LEASES");
 
   private final String field;
   private final String constants;

@@ -145,6 +145,9 @@ public final class RequestCodes {
   /** Presents the checkpoint of a consumer's database. */
   public static final int EXCHANGE_CHECKPOINT = 30_130;
 
+  /** A reader's position, with its failed, returned and long-running messages. */
+  public static final int REPORT_PROGRESS = 30_150;
+
   /** EscrowMQ only: the ids of a broker's cluster and shard, and its incarnation. */
   public static final int GET_STORE_IDENTITY = 30_100;
 

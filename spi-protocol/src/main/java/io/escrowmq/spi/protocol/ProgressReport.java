@@ -1,7 +1,7 @@
-package io.escrowmq.spi.protocol.readers;
+package io.escrowmq.spi.protocol;
 
-import io.escrowmq.spi.protocol.ClientConnection;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
+import io.escrowmq.spi.protocol.readers.ReaderOptions;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 
@@ -10,7 +10,8 @@ import java.util.List;
  * can be repeated.
  *
  * @param reader has the reader's id and order, and the duration of its leases
- * @param sequence increases with each new report of a queue's owner; an older report is ignored
+ * @param sequence increases with each new report of the reader for this queue; a repeated or older
+ *     report is ignored
  * @param position every earlier message is finished or reported; {@link #NO_POSITION} for no change
  * @param entries at most {@link #MAX_ENTRIES}, in the order of their offsets
  */
