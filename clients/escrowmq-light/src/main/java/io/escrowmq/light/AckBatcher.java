@@ -44,7 +44,7 @@ final class AckBatcher {
   /**
    * Creates a batcher for one broker.
    *
-   * @param unsettled decremented when a message is acknowledged, returned or dropped
+   * @param unsettled counts the acknowledgements and returns that the broker has not answered
    */
   AckBatcher(
       ClientContext clientContext,
@@ -61,10 +61,6 @@ final class AckBatcher {
     this.gate = gate;
   }
 
-  Listening listening() {
-    return listening;
-  }
-
   ClientClock clock() {
     return clientContext.clock();
   }
@@ -73,13 +69,21 @@ final class AckBatcher {
     return channel;
   }
 
-  void acknowledge(LeaseReceipt receipt) {
+  /**
+   * Acknowledges a message, for which the caller has incremented the counter.
+   *
+   * @param awaited whether later messages may wait for the acknowledgement, and thus for a
+   *     checkpoint
+   */
+  void acknowledge(LeaseReceipt receipt, boolean awaited) {
     if (gate.equals(ProgressGate.NONE)) {
       enqueue(receipt);
       return;
     }
     ClientFutures.whenComplete(
-        gate.nextCheckpoint(channel.name(), false),
+        awaited
+            ? gate.promptCheckpoint(channel.name())
+            : gate.nextCheckpoint(channel.name(), false),
         (covered, failure) -> {
           if (Boolean.TRUE.equals(covered)) {
             enqueue(receipt);
@@ -165,7 +169,7 @@ final class AckBatcher {
         });
   }
 
-  void dropped() {
+  private void dropped() {
     unsettled.decrementAndGet();
   }
 }

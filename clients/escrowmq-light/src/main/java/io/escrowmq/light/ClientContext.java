@@ -5,9 +5,12 @@ import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.MessageIdGenerator;
 import io.escrowmq.light.internal.OutboundRequest;
+import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.receiving.ProgressReporter;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,6 +19,8 @@ import java.util.concurrent.TimeUnit;
  * @param clientId the id by which brokers know the client
  * @param producerGroup the producer group of the client's messages
  * @param rebalancers the rebalancers by consumer group
+ * @param aloneCalls the one permit for a call of a message that is suspected of crashing the
+ *     process
  */
 record ClientContext(
     ClientTransport transport,
@@ -24,7 +29,8 @@ record ClientContext(
     String clientId,
     String producerGroup,
     Map<String, QueueRebalancer> rebalancers,
-    ReplyCorrelator replyCorrelator) {
+    ReplyCorrelator replyCorrelator,
+    Semaphore aloneCalls) {
 
   ClientClock clock() {
     return transport.clock();
@@ -93,6 +99,18 @@ record ClientContext(
             "notifying the broker",
             Set.of(),
             () -> broker.readyConnection() != null));
+  }
+
+  /** See {@link ProgressReporter.Channel#send}. */
+  CompletableFuture<InboundFrame> sendReport(
+      ServerChannel broker, OutboundRequest request, boolean onlyIfConnected) {
+    return sendWithShortTimeout(
+        new RetryingRequest.FixedOperation(
+            broker,
+            request,
+            "reporting the progress of a subscription",
+            Set.of(ProtocolCodes.NOT_SUPPORTED),
+            () -> !onlyIfConnected || broker.readyConnection() != null));
   }
 
   /** Runs a non-blocking task after a delay, unless the client is closed by then. */

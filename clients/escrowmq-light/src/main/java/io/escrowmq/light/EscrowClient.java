@@ -1,6 +1,7 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.ClientClock;
+import io.escrowmq.light.internal.GracefulShutdown;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.light.internal.ListenerThreadFactory;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -64,7 +66,8 @@ public final class EscrowClient implements AutoCloseable {
             clientId,
             settings.producerGroup,
             new ConcurrentHashMap<>(),
-            new ReplyCorrelator());
+            new ReplyCorrelator(),
+            new Semaphore(1));
     this.messageDispatcher =
         new MessageDispatcher(
             clientContext, settings.inFlightLimit.get(), settings.compressBatches);

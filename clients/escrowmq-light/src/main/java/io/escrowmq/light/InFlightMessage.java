@@ -1,62 +1,37 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.FailureSummary;
 import io.escrowmq.light.internal.MessageView;
-import java.time.Duration;
-import java.util.Optional;
+import io.escrowmq.light.internal.receiving.Delivery;
+import io.escrowmq.light.internal.receiving.FetchedBatch;
+import io.escrowmq.light.internal.receiving.OrderScope;
+import io.escrowmq.light.internal.receiving.ProgressReporter;
+import org.jspecify.annotations.Nullable;
 
-/**
- * A message that a subscription has fetched. The message is settled exactly once: by {@link
- * #acknowledge}, {@link #drop}, {@link #redeliverNow} or a successful {@link #retryLater}. Accessed
- * by one thread at a time, except for lease renewals.
- */
-interface InFlightMessage {
+/** A {@link Delivery} with its broker. */
+abstract class InFlightMessage extends Delivery {
 
-  MessageView message();
+  private final Received.Origin origin;
 
-  ServerChannel broker();
-
-  /** Returns the end of the message's queue when this client began to read the queue. */
-  default long firstNewOffset() {
-    return Received.Origin.UNKNOWN_OFFSET;
+  InFlightMessage(
+      MessageView message,
+      @Nullable OrderScope scope,
+      FetchedBatch batch,
+      Received.Origin origin,
+      @Nullable ProgressReporter reporter) {
+    super(message, scope, batch, reporter);
+    this.origin = origin;
   }
 
-  /** Returns false if the message may have been delivered to another consumer in the meantime. */
-  boolean isValid();
-
-  /**
-   * Called before the message is passed to the listener. Returns false if the message must not be
-   * processed.
-   */
-  default boolean begin() {
-    return isValid();
+  final ServerChannel broker() {
+    return origin.broker();
   }
 
-  /** Extends the message's lease. Does nothing for pulled messages. Does not block. */
-  default void renew(Duration time) {}
-
-  /** Like {@link #renew}, but waits briefly for the response, which updates {@link #isValid}. */
-  default void confirm(Duration time) {}
+  final Received.Origin origin() {
+    return isRepeated()
+        ? new Received.Origin(origin.clientContext(), origin.broker(), origin.ordered())
+        : origin;
+  }
 
   /** Called before the message is sent back for a retry or as a dead letter. */
-  default void beforeSendBack() {}
-
-  /** Acknowledges the message as processed. */
-  void acknowledge();
-
-  /** Abandons the message without a request; the broker redelivers it later. */
-  void drop();
-
-  /** Returns the message for immediate redelivery. */
-  default void redeliverNow() {
-    drop();
-  }
-
-  /**
-   * Schedules redelivery after the given backoff, or after the default backoff. May block on the
-   * broker.
-   *
-   * @return false if the broker did not take the message back; the message is then still in flight
-   */
-  boolean retryLater(int attempt, Optional<Duration> pause, FailureSummary failure);
+  void beforeSendBack() {}
 }

@@ -3,15 +3,16 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.FailureSummary;
 import io.escrowmq.light.internal.LeaseReceipt;
 import io.escrowmq.light.internal.StoredMessage;
+import io.escrowmq.light.internal.receiving.FetchedBatch;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /**
- * A popped message that is leased to this client. A renewal replaces the receipt, so the next
- * request about the message waits for a pending renewal. Thread-safe; only {@link #confirm} blocks.
+ * A message that is popped from a broker that takes no reports. A renewal replaces the receipt, so
+ * the next request about the message waits for a pending renewal. Thread-safe and non-blocking.
  */
-final class LeasedMessage implements InFlightMessage {
+final class LeasedMessage extends InFlightMessage {
 
   /**
    * The lease time that makes the broker redeliver a message immediately. The value is not 0, which
@@ -19,10 +20,10 @@ final class LeasedMessage implements InFlightMessage {
    */
   private static final Duration IMMEDIATE_REDELIVERY = Duration.ofMillis(1);
 
-  /** Without a response in this time, the lease's expiry decides. */
-  private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(3);
+  /** Two renewals in a row may fail before the lease expires. */
+  private static final int RENEWALS_PER_LEASE = 3;
 
-  private final StoredMessage message;
+  private final ListenerPool pool;
   private final AckBatcher broker;
 
   /** The latest receipt that the broker has confirmed. */
@@ -34,40 +35,57 @@ final class LeasedMessage implements InFlightMessage {
   private CompletableFuture<?> renewal = ClientFutures.DONE;
 
   private boolean settled;
+  private long renewedNanos;
 
-  LeasedMessage(StoredMessage message, LeaseReceipt receipt, AckBatcher broker) {
-    this.message = message;
+  LeasedMessage(
+      StoredMessage message,
+      FetchedBatch batch,
+      Received.Origin origin,
+      LeaseReceipt receipt,
+      ListenerPool pool,
+      AckBatcher broker) {
+    super(message, pool.invoker().scopeOf(message, origin.broker()), batch, origin, null);
     this.receipt = receipt;
+    this.pool = pool;
     this.broker = broker;
+    this.renewedNanos = batch.fetchedNanos();
   }
 
   @Override
-  public StoredMessage message() {
-    return message;
+  public Object source() {
+    return broker;
   }
 
   @Override
-  public ServerChannel broker() {
-    return broker.channel();
+  public boolean isValid(long nowNanos) {
+    return !lost && receipt.expiryNanos() - nowNanos > 0;
   }
 
-  @Override
-  public boolean isValid() {
-    return !lost && receipt.expiryNanos() - broker.clock().nanos() > 0;
-  }
-
-  @Override
-  public void renew(Duration time) {
-    CompletableFuture<Boolean> done = new CompletableFuture<>();
-    synchronized (this) {
-      if (settled || lost || !renewal.isDone()) {
-        return;
-      }
-      renewal = done;
+  /** Renews the lease when due, and returns false once the message is settled. */
+  boolean renewIfDue(long nowNanos) {
+    if (nowNanos - renewedNanos >= pool.listening().leaseTime().toNanos() / RENEWALS_PER_LEASE) {
+      renewedNanos = nowNanos;
+      Future<?> unused = pool.lock().get(this::confirm);
     }
+    synchronized (this) {
+      return !settled;
+    }
+  }
+
+  @Override
+  public synchronized CompletableFuture<?> confirm() {
+    if (!settled && !lost && renewal.isDone()) {
+      CompletableFuture<Boolean> done = new CompletableFuture<>();
+      renewal = done;
+      pool.lock().afterUnlock(() -> renew(done));
+    }
+    return renewal;
+  }
+
+  private void renew(CompletableFuture<Boolean> done) {
     // A failed request is ignored: the lease keeps its expiry, and the next renewal may succeed.
     ClientFutures.whenComplete(
-        broker.changeLease(receipt, time, null, false),
+        broker.changeLease(receipt, pool.listening().leaseTime(), null, false),
         (changed, failure) -> {
           if (changed != null) {
             changed.ifPresentOrElse(fresh -> receipt = fresh, () -> lost = true);
@@ -77,39 +95,22 @@ final class LeasedMessage implements InFlightMessage {
   }
 
   @Override
-  public void confirm(Duration time) {
-    renew(time);
-    CompletableFuture<?> pending;
-    synchronized (this) {
-      pending = renewal;
+  protected void acknowledge(boolean awaited) {
+    settle(() -> broker.acknowledge(receipt, awaited));
+  }
+
+  @Override
+  protected void giveBack() {
+    if (isValid(broker.clock().nanos())) {
+      settle(() -> broker.redeliverAfter(receipt, IMMEDIATE_REDELIVERY, null, false));
+    } else {
+      settle(pool.requests()::decrementAndGet);
     }
-    ClientFutures.awaitCompletion(pending, CONFIRMATION_TIMEOUT.toNanos());
   }
 
-  @Override
-  public void acknowledge() {
-    settle(() -> broker.acknowledge(receipt));
-  }
-
-  @Override
-  public void redeliverNow() {
-    settle(() -> broker.redeliverAfter(receipt, IMMEDIATE_REDELIVERY, null, false));
-  }
-
-  @Override
-  public boolean retryLater(int attempt, Optional<Duration> pause, FailureSummary failure) {
-    settle(() ->
-        broker.redeliverAfter(
-            receipt,
-            pause.orElseGet(() -> broker.listening().defaultBackoffAfter(attempt)),
-            failure,
-            pause.isEmpty()));
-    return true;
-  }
-
-  @Override
-  public void drop() {
-    settle(broker::dropped);
+  /** Settles the message as failed; see {@link AckBatcher#changeLease}. */
+  void retryLater(Duration pause, FailureSummary failure, boolean isDefault) {
+    settle(() -> broker.redeliverAfter(receipt, pause, failure, isDefault));
   }
 
   private void settle(Runnable action) {
@@ -118,10 +119,7 @@ final class LeasedMessage implements InFlightMessage {
       settled = true;
       last = renewal;
     }
-    if (last.isDone()) {
-      action.run();
-    } else {
-      ClientFutures.whenComplete(last, (done, failure) -> action.run());
-    }
+    pool.requests().incrementAndGet();
+    pool.lock().afterUnlock(() -> ClientFutures.whenComplete(last, (_, _) -> action.run()));
   }
 }

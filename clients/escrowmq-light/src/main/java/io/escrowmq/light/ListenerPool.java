@@ -1,75 +1,66 @@
 package io.escrowmq.light;
 
-import io.escrowmq.light.internal.ClientClock;
-import io.escrowmq.light.internal.FailureSummary;
-import io.escrowmq.light.internal.FetchedBatch;
-import io.escrowmq.light.internal.GroupDefaults;
-import io.escrowmq.light.internal.InboundFrame;
+import io.escrowmq.light.internal.CallAbortedException;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.light.internal.ListenerThreadFactory;
-import io.escrowmq.light.internal.MessageView;
-import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.PrefetchLimiter;
-import io.escrowmq.light.internal.ProgressGate;
-import io.escrowmq.light.internal.PropertyCodec;
-import io.escrowmq.light.internal.ProtocolCodes;
-import io.escrowmq.light.internal.StoredMessage;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
+import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.RunningCall;
+import io.escrowmq.light.internal.receiving.Delivery;
+import io.escrowmq.light.internal.receiving.DeliveryBuffer;
+import io.escrowmq.light.internal.receiving.DispatchQueue;
+import io.escrowmq.light.internal.receiving.ListenerThreads;
+import io.escrowmq.light.internal.receiving.MessageRange;
+import io.escrowmq.light.internal.receiving.ProgressReporter;
+import io.escrowmq.light.internal.receiving.ReaderSpec;
+import io.escrowmq.light.internal.receiving.SubscriptionLock;
+import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalInt;
-import java.util.Queue;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.BlockingDeque;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.LinkedBlockingDeque;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Runs a subscription's listener on a thread pool and tracks the in-flight messages. Thread-safe.
+ * Runs a subscription's listener on its threads, and owns the calls: each has a deadline, and its
+ * messages are settled once, even if its thread never returns. Thread-safe.
  */
 final class ListenerPool {
-
-  private static final Logger log = LoggerFactory.getLogger(ListenerPool.class);
 
   /** The interval between checks whether all messages are settled. */
   private static final long POLL_INTERVAL_MS = 5;
 
-  /**
-   * The minimum number of messages for a {@link BulkListenerJob}. With fewer messages, the gain is
-   * not worth the risk that a slow message delays the others.
-   */
-  private static final int MIN_BULK_SIZE = 16;
+  /** For fewer messages, a range is not worth the risk that a slow message delays the others. */
+  private static final int MIN_RANGE_SIZE = 16;
 
+  /** Stripes make the calls of a batch listener smaller, which only a very fast one can afford. */
+  private static final int MIN_STRIPED_BATCH_RANGE_SIZE = 256;
+
+  /** How long a call that runs alone keeps other calls from starting. */
+  private static final long ALONE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final SubscriptionLock lock = new SubscriptionLock();
   private final ClientContext clientContext;
-
-  private final BatchListener batchListener;
+  private final ListenerInvoker invoker;
+  private final ListenerOptions options;
   private final PrefetchLimiter prefetchLimiter;
-  private final ThreadPoolExecutor threads;
-  private final Set<FetchedBatch> fetchedBatches = ConcurrentHashMap.newKeySet();
-  private final Set<BulkListenerJob> runningInBulk = ConcurrentHashMap.newKeySet();
-  private final Queue<ListenerJob> backingOff = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger unsettled = new AtomicInteger();
+  private final DeliveryBuffer<InFlightMessage> buffer;
+  private final DispatchQueue<InFlightMessage> queue;
+  private final ListenerThreads threads;
+  private final Set<ListenerCall> calls = new HashSet<>();
+  private final Set<ProgressReporter> reporters = new HashSet<>();
+  private final AtomicInteger requests = new AtomicInteger();
   private final Runnable onCapacity;
-  private volatile Listening listening;
-  private boolean joined;
-  private volatile State state = State.OPEN;
 
-  private enum State {
-    OPEN,
-    CLOSING,
-    ABANDONED
-  }
+  /** The call that runs alone, until the broker knows that it has ended. */
+  private @Nullable ListenerCall alone;
+
+  private volatile boolean closing;
 
   /** The application's listener and its options. */
   record BatchListener(Listener<List<Received>> listener, ListenerOptions options) {}
@@ -85,66 +76,40 @@ final class ListenerPool {
       BatchListener batchListener,
       Runnable onCapacity) {
     this.clientContext = clientContext;
-    this.listening = listening;
-    this.batchListener = batchListener;
+    this.invoker = new ListenerInvoker(clientContext, listening, batchListener.listener());
+    this.options = batchListener.options();
     this.onCapacity = onCapacity;
     this.prefetchLimiter =
-        new PrefetchLimiter(
-            !listening.isPop(),
-            listening.isOrdered(),
-            listening.threads(),
-            batchListener.options().batchSize());
+        new PrefetchLimiter(!listening.isPop(), listening.threads(), options.batchSize());
+    this.buffer = new DeliveryBuffer<>(listening.threads(), prefetchLimiter);
+    this.queue = buffer.queue();
     this.threads =
-        new ThreadPoolExecutor(
+        new ListenerThreads(
+            lock,
             listening.threads(),
-            listening.threads(),
-            0,
-            TimeUnit.SECONDS,
-            // The prefetch limit bounds this queue. With only one thread, the queue is a deque, so
-            // that takeOver can insert jobs at the front.
-            listening.threads() == 1 ? new LinkedBlockingDeque<>() : new LinkedBlockingQueue<>(),
-            new ListenerThreadFactory(
-                listening.consumerGroupSpec().name(), batchListener.options().threads()),
-            (task, closed) -> task.run()); // after shutdown, a job only gives its messages back
+            new ListenerThreadFactory(listening.consumerGroupSpec().name(), options.threads()),
+            this::work);
   }
 
-  /**
-   * Starts one listener thread, which keeps the JVM running. The others start when messages arrive.
-   */
+  /** Starts one listener thread, which keeps the JVM running. The others start on demand. */
   void start() {
-    threads.prestartCoreThread();
-    if (!batchListener.options().threads().equals(ListenerOptions.PLATFORM_THREADS)) {
-      ListenerThreadFactory.keepJvmAlive(threads);
-    }
+    lock.run(() -> threads.start(!options.threads().equals(ListenerOptions.PLATFORM_THREADS)));
   }
 
-  ClientClock clock() {
-    return clientContext.clock();
+  SubscriptionLock lock() {
+    return lock;
+  }
+
+  ListenerInvoker invoker() {
+    return invoker;
   }
 
   Listening listening() {
-    return listening;
-  }
-
-  /** Adopts the group's settings once, before the first fetch. */
-  synchronized void onHeartbeat(InboundFrame response) {
-    if (!joined) {
-      joined = true;
-      listening = listening.withDefaults(GroupDefaults.of(response));
-      prefetchLimiter.setOrdered(listening.isOrdered());
-    }
-  }
-
-  ProgressGate gate() {
-    return batchListener.options().gate();
-  }
-
-  int batchSize() {
-    return batchListener.options().batchSize();
+    return invoker.listening();
   }
 
   ListenerOptions options() {
-    return batchListener.options();
+    return options;
   }
 
   PrefetchLimiter prefetchLimiter() {
@@ -155,345 +120,328 @@ final class ListenerPool {
     onCapacity.run();
   }
 
-  int demand() {
-    return prefetchLimiter.demand();
-  }
-
-  /**
-   * Returns the counter that closing waits for: the fetched messages that are not yet acknowledged
-   * or returned to the broker, plus the pop requests in flight.
-   */
-  AtomicInteger unsettled() {
-    return unsettled;
+  /** Returns the counter of the pops, acknowledgements and lease changes that closing waits for. */
+  AtomicInteger requests() {
+    return requests;
   }
 
   boolean isClosing() {
-    return state != State.OPEN;
+    return closing;
   }
 
-  /** Whether no further listener call may start. */
-  boolean isAbandoned() {
-    return state == State.ABANDONED;
+  /** Creates a reporter, which this pool ticks and waits for. */
+  ProgressReporter newReporter(
+      ReaderSpec reader, QueueName name, ProgressReporter.Channel channel) {
+    var reporter =
+        new ProgressReporter(lock, clientContext.clock(), reader, name, options.gate(), channel);
+    lock.run(() -> reporters.add(reporter));
+    return reporter;
   }
 
-  /** Submits the messages of one response for processing. Does not block. */
-  void accept(List<InFlightMessage> messages, int bytes) {
-    FetchedBatch fetchedBatch =
-        register(messages.size(), bytes, lease -> messages.forEach(one -> one.renew(lease)));
-    if (listening.isOrdered()) {
-      messages.stream()
-          .collect(Collectors.groupingBy(lease -> lease.message().queue()))
-          .values()
-          .forEach(queue -> submit(new ListenerJob(this, fetchedBatch, queue, batchSize())));
+  /** Adds the messages of one response, in their order. The caller holds the lock. */
+  void accept(List<? extends InFlightMessage> messages) {
+    messages.forEach(buffer::add);
+    if (threads.isStopped()) {
+      buffer.giveBackIf(_ -> true);
+    }
+    wake();
+  }
+
+  /**
+   * Adds the messages of a pull as ranges, or returns false if the listener is too slow for that.
+   * The caller holds the lock.
+   */
+  boolean acceptAsRanges(MessageRange.Pull<InFlightMessage> pull, boolean ordered) {
+    int batchSize = options.batchSize();
+    int size = Math.min(pull.count(), prefetchLimiter.bulkSize());
+    boolean stripesBatches = ordered && batchSize > 1;
+    if (closing
+        || size < (stripesBatches ? MIN_STRIPED_BATCH_RANGE_SIZE : MIN_RANGE_SIZE)
+        || (stripesBatches && options.mergesFetches())) {
+      return false;
+    }
+    buffer.addRanges(pull, ordered, Math.ceilDiv(size, batchSize) * batchSize, batchSize);
+    wake();
+    return true;
+  }
+
+  /** Whether a call has messages of this source. The caller holds the lock. */
+  boolean isRunning(Object source) {
+    return calls.stream().anyMatch(call -> call.isFrom(source));
+  }
+
+  /**
+   * Gives back the unstarted messages of a source. The caller holds the lock.
+   *
+   * @param running receives the source's messages that a listener has
+   */
+  void withdraw(Object source, Consumer<InFlightMessage> running) {
+    queue.splitRanges(pull -> pull.source().equals(source));
+    buffer.giveBackIf(message -> message.source().equals(source));
+    calls.stream()
+        .flatMap(call -> call.messages().stream())
+        .filter(message -> message.source().equals(source))
+        .forEach(running);
+  }
+
+  /** The one place that decides whether a call may start now. */
+  private boolean mayStart() {
+    return queue.hasReady()
+        && (alone == null || alone.ageNanos(clientContext.clock().nanos()) >= ALONE_NANOS);
+  }
+
+  private void wake() {
+    if (mayStart()) {
+      threads.wakeOne();
+    }
+  }
+
+  /** Runs calls until the pool stops, or has replaced this thread and has no place for it. */
+  private void work() {
+    while (!threads.isStopped()) {
+      ListenerCall call = lock.get(this::takeOrWait);
+      if (call != null && !run(call) && !lock.get(threads::rejoin)) {
+        return;
+      }
+    }
+  }
+
+  private @Nullable ListenerCall takeOrWait() {
+    lock.awaitUntil(() -> threads.isStopped() || mayStart());
+    if (threads.isStopped()) {
+      return null;
+    }
+    long nowNanos = clientContext.clock().nanos();
+    MessageRange<InFlightMessage> range = queue.takeRange();
+    List<InFlightMessage> messages = range == null ? takeMessages(nowNanos) : List.of();
+    if (range == null && messages.isEmpty()) {
+      lock.afterUnlock(onCapacity);
+      return null;
+    }
+    var running = new RunningCall(clientContext.clock(), listening().callTimeout());
+    var call = new ListenerCall(messages, range, running, nowNanos);
+    calls.add(call);
+    alone = call.isAlone() ? call : alone;
+    wake();
+    return call;
+  }
+
+  /** Takes the messages of the next call; none if the oldest ready message must not run now. */
+  private List<InFlightMessage> takeMessages(long nowNanos) {
+    List<InFlightMessage> messages =
+        queue.take(options.batchSize(), (first, next) -> mayJoin(first, next, nowNanos));
+    if (messages.isEmpty()) {
+      return messages;
+    }
+    InFlightMessage first = messages.getFirst();
+    if (!first.isValid(nowNanos)) {
+      buffer.giveBack(first);
+    } else if (invoker.hasNoAttemptLeft(first)) {
+      buffer.report(first, invoker.deadAfterCrashes(first));
+    } else if (first.isAlone() && !clientContext.aloneCalls().tryAcquire()) {
+      buffer.backOff(first, nowNanos);
     } else {
-      forEachCall(fetchedBatch, messages, this::submit);
+      return messages;
+    }
+    return List.of();
+  }
+
+  private boolean mayJoin(InFlightMessage first, InFlightMessage next, long nowNanos) {
+    boolean related =
+        listening().isOrdered()
+            ? first.batch().equals(next.batch())
+                && first.message().queue() == next.message().queue()
+            : first.batch().equals(next.batch()) || options.mergesFetches();
+    return related && sharesCall(first, nowNanos) && sharesCall(next, nowNanos);
+  }
+
+  private boolean sharesCall(InFlightMessage message, long nowNanos) {
+    return !message.isRepeated()
+        && !message.isAlone()
+        && !options.needsOwnCall(message.message())
+        && message.isValid(nowNanos)
+        && !invoker.hasNoAttemptLeft(message);
+  }
+
+  /** Returns false if the pool has given up on this thread in the meantime. */
+  private boolean run(ListenerCall call) {
+    MessageRange<InFlightMessage> range = call.range();
+    if (!call.awaitConfirmations(clientContext.clock())) {
+      return lock.get(() -> call.claim() && end(call, this::skipInvalid));
+    }
+    Throwable failure;
+    if (range == null) {
+      List<Received> messages = call.messages().stream().map(invoker::received).toList();
+      call.startTimeout(listening().callTimeout());
+      failure = call.running().run(() -> invoker.call(messages));
+    } else {
+      failure = call.running().run(range::run);
+    }
+    long nowNanos = clientContext.clock().nanos();
+    boolean claimed = lock.get(() -> onReturn(call, failure == null, nowNanos));
+    if (claimed && failure != null) {
+      onFailure(call, failure);
+    }
+    return claimed;
+  }
+
+  /** Returns a call's messages to the queue, which gives the invalid ones back. */
+  private void skipInvalid(InFlightMessage message) {
+    if (message.isAlone()) {
+      buffer.giveBack(message);
+    } else {
+      queue.putBack(message);
     }
   }
 
-  /**
-   * Submits the messages of one pull. If the listener is fast and unordered, each thread gets a
-   * range of messages as a {@link BulkListenerJob}; otherwise this method works like {@link
-   * #accept}.
-   */
-  void acceptPulled(BulkListenerJob.Source source, int bytes) {
-    int count = source.messages().size();
-    int bulkSize = Math.min(count, prefetchLimiter.bulkSize());
-    if (listening.isOrdered()
-        || bulkSize < MIN_BULK_SIZE
-        || (options().separatesRequests()
-            && source.messages().stream().anyMatch(options()::needsOwnCall))) {
-      accept(source.inFlight(0, count, false), bytes);
-      return;
+  /** Settles a successful call. Returns false if another thread has claimed the call. */
+  private boolean onReturn(ListenerCall call, boolean succeeded, long nowNanos) {
+    if (!call.claim()) {
+      return false;
     }
-    FetchedBatch fetchedBatch = register(count, bytes, lease -> {});
-    prefetchLimiter.onBulkChanged(count, fetchedBatch.bytesEach());
-    int step = (bulkSize + batchSize() - 1) / batchSize() * batchSize();
-    for (int from = 0; from < count; from += step) {
-      BulkListenerJob job =
-          new BulkListenerJob(this, fetchedBatch, source, from, Math.min(count, from + step));
-      threads.execute(() -> {
-        runningInBulk.add(job);
-        job.run();
-        runningInBulk.remove(job);
-        onCapacity.run();
-      });
+    MessageRange<InFlightMessage> range = call.range();
+    if (range != null) {
+      queue.split(range);
     }
+    int count = call.messages().size() + (range == null ? 0 : range.finishedCount());
+    prefetchLimiter.onHandled(Math.max(1, count), call.ageNanos(nowNanos));
+    return !succeeded
+        || end(call, message -> buffer.acknowledge(message, call.isLong(nowNanos), nowNanos));
   }
 
-  private FetchedBatch register(int count, int bytes, Consumer<Duration> renewal) {
-    FetchedBatch fetchedBatch =
-        new FetchedBatch(count, bytes, renewal, clientContext.clock().nanos());
-    unsettled.addAndGet(count);
-    fetchedBatches.add(fetchedBatch);
-    prefetchLimiter.onFetched(count, bytes);
-    return fetchedBatch;
+  /** Settles a claimed call that has failed. May block, and may run the failure handler. */
+  private void onFailure(ListenerCall call, Throwable failure) {
+    long nowNanos = clientContext.clock().nanos();
+    Consumer<InFlightMessage> settlement =
+        invoker.settlementOf(call.messages(), failure, call.isLong(nowNanos), buffer);
+    lock.run(() -> end(call, settlement));
   }
 
-  /** Creates one job for each listener call. */
-  private void forEachCall(
-      FetchedBatch fetchedBatch, List<InFlightMessage> messages, Consumer<ListenerJob> action) {
-    int batch = batchSize();
-    for (int from = 0; from < messages.size(); from += batch) {
-      List<InFlightMessage> slice = messages.subList(from, Math.min(messages.size(), from + batch));
-      action.accept(new ListenerJob(this, fetchedBatch, slice, batch));
+  /** Settles each message of a claimed call, and returns true. */
+  private boolean end(ListenerCall call, Consumer<InFlightMessage> settlement) {
+    calls.remove(call);
+    call.messages().forEach(settlement);
+    if (call.isAlone()) {
+      // Until the broker knows the outcome, a crash in another call would blame this message.
+      CompletableFuture<?> known = call.messages().getFirst().reported();
+      lock.afterUnlock(() -> ClientFutures.whenComplete(known, (_, _) -> onAloneEnded(call)));
     }
+    lock.afterUnlock(onCapacity);
+    return true;
   }
 
-  private void submit(ListenerJob job) {
-    threads.execute(queuedTask(job));
+  private void onAloneEnded(ListenerCall call) {
+    clientContext.aloneCalls().release();
+    lock.run(() -> {
+      alone = call.equals(alone) ? null : alone;
+      wake();
+    });
   }
 
-  /**
-   * Returns the task that runs a job. The job's messages count against the prefetch limit until the
-   * task has run.
-   */
-  private Runnable queuedTask(ListenerJob job) {
-    prefetchLimiter.onQueued(job.remaining(), job.bytesEach());
-    boolean merges = batchListener.options().mergesFetches() && !listening.isOrdered();
-    return new ListenerJob.ListenerTask(this, job, merges ? threads.getQueue() : null);
-  }
-
-  /** Records that a job, which was queued with {@code count} messages, has run. */
-  void onJobRun(ListenerJob job, int count) {
-    prefetchLimiter.onDequeued(count, job.bytesEach());
-    backOffIfUnfinished(job);
-    onCapacity.run();
-  }
-
-  private void backOffIfUnfinished(ListenerJob job) {
-    if (job.remaining() > 0) {
-      backingOff.add(job);
-    }
-  }
-
-  /**
-   * Records that a {@link BulkListenerJob}, which started at {@code sinceNanos}, has processed
-   * {@code count} messages.
-   */
-  void onFinishedInBulk(FetchedBatch fetchedBatch, int count, long sinceNanos) {
-    if (count > 0) {
+  /** Supervises the calls, ends backoffs and sends due reports. Called on the timer thread. */
+  void tick() {
+    lock.run(() -> {
       long nowNanos = clientContext.clock().nanos();
-      fetchedBatch.recordProgress(nowNanos);
-      prefetchLimiter.onHandled(count, nowNanos - sinceNanos);
-      onSettled(fetchedBatch, count);
-      unsettled.addAndGet(-count);
-    }
-  }
-
-  /**
-   * Submits a {@link ListenerJob} for each listener call that a {@link BulkListenerJob} has not
-   * started. The bulk job's {@code bulkSize} messages stop counting against the prefetch limit, so
-   * that one blocked call does not stop the fetching. If the pool has only one thread, the new jobs
-   * run before all waiting jobs, which keeps each queue's messages in offset order.
-   */
-  void takeOver(FetchedBatch fetchedBatch, List<InFlightMessage> messages, int bulkSize) {
-    if (threads.getQueue() instanceof BlockingDeque<Runnable> deque) {
-      List<Runnable> tasks = new ArrayList<>();
-      forEachCall(fetchedBatch, messages, job -> tasks.add(queuedTask(job)));
-      Collections.reverse(tasks);
-      for (Runnable task : tasks) {
-        deque.addFirst(task);
-        if (threads.isShutdown() && deque.remove(task)) {
-          task.run();
+      for (ListenerCall call : calls) {
+        call.tick(queue, nowNanos);
+        if (call.isStuck(nowNanos) && call.claim()) {
+          CallAbortedException reason = call.running().abortReason().orElseThrow();
+          threads.replace(() -> onFailure(call, reason));
         }
       }
-    } else {
-      forEachCall(fetchedBatch, messages, this::submit);
-    }
-    prefetchLimiter.onBulkChanged(-bulkSize, fetchedBatch.bytesEach());
-  }
-
-  /** Handles, on the calling listener thread, the messages of a failed call of a bulk job. */
-  void continueAfterFailure(
-      FetchedBatch fetchedBatch, List<InFlightMessage> messages, Throwable failure) {
-    ListenerJob job = new ListenerJob(this, fetchedBatch, messages, batchSize());
-    job.runAfter(failure);
-    backOffIfUnfinished(job);
-  }
-
-  Received received(InFlightMessage inFlightMessage, int localFailures) {
-    Received.Origin origin =
-        new Received.Origin(
-            clientContext,
-            inFlightMessage.broker(),
-            listening.isOrdered(),
-            inFlightMessage.firstNewOffset());
-    return received(inFlightMessage.message(), origin, localFailures);
-  }
-
-  Received received(MessageView message, Received.Origin origin, int localFailures) {
-    boolean isCopy =
-        message.topic().startsWith("%")
-            && message.topic().equals(listening.consumerGroupSpec().retryTopic());
-    String topic =
-        isCopy
-            ? message.stored().property(PropertyCodec.RETRY_TOPIC).orElse(message.topic())
-            : message.topic();
-    return new Received(message, topic, 1 + message.earlierAttempts() + localFailures, origin);
-  }
-
-  /**
-   * Sends a failed message back to the broker for a retry or as a dead letter, and waits. Returns
-   * false if the broker did not take the message.
-   */
-  boolean sendBack(
-      InFlightMessage inFlightMessage, int delayLevel, int attempt, FailureSummary failure) {
-    if (listening.isBroadcast()) {
-      return false;
-    }
-    inFlightMessage.beforeSendBack();
-    StoredMessage message = inFlightMessage.message().stored();
-    OptionalInt maxAttempts = listening.failurePolicy().attempts();
-    boolean isLast = attempt >= maxAttempts.orElse(Integer.MAX_VALUE);
-    OutboundRequest back =
-        listening.consumerGroupSpec().sendBack(message, delayLevel, attempt, failure);
-    maxAttempts.ifPresent(limit -> back.with("maxReconsumeTimes", limit - 1));
-    try {
-      // A send-back names the message by its position in the broker's store. Send the whole message
-      // instead in two cases. First, if this is the last attempt and the broker has not counted the
-      // local retries before it. Second, if the send-back fails, which may mean that the broker has
-      // deleted the message.
-      if ((isLast && attempt > message.earlierAttempts() + 1)
-          || send(inFlightMessage, back, Set.of(ProtocolCodes.SYSTEM_ERROR)).code()
-              != ProtocolCodes.SUCCESS) {
-        send(
-            inFlightMessage,
-            listening.consumerGroupSpec().copy(message, delayLevel, attempt, maxAttempts, failure),
-            Set.of());
+      if (closing) {
+        buffer.giveBackBackingOff(_ -> true);
       }
-      return true;
-    } catch (ClientException e) {
-      log.warn("{}; retrying the message locally", e.getMessage());
-      return false;
-    }
+      buffer.resumeDue(nowNanos);
+      boolean idle = calls.size() < listening().threads() && !queue.hasReady();
+      calls.forEach(call -> buffer.makeRoom(call.messages(), idle, nowNanos));
+      reporters.removeIf(ProgressReporter::isFinished);
+      reporters.forEach(reporter -> reporter.tick(nowNanos));
+      wake();
+    });
   }
 
-  private InboundFrame send(
-      InFlightMessage inFlightMessage, OutboundRequest request, Set<Integer> acceptedCodes) {
-    String description = "sending back message " + inFlightMessage.message().stored().id();
-    return ClientFutures.await(
-        clientContext.send(inFlightMessage.broker(), request, description, acceptedCodes),
-        () -> description);
+  /** Returns the reason why calls cannot start or outcomes cannot be reported. */
+  Optional<ClientException> currentFailure() {
+    return lock.get(() ->
+        threads.isExhausted()
+            ? Optional.of(
+                new ClientException(
+                    ClientException.Kind.BUSY,
+                    "the listener's threads do not return from aborted calls; a thread dump shows"
+                        + " what they wait for"))
+            : reporters.stream()
+                .flatMap(reporter -> reporter.lastFailure().stream())
+                .findFirst()
+                .map(ClientFutures::failureOf));
   }
 
-  /** Calls the listener. Returns the exception that the listener threw, or null. */
-  @Nullable Throwable call(List<Received> messages, FetchedBatch fetchedBatch) {
-    long before = clientContext.clock().nanos();
-    Throwable failure = failureOf(messages);
-    long after = clientContext.clock().nanos();
-    fetchedBatch.recordProgress(after);
-    prefetchLimiter.onHandled(messages.size(), after - before);
-    emitHandled(messages, after - before, failure);
-    return failure;
-  }
-
-  /** Like {@link #call}, but reads the clock only if the application listens to events. */
-  @Nullable Throwable callUntimed(List<Received> messages) {
-    if (!clientContext.transport().hasEvents()) {
-      return failureOf(messages);
-    }
-    long before = clientContext.clock().nanos();
-    Throwable failure = failureOf(messages);
-    emitHandled(messages, clientContext.clock().nanos() - before, failure);
-    return failure;
-  }
-
-  private void emitHandled(List<Received> messages, long nanos, @Nullable Throwable failure) {
-    clientContext
-        .transport()
-        .emit(events ->
-            events.handled(
-                messages.get(0).topic(),
-                listening.consumerGroupSpec().name(),
-                messages.size(),
-                nanos,
-                failure != null));
-  }
-
-  private @Nullable Throwable failureOf(List<Received> messages) {
-    try {
-      batchListener.listener().handle(Collections.unmodifiableList(messages));
-      return null;
-    } catch (Throwable e) { // catch everything that application code throws, including errors
-      return e;
-    } finally {
-      clearInterrupt();
-    }
-  }
-
-  /**
-   * Clears an interrupt flag that application code has left set. Otherwise the thread could not
-   * wait for the broker to take a failed message back, and would treat a send-back that succeeds as
-   * failed. The interrupt from {@link #abandon} stays set.
-   */
-  void clearInterrupt() {
-    if (Thread.interrupted() && isAbandoned()) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /**
-   * Records that {@code count} messages of the batch are settled. Once all are, the batch's leases
-   * are no longer renewed.
-   */
-  void onSettled(FetchedBatch fetchedBatch, int count) {
-    if (fetchedBatch.complete(count)) {
-      fetchedBatches.remove(fetchedBatch);
-    }
-  }
-
-  /** Renews leases and resubmits the jobs whose backoff has elapsed. Called on the timer thread. */
-  void tick() {
-    long now = clientContext.clock().nanos();
-    fetchedBatches.forEach(fetchedBatch -> fetchedBatch.renewIfDue(listening.leaseTime(), now));
-    runningInBulk.forEach(BulkListenerJob::splitIfSlow);
-    for (ListenerJob job : List.copyOf(backingOff)) {
-      if ((isClosing() || job.isDue(now)) && backingOff.remove(job)) {
-        submit(job);
+  /** Stops the fetching, and gives back the popped messages that lose no attempt by that. */
+  void beginToClose() {
+    lock.run(() -> {
+      closing = true;
+      if (listening().isPop()) {
+        buffer.giveBackIf(Delivery::isReportable);
       }
-    }
+    });
   }
 
-  /**
-   * Whether the listener has made no progress for so long that its leases are no longer renewed.
-   */
-  boolean isStalled() {
-    long now = clientContext.clock().nanos();
-    return fetchedBatches.stream().anyMatch(fetchedBatch -> fetchedBatch.isStalled(now));
+  /** Waits until no message runs or waits. Returns false if the deadline passes first. */
+  boolean awaitCalls(LongSupplier deadlineNanos) throws InterruptedException {
+    return await(
+        () -> {
+          if (threads.isStopped()) {
+            abort(); // a commit may have deferred the abort
+          }
+          return buffer.isEmpty() && calls.isEmpty();
+        },
+        deadlineNanos);
   }
 
-  /** Marks the pool as closing, which makes the subscription stop fetching messages. */
-  synchronized void beginToClose() {
-    if (state == State.OPEN) {
-      state = State.CLOSING;
-    }
+  /** Waits until the brokers have all outcomes. Returns false if the deadline passes first. */
+  boolean awaitRequests(LongSupplier deadlineNanos) throws InterruptedException {
+    return await(
+        () -> requests.get() == 0 && reporters.stream().allMatch(ProgressReporter::isSettled),
+        deadlineNanos);
   }
 
-  /** Waits until all messages are settled. Returns false if the deadline passes first. */
-  boolean awaitSettled(long deadlineNanos) throws InterruptedException {
-    while (unsettled.get() > 0 && deadlineNanos - clientContext.clock().nanos() > 0) {
-      clock().sleep(POLL_INTERVAL_MS);
+  private boolean await(Supplier<Boolean> condition, LongSupplier deadlineNanos)
+      throws InterruptedException {
+    while (!lock.get(condition)) {
+      if (deadlineNanos.getAsLong() - clientContext.clock().nanos() <= 0) {
+        return false;
+      }
+      clientContext.clock().sleep(POLL_INTERVAL_MS);
     }
-    return unsettled.get() == 0;
+    return true;
   }
 
-  /**
-   * Interrupts the listeners, and gives the messages that no listener has started back to the
-   * broker.
-   */
-  void abandon() {
-    synchronized (this) {
-      state = State.ABANDONED;
-    }
-    runningInBulk.forEach(BulkListenerJob::splitRest);
-    threads.shutdownNow().forEach(Runnable::run);
-    for (ListenerJob job = backingOff.poll(); job != null; job = backingOff.poll()) {
-      job.run();
-    }
+  /** Aborts the running calls, gives the other messages back, and lets the threads end. */
+  void abort() {
+    lock.run(() -> {
+      closing = true;
+      threads.stop();
+      queue.splitRanges(_ -> true);
+      buffer.giveBackIf(_ -> true);
+      for (ListenerCall call : calls) {
+        call.running().abort(new CallAbortedException("the call was aborted by a shutdown", false));
+      }
+    });
+  }
+
+  /** Gives back the messages of the aborted calls whose threads have not returned. */
+  void abandonCalls() {
+    lock.run(() -> {
+      for (ListenerCall call : List.copyOf(calls)) {
+        if (call.claim()) {
+          end(call, buffer::giveBack);
+        }
+      }
+    });
   }
 
   @Override
   public String toString() {
-    return "The listener of " + listening;
+    return invoker.toString();
   }
 }

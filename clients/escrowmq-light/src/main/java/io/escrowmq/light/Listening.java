@@ -62,6 +62,7 @@ public final class Listening {
     FailurePolicy failurePolicy =
         new FailurePolicy(List.of(), OptionalInt.empty(), Optional.empty());
     Optional<Boolean> keyWaits = Optional.empty();
+    boolean limitsAttempts;
     Optional<Rate> rate = Optional.empty();
     List<Class<? extends Throwable>> pauseOn = List.of();
 
@@ -77,6 +78,7 @@ public final class Listening {
       copy.timeout = timeout;
       copy.failurePolicy = failurePolicy;
       copy.keyWaits = keyWaits;
+      copy.limitsAttempts = limitsAttempts;
       copy.rate = rate;
       copy.pauseOn = pauseOn;
       return copy;
@@ -275,7 +277,7 @@ public final class Listening {
   /**
    * Sets the lease duration, which is how long the messages of a crashed client wait before another
    * client receives them: 1 s to 12 hours. The default is one minute. A running client renews its
-   * leases. Leases are not used with {@link #byQueue}.
+   * leases. The setting has no effect with {@link #byQueue}.
    */
   public Listening lease(Duration time) {
     return with(it -> it.lease = checkRange(Duration.ofSeconds(1), "lease", time));
@@ -286,8 +288,8 @@ public final class Listening {
    * all later failures. By default the backoff grows from 10 s to 2 hours, or from 1 s to 30 s for
    * ordered consumption.
    *
-   * @param times 1 ms to 12 hours each. For unordered consumption {@link #byQueue}, brokers apply a
-   *     minimum of 1 s
+   * @param times 1 ms to 12 hours each. With {@link #byQueue}, a message without an ordering key
+   *     waits at least 1 s
    */
   public Listening retryAfter(Duration... times) {
     if (times.length == 0) {
@@ -312,8 +314,9 @@ public final class Listening {
           "the number of attempts must be 1 or more, not " + maxAttempts);
     }
     return withPolicy(
-        new FailurePolicy(
-            failurePolicy().backoffs(), OptionalInt.of(maxAttempts), failurePolicy().handler()));
+            new FailurePolicy(
+                failurePolicy().backoffs(), OptionalInt.of(maxAttempts), failurePolicy().handler()))
+        .with(it -> it.limitsAttempts = true);
   }
 
   /** Sets the handler that decides how to treat a message on which the listener fails. */
@@ -328,13 +331,13 @@ public final class Listening {
   }
 
   /**
-   * Fills in the group's settings. Only ordered consumption needs them, because it retries locally.
-   * A subscription that the group makes ordered keeps the group's attempt limit, and therefore the
-   * long default backoffs: the short ones would use up the attempts within minutes.
+   * Fills in the group's settings. Only ordered consumption needs them, because its defaults
+   * differ. A subscription that the group makes ordered keeps the group's attempt limit, and
+   * therefore the long default backoffs: the short ones would use up the attempts within minutes.
    */
   Listening withDefaults(GroupDefaults group) {
     boolean ordered = isOrdered();
-    if (isBroadcast() || !(ordered || group.ordered())) {
+    if (isBroadcast() || order() == KeyOrder.NONE || !(ordered || group.ordered())) {
       return this;
     }
     List<Duration> backoffs =
@@ -390,7 +393,7 @@ public final class Listening {
    * Whether a dead letter blocks its key, if the application has or has not given up explicitly.
    */
   boolean blocksKey(boolean givenUp) {
-    return settings.keyWaits.orElse(!givenUp);
+    return settings.keyWaits.orElse(!givenUp && !settings.limitsAttempts);
   }
 
   Optional<Rate> rateLimit() {
@@ -419,8 +422,9 @@ public final class Listening {
         : Optional.of(nth(failurePolicy().backoffs(), attempt));
   }
 
-  Duration defaultBackoffAfter(int attempt) {
-    return nth(isOrdered() ? ORDERED_BACKOFFS : DelayLevels.defaultBackoffs(), attempt);
+  /** Returns the default backoff of ordered consumption, or empty if the group's applies. */
+  Optional<Duration> defaultBackoffAfter(int attempt) {
+    return isOrdered() ? Optional.of(nth(ORDERED_BACKOFFS, attempt)) : Optional.empty();
   }
 
   private static Duration nth(List<Duration> pauses, int attempt) {

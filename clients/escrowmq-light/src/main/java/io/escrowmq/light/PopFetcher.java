@@ -5,14 +5,24 @@ import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.LeaseReceipt;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.StoredMessage;
 import io.escrowmq.light.internal.SubscriptionFilter;
+import io.escrowmq.light.internal.receiving.FetchedBatch;
+import io.escrowmq.light.internal.receiving.MessageLease;
+import io.escrowmq.light.internal.receiving.ProgressReporter;
+import io.escrowmq.light.internal.receiving.ReaderSpec;
+import io.escrowmq.light.internal.receiving.ReportedOutcome;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * waits for messages with notification requests, which are long polls that lease nothing, so a
  * client that crashes while waiting has no messages leased.
  */
-final class PopFetcher {
+final class PopFetcher implements ProgressReporter.Channel {
 
   private static final Logger log = LoggerFactory.getLogger(PopFetcher.class);
 
@@ -44,6 +54,15 @@ final class PopFetcher {
   private final ListenerPool listenerPool;
   private final AckBatcher ackBatcher;
   private final AtomicBoolean idle = new AtomicBoolean(true);
+
+  /** The reporter of each queue. Guarded by the pool's lock. */
+  private final Map<Integer, ProgressReporter> reporters = new HashMap<>();
+
+  /** The messages that are renewed one by one, because the broker takes no reports. */
+  private final Queue<LeasedMessage> leased = new ConcurrentLinkedQueue<>();
+
+  private @Nullable ReaderSpec reader;
+  private volatile boolean takesReports;
   private int maxBatchSize = Listening.MAX_POP_BATCH_SIZE;
   private long nextHeartbeatNanos;
   private boolean notified;
@@ -66,8 +85,8 @@ final class PopFetcher {
             listening,
             subscriptionFilter.topic(),
             serverChannel,
-            listenerPool.unsettled(),
-            listenerPool.gate());
+            listenerPool.requests(),
+            listenerPool.options().gate());
   }
 
   /** Sets whether the topic's route lists this broker. */
@@ -78,12 +97,33 @@ final class PopFetcher {
 
   /** Resumes fetching if the fetcher is idle and messages are needed. Does not block. */
   void resume() {
-    if (idle.get()
-        && shouldFetch()
-        && listenerPool.demand() > 0
-        && idle.compareAndSet(true, false)) {
+    if (idle.get() && shouldFetch() && demand(false) > 0 && idle.compareAndSet(true, false)) {
       next();
     }
+  }
+
+  /**
+   * Returns the number of messages to pop; none while a report must precede the next pop.
+   *
+   * @param popsNow whether a pop follows if the result is positive
+   */
+  private int demand(boolean popsNow) {
+    int wanted = listenerPool.prefetchLimiter().demand();
+    return wanted > 0 && listenerPool.lock().get(() -> reportsAllowPop(popsNow)) ? wanted : 0;
+  }
+
+  private boolean reportsAllowPop(boolean popsNow) {
+    boolean allowed = reporters.values().stream().noneMatch(ProgressReporter::blocksFetching);
+    if (allowed && popsNow) {
+      reporters.values().forEach(ProgressReporter::onFetch);
+    }
+    return allowed;
+  }
+
+  /** Renews the leases that no reporter renews. Called on the timer thread. */
+  void tick(long nowNanos) {
+    leased.removeIf(message -> !message.renewIfDue(nowNanos));
+    resume();
   }
 
   /** Returns the failure of the last request, if any. */
@@ -96,7 +136,7 @@ final class PopFetcher {
   }
 
   private void next() {
-    int wanted = listenerPool.demand();
+    int wanted = demand(true);
     if (wanted == 0 || !shouldFetch()) {
       idle.set(true);
       resume(); // capacity may have become available in the meantime
@@ -107,7 +147,8 @@ final class PopFetcher {
           listening.consumerGroupSpec().heartbeat(clientContext.clientId()),
           Set.of(),
           response -> {
-            listenerPool.onHeartbeat(response);
+            listenerPool.invoker().onHeartbeat(response);
+            takesReports = ReaderSpec.isSupportedBy(response);
             nextHeartbeatNanos =
                 clientContext.clock().nanos() + BrokerRegistry.HEARTBEAT_INTERVAL_NANOS;
             next();
@@ -117,7 +158,21 @@ final class PopFetcher {
     }
   }
 
-  private OutboundRequest withOrderFields(OutboundRequest request) {
+  /**
+   * Returns the reader, which the first heartbeat must precede, because the group may add order.
+   */
+  private ReaderSpec reader() {
+    if (reader == null) {
+      reader = listenerPool.invoker().newReader(listening.leaseTime());
+    }
+    return reader;
+  }
+
+  private OutboundRequest withOrderFields(OutboundRequest request, boolean withReader) {
+    if (withReader) {
+      return reader()
+          .addTo(request.with("order", false), listenerPool.prefetchLimiter().maxPerKey());
+    }
     // With the attempt id, a retried ordered pop whose response was lost returns the same messages.
     return listenerPool.listening().isOrdered()
         ? request.with("order", true).with("attemptId", clientContext.idGenerator().next())
@@ -125,10 +180,11 @@ final class PopFetcher {
   }
 
   /**
-   * Sends a pop request. The request counts as an unsettled message until its response arrives, so
-   * that closing the subscription also waits for the messages in that response.
+   * Sends a pop request. The request counts as unsettled until its response arrives, so that
+   * closing the subscription also waits for the messages in that response.
    */
   private void pop(int count) {
+    boolean withReader = takesReports;
     OutboundRequest request =
         withOrderFields(
             listening
@@ -137,14 +193,16 @@ final class PopFetcher {
                     subscriptionFilter,
                     count,
                     listening.leaseTime().toMillis(),
-                    clientContext.clock().nowMs()));
-    listenerPool.unsettled().incrementAndGet();
+                    clientContext.clock().nowMs()),
+            withReader);
+    listenerPool.requests().incrementAndGet();
     CompletableFuture<Boolean> more =
-        begin(request, ProtocolCodes.NOTHING_POPPED).thenApply(this::handleResponse);
+        begin(request, ProtocolCodes.NOTHING_POPPED)
+            .thenApply(response -> handleResponse(response, withReader));
     ClientFutures.whenComplete(
         more,
         (hasMore, failure) -> {
-          listenerPool.unsettled().decrementAndGet();
+          listenerPool.requests().decrementAndGet();
           if (failure != null) {
             onFailure(failure);
           } else if (Boolean.TRUE.equals(hasMore)) {
@@ -160,7 +218,7 @@ final class PopFetcher {
   /**
    * Passes the popped messages to the listener pool. Returns true if the broker has more messages.
    */
-  private boolean handleResponse(InboundFrame response) {
+  private boolean handleResponse(InboundFrame response, boolean withReader) {
     if (lastFailure != null) {
       lastFailure = null;
       log.info("{} resumed receiving from {}", listening, ackBatcher.channel());
@@ -170,22 +228,94 @@ final class PopFetcher {
     if (messages.isEmpty()) {
       return false;
     }
-    List<LeaseReceipt> receipts =
-        LeaseReceipt.allOf(response, messages, clientContext.clock().nanos());
-    List<InFlightMessage> leases = new ArrayList<>(messages.size());
-    for (int i = 0; i < messages.size(); i++) {
-      if (subscriptionFilter.accepts(messages.get(i))) {
-        leases.add(new LeasedMessage(messages.get(i), receipts.get(i), ackBatcher));
-      } else {
-        listenerPool.unsettled().incrementAndGet();
-        ackBatcher.acknowledge(receipts.get(i));
-      }
+    boolean reported = withReader && ReaderSpec.isSupportedBy(response);
+    if (withReader && !reported) {
+      takesReports = false;
     }
-    if (!leases.isEmpty()) {
-      listenerPool.accept(leases, response.body().remaining());
-    }
+    long nowNanos = clientContext.clock().nanos();
+    List<LeaseReceipt> receipts = LeaseReceipt.allOf(response, messages, nowNanos);
+    var batch = new FetchedBatch(messages.size(), response.body().remaining(), nowNanos);
+    listenerPool.prefetchLimiter().onFetched(messages.size(), response.body().remaining());
+    listenerPool
+        .lock()
+        .run(() -> {
+          List<InFlightMessage> accepted = new ArrayList<>(messages.size());
+          for (int i = 0; i < messages.size(); i++) {
+            StoredMessage message = messages.get(i);
+            if (!subscriptionFilter.accepts(message)) {
+              acknowledge(receipts.get(i), false);
+            } else if (reported) {
+              reportedMessage(message, batch, receipts.get(i), response).ifPresent(accepted::add);
+            } else {
+              leasedMessage(message, batch, receipts.get(i), withReader).ifPresent(accepted::add);
+            }
+          }
+          listenerPool.accept(accepted);
+        });
     notified = false;
     return !response.field("restNum").equals("0");
+  }
+
+  private Received.Origin origin() {
+    return new Received.Origin(
+        clientContext, ackBatcher.channel(), listenerPool.listening().isOrdered());
+  }
+
+  private void acknowledge(LeaseReceipt receipt, boolean awaited) {
+    listenerPool.requests().incrementAndGet();
+    listenerPool.lock().afterUnlock(() -> ackBatcher.acknowledge(receipt, awaited));
+  }
+
+  /**
+   * Returns a message of a broker that takes no reports, unless it is out of order.
+   *
+   * @param withReader whether the pop has asked for order by key instead of order by queue
+   */
+  private Optional<InFlightMessage> leasedMessage(
+      StoredMessage stored, FetchedBatch batch, LeaseReceipt receipt, boolean withReader) {
+    var message = new LeasedMessage(stored, batch, origin(), receipt, listenerPool, ackBatcher);
+    if (withReader && listenerPool.listening().isOrdered()) {
+      message.giveBack();
+      return Optional.empty();
+    }
+    leased.add(message);
+    return Optional.of(message);
+  }
+
+  /** Returns a message of a broker that takes reports, unless this client has it already. */
+  private Optional<InFlightMessage> reportedMessage(
+      StoredMessage stored, FetchedBatch batch, LeaseReceipt receipt, InboundFrame response) {
+    ProgressReporter reporter =
+        reporters.computeIfAbsent(
+            stored.queue(),
+            id ->
+                listenerPool.newReporter(
+                    reader(),
+                    new QueueName(subscriptionFilter.topic(), ackBatcher.channel().name(), id),
+                    this));
+    return Optional.ofNullable(reporter.onLeased(stored, receipt, batch.fetchedNanos()))
+        .map(lease -> {
+          PoppedMessage message = new PoppedMessage(stored, batch, reporter);
+          message.setLease(lease);
+          message.setAlone(response.field("alone").equals("true"));
+          return message;
+        });
+  }
+
+  @Override
+  public CompletableFuture<InboundFrame> send(OutboundRequest report, boolean onlyIfConnected) {
+    return clientContext.sendReport(ackBatcher.channel(), report, onlyIfConnected);
+  }
+
+  @Override
+  public void onUnsupported() {
+    takesReports = false;
+    resume();
+  }
+
+  @Override
+  public void onAccepted() {
+    resume();
   }
 
   private void awaitNotification() {
@@ -197,7 +327,8 @@ final class PopFetcher {
                 .notification(
                     subscriptionFilter,
                     ConsumerGroupSpec.LONG_POLL_MS,
-                    clientContext.clock().nowMs())),
+                    clientContext.clock().nowMs()),
+            takesReports),
         ProtocolCodes.NOTHING_POPPED,
         response -> next());
   }
@@ -249,5 +380,46 @@ final class PopFetcher {
   CompletableFuture<InboundFrame> leave() {
     return clientContext.sendIfConnected(
         ackBatcher.channel(), listening.consumerGroupSpec().unregister(clientContext.clientId()));
+  }
+
+  /** A message whose success is acknowledged in a batch, and whose other outcomes are reported. */
+  private final class PoppedMessage extends InFlightMessage {
+    private final ProgressReporter reporter;
+
+    PoppedMessage(StoredMessage message, FetchedBatch batch, ProgressReporter reporter) {
+      super(
+          message,
+          listenerPool.invoker().scopeOf(message, ackBatcher.channel()),
+          batch,
+          PopFetcher.this.origin(),
+          reporter);
+      this.reporter = reporter;
+    }
+
+    @Override
+    public Object source() {
+      return reporter;
+    }
+
+    @Override
+    public boolean isValid(long nowNanos) {
+      return !listenerPool.isClosing() && Objects.requireNonNull(lease()).isValid(nowNanos);
+    }
+
+    @Override
+    protected void acknowledge(boolean awaited) {
+      MessageLease lease = Objects.requireNonNull(lease());
+      boolean prompt = awaited || listenerPool.isClosing();
+      if (isAlone()) {
+        reporter.finish(lease, prompt);
+      } else {
+        PopFetcher.this.acknowledge(reporter.takeReceipt(lease), prompt);
+      }
+    }
+
+    @Override
+    protected void giveBack() {
+      report(ReportedOutcome.RETURNED);
+    }
   }
 }

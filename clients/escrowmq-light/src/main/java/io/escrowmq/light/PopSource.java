@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A message source that pops leased messages from all brokers of a subscription's topics. */
-final class PopSource implements SubscriptionSource {
+final class PopSource implements Subscription.Source {
 
   private final List<RoutePoller> topics = new ArrayList<>();
   private final List<PopFetcher> fetchers = new CopyOnWriteArrayList<>();
@@ -55,6 +55,7 @@ final class PopSource implements SubscriptionSource {
     if (!listenerPool.isClosing()) {
       topics.forEach(topic -> topic.tick(nowNanos));
     }
+    fetchers.forEach(fetcher -> fetcher.tick(nowNanos));
   }
 
   @Override

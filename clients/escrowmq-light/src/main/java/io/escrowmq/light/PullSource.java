@@ -3,20 +3,23 @@ package io.escrowmq.light;
 import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.QueueName;
+import io.escrowmq.light.internal.receiving.ReaderSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A message source that pulls from the queues assigned to this member, or from all queues for a
  * broadcast.
  */
-final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceListener {
+final class PullSource implements Subscription.Source, QueueRebalancer.RebalanceListener {
 
   /**
    * The tolerated clock skew between client and broker. A broadcast reads a newly added queue from
@@ -48,6 +51,9 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
    */
   private final Map<QueueName, QueueOwnership.StartPosition> startPositions =
       new ConcurrentHashMap<>();
+
+  /** The brokers that take no reports, according to their latest response. */
+  private final Set<String> brokersWithoutReports = ConcurrentHashMap.newKeySet();
 
   PullSource(ClientContext clientContext, ListenerPool listenerPool) {
     this.clientContext = clientContext;
@@ -88,17 +94,9 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   private void startReading(QueueName queue) {
     QueueOwnership ownership =
         new QueueOwnership(
-            clientContext, listenerPool.listening(), queue, owner, listenerPool.gate());
+            clientContext, listenerPool.listening(), queue, owner, listenerPool.options().gate());
     QueueReader reader =
-        new QueueReader(
-            clientContext,
-            listenerPool,
-            ownership,
-            idle -> {
-              idleReaders.add(idle);
-              resume();
-            },
-            readers::size);
+        new QueueReader(clientContext, listenerPool, ownership, this, takesReports(queue));
     if (readers.putIfAbsent(queue, reader) == null) {
       reader.start(startPositions.getOrDefault(queue, QueueOwnership.StartPosition.END));
       ClientFutures.whenComplete(
@@ -117,6 +115,26 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
     }
   }
 
+  private boolean takesReports(QueueName queue) {
+    return !listenerPool.listening().isBroadcast()
+        && !brokersWithoutReports.contains(queue.broker());
+  }
+
+  /** Makes the next readers of the broker's queues send no reports, until the next heartbeat. */
+  void onReportsUnsupported(QueueName queue) {
+    brokersWithoutReports.add(queue.broker());
+  }
+
+  /** Arranges for {@link QueueReader#pull} to be called when the reader has reserved memory. */
+  void onIdle(QueueReader reader) {
+    idleReaders.add(reader);
+    resume();
+  }
+
+  int readerCount() {
+    return readers.size();
+  }
+
   @Override
   public void onOffsetReset(QueueName queue, long offset) {
     QueueReader reader = readers.get(queue);
@@ -128,14 +146,19 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   @Override
   public void tick(long nowNanos) {
     queueRebalancer.tick(nowNanos);
-    readers.values().forEach(reader -> reader.tick(nowNanos));
+    for (QueueReader reader : readers.values()) {
+      if (!reader.sendsReports() && takesReports(reader.queue())) {
+        reader.handOver();
+      }
+      reader.tick(nowNanos);
+    }
     startReading();
     resume();
   }
 
   @Override
   public void resume() {
-    while (!idleReaders.isEmpty() && listenerPool.demand() > 0) {
+    while (!idleReaders.isEmpty() && listenerPool.prefetchLimiter().demand() > 0) {
       QueueReader reader = reserveForNextReader();
       if (reader == null) {
         return;
@@ -172,14 +195,20 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   }
 
   @Override
-  public void onHeartbeat(InboundFrame response) {
-    listenerPool.onHeartbeat(response);
+  public void onHeartbeat(ServerChannel broker, InboundFrame response) {
+    listenerPool.invoker().onHeartbeat(response);
+    if (ReaderSpec.isSupportedBy(response)) {
+      brokersWithoutReports.remove(broker.name());
+    } else {
+      brokersWithoutReports.add(broker.name());
+    }
   }
 
   @Override
   public void beginToClose() {
     queueRebalancer.prepareToLeave();
     readers.values().forEach(QueueReader::close);
+    Future<?> unused = leaveAfter(List.copyOf(readers.values()));
   }
 
   /**
@@ -190,6 +219,10 @@ final class PullSource implements SubscriptionSource, QueueRebalancer.RebalanceL
   public CompletableFuture<?> leave() {
     List<QueueReader> all = List.copyOf(readers.values());
     all.forEach(QueueReader::end);
+    return leaveAfter(all);
+  }
+
+  private CompletableFuture<?> leaveAfter(List<QueueReader> all) {
     return ClientFutures.allCompleted(all.stream().map(QueueReader::ended).toList())
         .thenCompose(ended -> queueRebalancer.leave());
   }

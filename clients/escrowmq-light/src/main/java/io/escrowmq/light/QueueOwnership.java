@@ -15,6 +15,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +69,7 @@ final class QueueOwnership {
 
   /**
    * The offset after the last message that this reader or the queue's earlier readers may have sent
-   * back. A restored store may lack those retries and dead letters.
+   * back or reported. A restored store may lack those retries, leases and dead letters.
    */
   private final AtomicLong sentBackUntil = new AtomicLong();
 
@@ -130,10 +132,13 @@ final class QueueOwnership {
    * that was moved keeps its incarnation, because it may still commit an offset from before the
    * move.
    */
-  void onPulled(InboundFrame response) {
+  private void onPulled(InboundFrame response) {
+    if (response.field("recorded").equals("true")) {
+      sentBackUntil.accumulateAndGet(response.number("nextBeginOffset"), Math::max);
+    }
     if (response.code() != ProtocolCodes.OFFSET_MOVED || isBroadcast()) {
       incarnation = StoreIdentity.incarnationOf(response);
-    } else {
+    } else if (!response.field("revoked").equals("true")) {
       // An operator's skip has written a dead letter.
       sentBackUntil.accumulateAndGet(response.number("nextBeginOffset"), Math::max);
     }
@@ -149,20 +154,27 @@ final class QueueOwnership {
         .with("sentBackUntil", sentBackUntil.get());
   }
 
+  CompletableFuture<InboundFrame> report(OutboundRequest report, boolean onlyIfConnected) {
+    return clientContext.sendReport(broker, withIncarnation(report), onlyIfConnected);
+  }
+
   private boolean isBroadcast() {
     return consumerGroupSpec.mode() == ConsumerGroupSpec.ConsumeMode.BROADCAST;
   }
 
   /**
    * Locks the queue if consumption is ordered, and returns the start offset, or {@link
-   * ConsumerGroupSpec#NO_OFFSET} while another member holds the lock.
+   * ConsumerGroupSpec#NO_OFFSET} while another member has the queue.
+   *
+   * @param takeOver maps the committed offset to the start offset
    */
-  CompletableFuture<Long> acquire(StartPosition startPosition) {
+  CompletableFuture<Long> acquire(
+      StartPosition startPosition, Function<Long, CompletableFuture<Long>> takeOver) {
     if (!isBroadcast()) {
       CompletableFuture<Boolean> locked = needsLock() ? lock() : ClientFutures.DONE;
       return locked.thenCompose(acquired ->
           acquired
-              ? committedOffset()
+              ? committedOffset(takeOver)
               : CompletableFuture.completedFuture(ConsumerGroupSpec.NO_OFFSET));
     }
     if (startPosition.offset() != ConsumerGroupSpec.NO_OFFSET) {
@@ -181,13 +193,20 @@ final class QueueOwnership {
    * The first checkpoint may return the group. The second shows that the database has the effects
    * of the messages before the offset.
    */
-  private CompletableFuture<Long> committedOffset() {
+  private CompletableFuture<Long> committedOffset(
+      Function<Long, CompletableFuture<Long>> takeOver) {
     return checkpoint(true)
         .thenCompose(
             before -> offset(consumerGroupSpec.request(ProtocolCodes.COMMITTED_OFFSET, queue)))
         .thenCompose(offset -> {
           sentBackUntil.set(offset);
-          return checkpoint(true).thenApply(after -> offset);
+          return takeOver.apply(offset);
+        })
+        .thenCompose(offset -> {
+          sentBackUntil.accumulateAndGet(offset, Math::max);
+          return offset == ConsumerGroupSpec.NO_OFFSET
+              ? CompletableFuture.completedFuture(offset)
+              : checkpoint(true).thenApply(after -> offset);
         });
   }
 
@@ -280,35 +299,48 @@ final class QueueOwnership {
     }
   }
 
+  /**
+   * Pulls, and adopts the incarnation of the response.
+   *
+   * @param commits whether the pull may carry the offset
+   * @param fields adds the reader's further fields
+   */
   CompletableFuture<InboundFrame> pull(
-      QueueOffsetTracker queueOffsetTracker, int count, boolean recordBatches, boolean longPoll) {
+      QueueOffsetTracker queueOffsetTracker,
+      int count,
+      boolean commits,
+      boolean longPoll,
+      UnaryOperator<OutboundRequest> fields) {
     OutboundRequest request =
         consumerGroupSpec
             .pull(
                 queue,
                 queueOffsetTracker.next(),
                 count,
-                isBroadcast() || !gate.equals(ProgressGate.NONE)
+                !commits || isBroadcast() || !gate.equals(ProgressGate.NONE)
                     ? ConsumerGroupSpec.NO_OFFSET
                     : queueOffsetTracker.committableOffset(),
                 longPoll)
-            .with(MEMBER, !isBroadcast())
-            .with("recordBatches", recordBatches);
+            .with(MEMBER, !isBroadcast());
     long presented = sentBackUntil.get();
     return clientContext
         .sendLongPoll(
             readOnlyOperation(
-                withIncarnation(request),
+                withIncarnation(fields.apply(request)),
                 ProtocolCodes.NOTHING_PULLED,
                 () -> !queueOffsetTracker.isClosed()))
-        .thenCompose(response ->
-            // A new incarnation must also check the send-backs that followed this request.
-            // The broker reports a reset only once, so that response is never discarded.
-            presented == sentBackUntil.get()
-                    || response.code() == ProtocolCodes.OFFSET_MOVED
-                    || incarnation.equals(StoreIdentity.incarnationOf(response))
-                ? CompletableFuture.completedFuture(response)
-                : pull(queueOffsetTracker, count, recordBatches, longPoll));
+        .thenCompose(response -> {
+          // A new incarnation must also check the send-backs that followed this request.
+          // The broker reports a reset only once, so that response is never discarded.
+          if (presented == sentBackUntil.get()
+              || response.code() == ProtocolCodes.OFFSET_MOVED
+              || incarnation.equals(StoreIdentity.incarnationOf(response))) {
+            onPulled(response);
+          } else if (!response.field("leased").equals("true")) { // leases move no offset
+            return pull(queueOffsetTracker, count, commits, longPoll, fields);
+          }
+          return CompletableFuture.completedFuture(response);
+        });
   }
 
   /**
@@ -331,13 +363,14 @@ final class QueueOwnership {
    * Commits the final offset and unlocks the queue, after any pending commit or renewal has
    * completed.
    *
+   * @param reported completes when a reader that sends reports has released the queue
    * @param idle false if a listener is still processing a message; the lock is then left to expire
    */
-  CompletableFuture<?> release(long offset, boolean idle) {
+  CompletableFuture<?> release(long offset, CompletableFuture<?> reported, boolean idle) {
     synchronized (this) {
       released = true;
     }
-    CompletableFuture<?> pending = ClientFutures.allCompleted(List.of(commit, renewal));
+    CompletableFuture<?> pending = ClientFutures.allCompleted(List.of(commit, renewal, reported));
     if (!isBroadcast() && offset != ConsumerGroupSpec.NO_OFFSET) {
       pending =
           commitAfter(CompletableFuture.allOf(pending, checkpoint(true)), offset)

@@ -1,24 +1,29 @@
 package io.escrowmq.light;
 
 import io.escrowmq.light.internal.ConsumerGroupSpec;
-import io.escrowmq.light.internal.DelayLevels;
-import io.escrowmq.light.internal.FailureSummary;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.MessageView;
+import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
 import io.escrowmq.light.internal.PullReservation;
 import io.escrowmq.light.internal.PulledMessages;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.QueueOffsetTracker;
+import io.escrowmq.light.internal.StoredMessage;
 import io.escrowmq.light.internal.SubscriptionFilter;
+import io.escrowmq.light.internal.receiving.Delivery;
+import io.escrowmq.light.internal.receiving.ProgressReporter;
+import io.escrowmq.light.internal.receiving.ReaderSpec;
+import io.escrowmq.light.internal.receiving.ReportedOutcome;
+import io.escrowmq.light.internal.receiving.SubscriptionLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,23 +32,15 @@ import org.slf4j.LoggerFactory;
  * Pulls the messages of one queue while the queue is assigned to this member, one request at a time
  * and without a dedicated thread. Thread-safe and non-blocking.
  */
-final class QueueReader {
+final class QueueReader implements ProgressReporter.Channel {
 
   private static final Logger log = LoggerFactory.getLogger(QueueReader.class);
-
-  private static final int MIN_PULL_BATCH_SIZE = 32;
 
   /**
    * The reader stops pulling while it is more than this many offsets ahead of the oldest unfinished
    * message.
    */
   private static final int MAX_OFFSET_SPAN = 4_096;
-
-  /**
-   * The limit on the messages that all readers of a subscription request together. Each reader gets
-   * an equal part, but at least 256 messages, because all readers may pull at once.
-   */
-  private static final int MAX_REQUESTED_MESSAGES = 65_536;
 
   private static final long FAILURE_BACKOFF_MS = 1_000;
   private static final long EMPTY_PULL_BACKOFF_MS = 10;
@@ -55,42 +52,68 @@ final class QueueReader {
    */
   private static final long HANDOVER_TIMEOUT_MS = 1_500;
 
+  /** The same for a reader that sends reports, whose running calls then get leases. */
+  private static final long REPORTED_HANDOVER_TIMEOUT_MS = 300;
+
+  private static final Duration LEASE = Duration.ofSeconds(15);
+
   private final ClientContext clientContext;
   private final ListenerPool listenerPool;
   private final QueueOwnership queueOwnership;
-  private final Consumer<QueueReader> onIdle;
-  private final IntSupplier readerCount;
+  private final PullSource source;
+  private final SubscriptionLock lock;
+  private final ReaderSpec spec;
+
+  /** Null for a broadcast, and if the broker takes no reports. */
+  private final @Nullable ProgressReporter reporter;
+
+  /** The messages that were given back between closing and ending. Guarded by the lock. */
+  private final List<InFlightMessage> unstarted = new ArrayList<>();
+
   private final PullReservation reservation;
   private final QueueOffsetTracker queueOffsetTracker = new QueueOffsetTracker();
 
   /** True while this reader has too many unfinished messages to pull again. */
   private final AtomicBoolean full = new AtomicBoolean();
 
-  private final AtomicBoolean ending = new AtomicBoolean();
+  /** Whether the last pull had only messages that share the order of the queue. */
+  private volatile boolean serial;
+
+  /** Confirms to the broker that the leased messages have arrived. */
+  private final AtomicLong leasedResponses = new AtomicLong();
+
+  private volatile boolean ending;
+
+  /** Whether the reader's offsets have lost their meaning, so that it reports none of them. */
+  private volatile boolean displaced;
+
   private final CompletableFuture<Long> ended = new CompletableFuture<>();
   private volatile @Nullable ClientException lastFailure;
 
   /** The end of the queue according to this reader's first response. */
   private volatile long firstNewOffset = Received.Origin.UNKNOWN_OFFSET;
 
-  /**
-   * Creates a reader without starting it.
-   *
-   * @param onIdle arranges for {@link #pull} to be called when {@link #tryReserve} has succeeded
-   * @param readerCount returns the number of the subscription's readers
-   */
+  /** Creates a reader without starting it. */
   QueueReader(
       ClientContext clientContext,
       ListenerPool listenerPool,
       QueueOwnership queueOwnership,
-      Consumer<QueueReader> onIdle,
-      IntSupplier readerCount) {
-    this.readerCount = readerCount;
+      PullSource source,
+      boolean sendsReports) {
     this.clientContext = clientContext;
     this.listenerPool = listenerPool;
     this.queueOwnership = queueOwnership;
-    this.onIdle = onIdle;
+    this.source = source;
+    this.lock = listenerPool.lock();
     this.reservation = new PullReservation(listenerPool.prefetchLimiter());
+    this.spec = listenerPool.invoker().newReader(LEASE);
+    this.serial = listenerPool.listening().isOrdered();
+    this.reporter =
+        sendsReports ? listenerPool.newReporter(spec, queueOwnership.queue(), this) : null;
+  }
+
+  boolean sendsReports() {
+    return reporter != null;
   }
 
   QueueName queue() {
@@ -101,9 +124,9 @@ final class QueueReader {
   void start(QueueOwnership.StartPosition startPosition) {
     if (!queueOffsetTracker.isClosed()) {
       then(
-          queueOwnership.acquire(startPosition),
+          queueOwnership.acquire(startPosition, this::takeOver),
           offset -> {
-            if (offset == ConsumerGroupSpec.NO_OFFSET) { // the previous owner still holds the lock
+            if (offset == ConsumerGroupSpec.NO_OFFSET) { // the previous owner still has the queue
               clientContext.schedule(LOCK_RETRY_BACKOFF_MS, () -> start(startPosition));
             } else if (queueOffsetTracker.fetched(
                 new QueueOffsetTracker.Fetch(List.of()), offset)) {
@@ -112,6 +135,12 @@ final class QueueReader {
           },
           () -> start(startPosition));
     }
+  }
+
+  private CompletableFuture<Long> takeOver(long committedOffset) {
+    return reporter == null
+        ? CompletableFuture.completedFuture(committedOffset)
+        : lock.get(reporter::acquire);
   }
 
   boolean hasStarted() {
@@ -123,17 +152,20 @@ final class QueueReader {
     pullIfAllowed();
   }
 
-  /**
-   * Pulls again, unless too many fetched messages are unfinished. With ordered consumption, all
-   * fetched messages must be finished first, because a second pull could be processed by another
-   * thread at the same time.
-   */
+  /** Pulls again, unless too many fetched messages are unfinished, or a report must come first. */
   private void pullIfAllowed() {
     if (full.get()
-        && queueOffsetTracker.span() <= (isOrdered() ? 0 : MAX_OFFSET_SPAN)
+        && !isTooFarAhead()
+        && (reporter == null || !lock.get(reporter::blocksFetching))
         && full.compareAndSet(true, false)) {
-      onIdle.accept(this);
+      source.onIdle(this);
     }
+  }
+
+  /** A queue whose messages all run one after another prefetches only for one thread. */
+  boolean isTooFarAhead() {
+    int forOneThread = serial ? listenerPool.prefetchLimiter().perSecond() / 2 : MAX_OFFSET_SPAN;
+    return queueOffsetTracker.span() > Math.min(forOneThread, MAX_OFFSET_SPAN);
   }
 
   /** Reserves memory for the next pull. Returns false if the pull must wait. */
@@ -144,21 +176,19 @@ final class QueueReader {
   void pull() {
     if (queueOffsetTracker.isClosed()) {
       reservation.release();
+    } else if (reporter != null && !lock.get(reporter::tryBeginFetch)) {
+      reservation.cancel();
+      next();
     } else {
-      int share =
-          Math.max(
-              Listening.MAX_POP_BATCH_SIZE,
-              MAX_REQUESTED_MESSAGES / Math.max(1, readerCount.getAsInt()));
-      int count =
-          Math.max(
-              Math.max(MIN_PULL_BATCH_SIZE, listenerPool.batchSize()),
-              Math.min(share, listenerPool.demand()));
-      // After a failure, request single messages, so that the broker unpacks and verifies the data.
-      // The failure may have been caused by a damaged record batch.
-      boolean recordBatches = lastFailure == null;
+      int count = listenerPool.prefetchLimiter().pullSize(source.readerCount(), serial);
       then(
           queueOwnership
-              .pull(queueOffsetTracker, count, recordBatches, reservation.allowsLongPoll())
+              .pull(
+                  queueOffsetTracker,
+                  count,
+                  reporter == null,
+                  reservation.allowsLongPoll(),
+                  this::withReaderFields)
               .thenApply(response -> handleResponse(response, count))
               .whenComplete((pauseMs, failure) -> {
                 reservation.release();
@@ -167,6 +197,16 @@ final class QueueReader {
           pauseMs -> scheduleNext(pauseMs),
           this::next);
     }
+  }
+
+  private OutboundRequest withReaderFields(OutboundRequest pull) {
+    // After a failure, request single messages, so that the broker unpacks and verifies the data.
+    // The failure may have been caused by a damaged record batch.
+    pull.with("recordBatches", lastFailure == null);
+    return reporter == null
+        ? pull
+        : spec.addTo(pull, listenerPool.prefetchLimiter().maxPerKey())
+            .with("leasedResponses", leasedResponses.get());
   }
 
   private void scheduleNext(long pauseMs) {
@@ -182,15 +222,43 @@ final class QueueReader {
    * milliseconds.
    */
   private long handleResponse(InboundFrame response, int requested) {
+    if (reporter != null && !ReaderSpec.isSupportedBy(response)) {
+      onUnsupported();
+    } else if (response.field("revoked").equals("true")) {
+      onRevoked();
+    } else if (reporter != null && response.field("leased").equals("true")) {
+      acceptLeased(response, reporter);
+    } else {
+      return acceptPulled(response, requested);
+    }
+    return 0;
+  }
+
+  private void acceptLeased(InboundFrame response, ProgressReporter reports) {
+    int bytes = response.body().remaining();
+    List<MessageView> messages = List.copyOf(StoredMessage.allOf(response.body()));
+    boolean fits = reservation.onResponse(bytes, false);
+    PulledBatch batch =
+        new PulledBatch(
+            this, listenerPool, messages, bytes, origin(Received.Origin.UNKNOWN_OFFSET), response);
+    lock.run(() -> batch.acceptLeased(reports, fits));
+    leasedResponses.incrementAndGet();
+  }
+
+  private Received.Origin origin(long firstNew) {
+    return new Received.Origin(
+        clientContext, queueOwnership.broker(), listenerPool.listening().isOrdered(), firstNew);
+  }
+
+  private long acceptPulled(InboundFrame response, int requested) {
     long end = response.number("nextBeginOffset");
-    queueOwnership.onPulled(response);
     if (response.code() == ProtocolCodes.OFFSET_MOVED && end < queueOffsetTracker.next()) {
       log.warn(
           "{} is rewinding to offset {} of {}, because the offsets were reset or the broker's store went back in time",
           listenerPool,
           end,
           queue());
-      moveTo(Math.min(end, queueOffsetTracker.committableOffset()));
+      endAt(Math.min(end, queueOffsetTracker.committableOffset()));
       return 0;
     }
     SubscriptionFilter subscriptionFilter =
@@ -198,7 +266,7 @@ final class QueueReader {
     PulledMessages pulled =
         response.code() == ProtocolCodes.SUCCESS
             ? PulledMessages.decode(
-                response.body(), queueOffsetTracker.next(), end, requested, readerCount.getAsInt())
+                response.body(), queueOffsetTracker.next(), end, requested, source.readerCount())
             : new PulledMessages(new ArrayList<>(), end, 0);
     boolean backlog = pulled.endOffset() < readQueueEnd(response);
     if (!reservation.onResponse(pulled.sizeBytes(), backlog)) {
@@ -208,9 +276,12 @@ final class QueueReader {
     if (!subscriptionFilter.isAll()) {
       messages.removeIf(message -> !subscriptionFilter.accepts(message));
     }
-    QueueOffsetTracker.Fetch fetch = new QueueOffsetTracker.Fetch(messages);
-    if (queueOffsetTracker.fetched(fetch, pulled.endOffset()) && !messages.isEmpty()) {
-      listenerPool.acceptPulled(new Pull(messages, fetch), pulled.sizeBytes());
+    PulledBatch batch =
+        new PulledBatch(
+            this, listenerPool, messages, pulled.sizeBytes(), origin(firstNewOffset), response);
+    if (queueOffsetTracker.fetched(batch.progress(), pulled.endOffset()) && !messages.isEmpty()) {
+      serial = batch.isSerial();
+      batch.accept();
     }
     return response.code() == ProtocolCodes.NOT_FOUND ? EMPTY_PULL_BACKOFF_MS : 0;
   }
@@ -248,50 +319,94 @@ final class QueueReader {
   /** Renews the lock and commits the offset when due. Called on the timer thread. */
   void tick(long nowNanos) {
     reservation.releaseIfExpired(nowNanos);
-    if (hasStarted() && !ending.get()) {
+    if (hasStarted() && !ending) {
       queueOwnership.renewIfDue(nowNanos);
       if (!queueOwnership.isSafe()) {
         close();
-      } else if (!queueOffsetTracker.isClosed()) {
+      } else if (reporter == null && !queueOffsetTracker.isClosed()) {
         // A closed reader skips the periodic commit, which the broker would mistake for the
         // reader's final commit.
         queueOwnership.commitIfDue(queueOffsetTracker.committableOffset(), nowNanos);
       }
     }
+    advance();
   }
 
-  /**
-   * Closes the reader, so that no further message is passed to a listener. The reader ends when the
-   * listeners have finished their current messages.
-   */
-  void close() {
-    queueOffsetTracker.close();
-    endIfIdle();
-  }
-
-  /**
-   * Closes the reader because the queue was reassigned. Unless consumption is ordered, the reader
-   * ends after {@code HANDOVER_TIMEOUT_MS} even if listeners are still running.
-   */
-  void handOver() {
-    if (queueOffsetTracker.close() && !isOrdered()) {
-      clientContext.schedule(HANDOVER_TIMEOUT_MS, this::end);
+  /** Called with the lock when messages are finished or reported. */
+  void onProgress() {
+    if (full.get() || (queueOffsetTracker.isClosed() && !ending)) {
+      lock.afterUnlock(this::advance);
     }
-    endIfIdle();
   }
 
-  /** Ends the reader, so that the queue's next reader starts at this offset. */
-  void moveTo(long offset) {
-    queueOffsetTracker.moveTo(offset);
-    if (isOrdered()) {
-      endIfIdle();
-    } else {
+  private void advance() {
+    if (!queueOffsetTracker.isClosed()) {
+      pullIfAllowed();
+    } else if (!ending && !lock.get(() -> listenerPool.isRunning(this))) {
       end();
     }
   }
 
-  private void endIfIdle() {
-    if (queueOffsetTracker.isClosed() && queueOffsetTracker.isIdle()) {
+  /** Whether further messages may start. */
+  boolean isOpen() {
+    return !queueOffsetTracker.isClosed();
+  }
+
+  QueueOwnership ownership() {
+    return queueOwnership;
+  }
+
+  @Nullable ProgressReporter reporter() {
+    return reporter;
+  }
+
+  /** Called with the lock for a message that is not going to run. */
+  void giveBack(InFlightMessage message) {
+    if (reporter == null) {
+      // The committed offset cannot pass the message, so the queue's next reader must fetch it.
+      queueOffsetTracker.close();
+      onProgress();
+    } else if (isOpen() || message.lease() != null) {
+      message.report(ReportedOutcome.RETURNED);
+    } else if (!ending) {
+      unstarted.add(message);
+    }
+  }
+
+  /**
+   * Closes the reader, so that no further message is passed to a listener. The reader ends when the
+   * listeners have finished their current messages, or soon if it can report them as running.
+   */
+  void close() {
+    if (queueOffsetTracker.close() && reporter != null) {
+      clientContext.schedule(REPORTED_HANDOVER_TIMEOUT_MS, this::end);
+    }
+    advance();
+  }
+
+  /** Like {@link #close}, but only an ordered reader without reports waits without a limit. */
+  void handOver() {
+    if (isOpen() && reporter == null && !listenerPool.listening().isOrdered()) {
+      clientContext.schedule(HANDOVER_TIMEOUT_MS, this::end);
+    }
+    close();
+  }
+
+  /** Ends the reader after a reset, so that the queue's next reader starts at this offset. */
+  void moveTo(long offset) {
+    if (reporter == null) {
+      endAt(offset);
+    } else {
+      end(); // the reset has revoked this reader, unless the reader is newer than the reset
+    }
+  }
+
+  private void endAt(long offset) {
+    displaced = true;
+    queueOffsetTracker.moveTo(offset);
+    if (reporter == null && listenerPool.listening().isOrdered()) {
+      advance();
+    } else {
       end();
     }
   }
@@ -300,12 +415,33 @@ final class QueueReader {
   void end() {
     queueOffsetTracker.close();
     reservation.release();
-    if (ending.compareAndSet(false, true)) {
-      long done = queueOffsetTracker.committableOffset();
-      ClientFutures.whenComplete(
-          queueOwnership.release(done, queueOffsetTracker.isIdle()),
-          (result, failure) -> ended.complete(done));
-    }
+    lock.run(() -> {
+      if (!ending) {
+        withdrawMessages();
+        ending = true;
+        boolean unlocks = reporter != null || !listenerPool.isRunning(this);
+        lock.afterUnlock(() -> release(unlocks));
+      }
+    });
+  }
+
+  /** Reports the running calls, and returns the unstarted messages below the last started one. */
+  private void withdrawMessages() {
+    listenerPool.withdraw(this, displaced ? _ -> {} : Delivery::keepRunning);
+    long until = displaced ? 0 : queueOffsetTracker.finishedUntil();
+    unstarted.stream()
+        .filter(message -> message.message().offset() < until)
+        .forEach(message -> message.report(ReportedOutcome.RETURNED));
+    unstarted.clear();
+  }
+
+  private void release(boolean unlocks) {
+    long done = queueOffsetTracker.committableOffset();
+    CompletableFuture<?> reported =
+        reporter == null ? ClientFutures.DONE : lock.get(reporter::release);
+    long commit = reporter == null ? done : ConsumerGroupSpec.NO_OFFSET;
+    ClientFutures.whenComplete(
+        queueOwnership.release(commit, reported, unlocks), (_, _) -> ended.complete(done));
   }
 
   /** Returns a future that completes with the final offset when the reader has ended. */
@@ -313,151 +449,33 @@ final class QueueReader {
     return ended;
   }
 
-  private boolean isOrdered() {
-    return listenerPool.listening().isOrdered();
+  @Override
+  public CompletableFuture<InboundFrame> send(OutboundRequest report, boolean onlyIfConnected) {
+    return queueOwnership.report(report, onlyIfConnected);
   }
 
-  /** The messages of one pull. */
-  private final class Pull implements BulkListenerJob.Source {
-    private final List<MessageView> messages;
-    private final QueueOffsetTracker.Fetch fetch;
-    private final Received.Origin origin =
-        new Received.Origin(clientContext, queueOwnership.broker(), isOrdered(), firstNewOffset);
-
-    Pull(List<MessageView> messages, QueueOffsetTracker.Fetch fetch) {
-      this.messages = messages;
-      this.fetch = fetch;
-    }
-
-    @Override
-    public List<MessageView> messages() {
-      return messages;
-    }
-
-    @Override
-    public Received.Origin origin() {
-      return origin;
-    }
-
-    @Override
-    public List<InFlightMessage> inFlight(int from, int to, boolean begun) {
-      List<InFlightMessage> range = new ArrayList<>(to - from);
-      for (int index = from; index < to; index++) {
-        range.add(new PulledMessage(messages.get(index), fetch, index, begun));
-      }
-      if (begun) {
-        queueOffsetTracker.addRunning(range.size());
-      }
-      return range;
-    }
-
-    @Override
-    public boolean begin() {
-      return queueOffsetTracker.begin();
-    }
-
-    @Override
-    public boolean isOpen() {
-      return !queueOffsetTracker.isClosed();
-    }
-
-    @Override
-    public void finish(int from, int to) {
-      for (int index = from; index < to; index++) {
-        fetch.finish(index);
-      }
-    }
-
-    @Override
-    public void end() {
-      queueOffsetTracker.end();
-      endIfIdle();
-      pullIfAllowed();
-    }
+  @Override
+  public long position() {
+    return queueOffsetTracker.committableOffset();
   }
 
-  /**
-   * A message pulled from this queue. Success only advances the committed offset; a failed message
-   * is sent back to the broker.
-   */
-  private final class PulledMessage implements InFlightMessage {
-    private final MessageView message;
-    private final QueueOffsetTracker.Fetch fetch;
-    private final int index;
-    private boolean begun;
-
-    PulledMessage(MessageView message, QueueOffsetTracker.Fetch fetch, int index, boolean begun) {
-      this.message = message;
-      this.fetch = fetch;
-      this.index = index;
-      this.begun = begun;
+  @Override
+  public void onRevoked() {
+    displaced = true;
+    if (reporter != null) {
+      lock.run(reporter::endOwnership);
     }
+    end();
+  }
 
-    @Override
-    public MessageView message() {
-      return message;
-    }
+  @Override
+  public void onUnsupported() {
+    source.onReportsUnsupported(queue());
+    onRevoked();
+  }
 
-    @Override
-    public ServerChannel broker() {
-      return queueOwnership.broker();
-    }
-
-    @Override
-    public long firstNewOffset() {
-      return firstNewOffset;
-    }
-
-    @Override
-    public boolean isValid() {
-      return queueOwnership.isSafe() && !queueOffsetTracker.isClosed();
-    }
-
-    @Override
-    public boolean begin() {
-      if (begun) {
-        return isValid();
-      }
-      begun = queueOwnership.isSafe() && queueOffsetTracker.begin();
-      return begun;
-    }
-
-    @Override
-    public void beforeSendBack() {
-      queueOwnership.beforeSendBack(message.offset());
-    }
-
-    @Override
-    public void acknowledge() {
-      fetch.finish(index);
-      queueOffsetTracker.end();
-      endIfIdle();
-      listenerPool.unsettled().decrementAndGet();
-      pullIfAllowed();
-    }
-
-    /**
-     * Drops the message and closes the reader, because the committed offset cannot advance past an
-     * unprocessed message. The queue's next reader fetches the message again.
-     */
-    @Override
-    public void drop() {
-      if (begun) {
-        queueOffsetTracker.end();
-      }
-      close();
-      listenerPool.unsettled().decrementAndGet();
-    }
-
-    @Override
-    public boolean retryLater(int attempt, Optional<Duration> pause, FailureSummary failure) {
-      boolean taken =
-          listenerPool.sendBack(
-              this, pause.map(DelayLevels::of).orElse(DelayLevels.DEFAULT), attempt, failure);
-      if (taken) {
-        acknowledge();
-      }
-      return taken;
-    }
+  @Override
+  public void onAccepted() {
+    advance();
   }
 }

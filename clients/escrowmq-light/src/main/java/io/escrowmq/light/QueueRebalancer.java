@@ -72,7 +72,7 @@ final class QueueRebalancer {
   /** Receives assignments and offset resets. Must not block. */
   interface RebalanceListener {
     /** Receives the response to each heartbeat, before the assignment that follows. */
-    default void onHeartbeat(InboundFrame response) {}
+    default void onHeartbeat(ServerChannel broker, InboundFrame response) {}
 
     /** Called after each rebalance for each topic whose route lookup has completed. */
     void onAssigned(String topic, List<QueueName> all, List<QueueName> mine);
@@ -220,7 +220,7 @@ final class QueueRebalancer {
     CompletableFuture<InboundFrame> response =
         send(broker, consumerGroupSpec.heartbeat(clientContext.clientId()))
             .thenApply(answer -> {
-              rebalanceListener.onHeartbeat(answer);
+              rebalanceListener.onHeartbeat(broker, answer);
               return answer;
             });
     for (SubscriptionFilter subscriptionFilter : consumerGroupSpec.subscriptionFilters()) {

@@ -1,7 +1,9 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.GracefulShutdown;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -22,22 +24,46 @@ public final class Subscription implements AutoCloseable {
 
   private static final long POLL_INTERVAL_MS = 2;
 
-  private static final String STALLED_MESSAGE =
-      "the listener has not returned for 30 minutes; a thread dump shows what it waits for";
-
   /**
-   * How long closing waits for the last messages to be settled after it has interrupted the
-   * listeners. Leaving the group may then take three times as long.
+   * How long closing waits for the last messages to be settled after it has aborted the calls.
+   * Leaving the group may then take three times as long.
    */
   private static final long LEAVE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ClientContext clientContext;
   private final Listening listening;
   private final ListenerPool listenerPool;
-  private final SubscriptionSource source;
+  private final Source source;
   private final Consumer<Subscription> onClose;
   private volatile @Nullable Future<?> tick;
-  private boolean wasStalled;
+
+  /** The end of the wait for running calls. Guarded by {@code this}. */
+  private OptionalLong closeDeadlineNanos = OptionalLong.empty();
+
+  /** Fetches the messages of a subscription. Thread-safe and non-blocking. */
+  interface Source {
+
+    /** Performs periodic work. Called on the timer thread, ten times per second. */
+    void tick(long nowNanos);
+
+    /** Called when the listener pool may have capacity for more messages. */
+    void resume();
+
+    /**
+     * Whether the source has determined its start position, or has found that the topic does not
+     * exist yet.
+     */
+    boolean hasStarted();
+
+    /** Returns the failure that prevents receiving from some or all brokers. */
+    Optional<ClientException> currentFailure();
+
+    /** Called when the subscription begins to close. */
+    default void beginToClose() {}
+
+    /** Sends the final requests to the brokers and leaves the group. */
+    CompletableFuture<?> leave();
+  }
 
   Subscription(
       ClientContext clientContext,
@@ -66,11 +92,6 @@ public final class Subscription implements AutoCloseable {
   private void tick() {
     listenerPool.tick();
     source.tick(clientContext.clock().nanos());
-    boolean stalled = listenerPool.isStalled();
-    if (stalled && !wasStalled) {
-      log.warn("{} is stalled: {}", listening, STALLED_MESSAGE);
-    }
-    wasStalled = stalled;
   }
 
   /**
@@ -93,25 +114,22 @@ public final class Subscription implements AutoCloseable {
 
   /**
    * For health checks: returns the reason why the subscription is not receiving from some or all
-   * brokers, which is a rejection, no response within the client's timeout, or a stalled listener.
-   * Empty if the subscription is healthy, including when the topic does not exist yet.
+   * brokers, which is a rejection, no response within the client's timeout, or threads that do not
+   * return from aborted calls. Empty if the subscription is healthy, including when the topic does
+   * not exist yet.
    */
   public Optional<ClientException> lastError() {
-    return listenerPool.isStalled()
-        ? Optional.of(new ClientException(ClientException.Kind.BUSY, STALLED_MESSAGE))
-        : source.currentFailure();
+    return source.currentFailure().or(listenerPool::currentFailure);
   }
 
   /**
-   * Stops fetching and waits up to 20 s until the fetched messages are processed and acknowledged.
-   * Then interrupts the listener and returns the remaining messages to the broker. With {@link
-   * Listening#byQueue}, waits only for the listener calls that are already running. When called
-   * from a listener, returns immediately and closes in the background.
+   * Stops fetching, gives the queues and the unstarted messages back, and waits up to 20 s for the
+   * running calls. Then aborts these calls, and gives their messages back too. No message loses an
+   * attempt. When called from a listener, returns immediately and closes in the background.
    */
   @Override
   public void close() {
-    beginToClose();
-    GracefulShutdown.run(clientContext.clock(), this::finish);
+    close(GracefulShutdown.TIMEOUT);
   }
 
   /**
@@ -138,27 +156,48 @@ public final class Subscription implements AutoCloseable {
 
   /** Stops the subscription's threads without waiting. */
   void abandon() {
-    listenerPool.abandon();
+    listenerPool.abort();
     Optional.ofNullable(tick).ifPresent(task -> task.cancel(false));
     onClose.accept(this);
   }
 
   void finish(long deadlineNanos) throws InterruptedException {
+    limitClosing(deadlineNanos);
     CompletableFuture<?> left;
     try {
-      try {
-        listenerPool.awaitSettled(deadlineNanos);
-      } finally {
-        abandon();
-      }
-      if (!listenerPool.awaitSettled(clientContext.clock().nanos() + LEAVE_TIMEOUT_NANOS)) {
+      if (!settle()) {
         log.warn("{} closed with unfinished messages; they will be redelivered", listenerPool);
       }
     } finally {
+      abandon();
       left = source.leave(); // even if interrupted: otherwise the queues would not be reassigned
     }
     if (!ClientFutures.awaitCompletion(left, 3 * LEAVE_TIMEOUT_NANOS)) {
       log.debug("{} remains a group member until its connection closes", listening);
     }
+  }
+
+  /** Returns false if a call had to be aborted, or a broker lacks an outcome. */
+  private boolean settle() throws InterruptedException {
+    boolean finished = listenerPool.awaitCalls(this::closeDeadline);
+    listenerPool.abort();
+    long abortedNanos = clientContext.clock().nanos();
+    if (!finished && !listenerPool.awaitCalls(() -> abortedNanos + LEAVE_TIMEOUT_NANOS)) {
+      listenerPool.abandonCalls();
+    }
+    limitClosing(abortedNanos + GracefulShutdown.TIMEOUT.toNanos());
+    long leastNanos = abortedNanos + 3 * LEAVE_TIMEOUT_NANOS;
+    return listenerPool.awaitRequests(() -> leastNanos + Math.max(0, closeDeadline() - leastNanos))
+        && finished;
+  }
+
+  private synchronized void limitClosing(long deadlineNanos) {
+    if (closeDeadlineNanos.isEmpty() || deadlineNanos - closeDeadlineNanos.getAsLong() < 0) {
+      closeDeadlineNanos = OptionalLong.of(deadlineNanos);
+    }
+  }
+
+  private synchronized long closeDeadline() {
+    return closeDeadlineNanos.orElseThrow();
   }
 }

@@ -23,7 +23,7 @@ final class PrefetchTest {
 
   private static final int LARGE_BYTES = 4 << 20;
 
-  private final PrefetchLimiter limiter = new PrefetchLimiter(true, false, 1, 1);
+  private final PrefetchLimiter limiter = new PrefetchLimiter(true, 1, 1);
   private final List<PullReservation> queues =
       Stream.generate(() -> new PullReservation(limiter)).limit(80).toList();
 
@@ -38,7 +38,7 @@ final class PrefetchTest {
 
   @Test
   void everyThreadGetsAMessageHoweverLarge() {
-    PrefetchLimiter twenty = new PrefetchLimiter(true, false, 20, 100);
+    PrefetchLimiter twenty = new PrefetchLimiter(true, 20, 100);
     twenty.onFetched(1, LARGE_BYTES);
 
     assertThat(IntStream.range(0, 80).filter(it -> twenty.tryReserve(LARGE_BYTES)).count())

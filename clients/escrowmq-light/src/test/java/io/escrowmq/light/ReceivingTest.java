@@ -637,7 +637,7 @@ final class ReceivingTest {
 
   @Test
   void asManyAreWantedAsTheListenerFinishesInASecond() {
-    PrefetchLimiter load = new PrefetchLimiter(false, false, 4, 1);
+    PrefetchLimiter load = new PrefetchLimiter(false, 4, 1);
     assertThat(load.demand()).as("before anything is known").isEqualTo(4);
 
     load.onHandled(1, TimeUnit.MILLISECONDS.toNanos(100));
@@ -647,7 +647,7 @@ final class ReceivingTest {
     load.onDequeued(21, 1);
     load.onFetched(2, 8 << 20);
     assertThat(load.demand()).as("of 4 MiB each").isEqualTo(8);
-    PrefetchLimiter batches = new PrefetchLimiter(false, false, 4, 100);
+    PrefetchLimiter batches = new PrefetchLimiter(false, 4, 100);
     batches.onFetched(2, 8 << 20);
     assertThat(batches.demand()).as("also for large batches").isEqualTo(8);
   }

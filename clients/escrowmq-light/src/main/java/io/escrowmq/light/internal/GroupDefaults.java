@@ -23,6 +23,12 @@ public record GroupDefaults(boolean ordered, OptionalInt attempts, List<Duration
         numbers(response.field("groupRetryDelaysMs")).map(Duration::ofMillis).toList());
   }
 
+  /** Returns the backoff that the broker applies after this attempt, counted from 1. */
+  public Duration backoffAfter(int attempt) {
+    List<Duration> all = backoffs.isEmpty() ? DelayLevels.defaultBackoffs() : backoffs;
+    return all.get(Math.clamp(attempt, 1, all.size()) - 1);
+  }
+
   private static Stream<Long> numbers(String text) {
     return Stream.of(text.split(",", -1))
         .filter(it -> it.matches("[0-9]{1,12}"))

@@ -1,8 +1,7 @@
 package io.escrowmq.light.internal;
 
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 
 /** Creates and recognizes the threads that call listeners. Thread-safe. */
 public final class ListenerThreadFactory implements ThreadFactory {
@@ -34,12 +33,12 @@ public final class ListenerThreadFactory implements ThreadFactory {
     return thread;
   }
 
-  /** Keeps the JVM running until the pool terminates, which virtual threads cannot do. */
-  public static void keepJvmAlive(ExecutorService pool) {
+  /** Keeps the JVM running until the latch opens, which virtual threads cannot do. */
+  public static void keepJvmAlive(CountDownLatch stop) {
     Thread thread =
         ListenerOptions.PLATFORM_THREADS.newThread(() -> {
           try {
-            pool.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+            stop.await();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }

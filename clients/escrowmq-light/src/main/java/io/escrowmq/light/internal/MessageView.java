@@ -20,6 +20,11 @@ public interface MessageView {
   /** Returns the properties in the wire format. */
   String properties();
 
+  /** Returns the ordering key, or an empty string. */
+  default String orderingKey() {
+    return PropertyCodec.find(properties(), PropertyCodec.ORDERING_KEY).orElse("");
+  }
+
   /** Whether the sender expects a reply. */
   default boolean isRequest() {
     return PropertyCodec.find(properties(), PropertyCodec.REPLY_TO).isPresent();

@@ -36,7 +36,7 @@ public final class PrefetchLimiter {
    */
   private static final int MAX_PREFETCH_PULLS = 8;
 
-  /** The target duration of a bulk job, which passes a range of messages to one listener thread. */
+  /** The target duration of a range of messages, which one listener thread processes. */
   private static final long BULK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /**
@@ -44,6 +44,19 @@ public final class PrefetchLimiter {
    * process them within this time.
    */
   private static final long PULL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final int MIN_PULL_MESSAGES = 32;
+
+  /**
+   * The limit on the messages that all readers of a subscription request together. Each reader gets
+   * an equal part, but at least 256 messages, because all readers may pull at once.
+   */
+  private static final int MAX_REQUESTED_MESSAGES = 65_536;
+
+  private static final int MAX_PARKED_MESSAGES = 8_192;
+
+  /** Many threads need several messages each, because some messages wait for their keys. */
+  private static final int MIN_MESSAGES_PER_THREAD = 4;
 
   private static final int MAX_PREFETCH_BYTES = 32 << 20;
 
@@ -54,11 +67,12 @@ public final class PrefetchLimiter {
   private static final int SMOOTHING_DIVISOR = 8;
 
   private final boolean pulls;
-  private volatile boolean ordered;
   private final int threads;
   private final int batch;
   private final AtomicInteger messages = new AtomicInteger();
-  private final AtomicInteger jobs = new AtomicInteger();
+
+  /** The messages that wait for a backoff or a slow call, and so are no work for idle threads. */
+  private final AtomicInteger parked = new AtomicInteger();
 
   /** The bytes of the prefetched messages, plus those that pulls in flight have reserved. */
   private final AtomicLong usedBytes = new AtomicLong();
@@ -77,35 +91,57 @@ public final class PrefetchLimiter {
    * @param pulls false for a subscription that uses POP
    * @param batch the listener's maximum batch size
    */
-  public PrefetchLimiter(boolean pulls, boolean ordered, int threads, int batch) {
+  public PrefetchLimiter(boolean pulls, int threads, int batch) {
     this.pulls = pulls;
-    this.ordered = ordered;
     this.threads = threads;
     this.batch = batch;
   }
 
-  public void setOrdered(boolean inOrder) {
-    ordered = inOrder;
+  /** Returns the number of messages that one thread processes in a second; at least one call. */
+  public int perSecond() {
+    long mean = meanNanos;
+    return (int) Math.max(batch, mean == 0 ? 0 : SECOND_NANOS / mean);
+  }
+
+  /** Returns the number of leased messages of one key to ask for. */
+  public int maxPerKey() {
+    return Math.min(perSecond(), MAX_POP_MESSAGES);
+  }
+
+  /** Whether neither the number nor the size of the prefetched messages holds up the fetching. */
+  public boolean hasRoom() {
+    return demand() > 0 && usedBytes.get() <= maxBytes / 2;
   }
 
   /** Returns the number of messages to fetch next, or 0 for none. */
   public int demand() {
+    int waiting = parked.get();
+    if (waiting >= MAX_PARKED_MESSAGES || (waiting > 0 && usedBytes.get() >= maxBytes)) {
+      return 0;
+    }
     long mean = meanNanos;
     long perThread = mean == 0 ? 0 : SECOND_NANOS / mean;
     int maxFetch = maxFetch(mean);
     int maxHeld =
         maxFetch == MAX_POP_MESSAGES ? MAX_PREFETCH_MESSAGES : MAX_PREFETCH_PULLS * maxFetch;
     int fittingBytes = MAX_PREFETCH_BYTES / meanBytes;
-    long fitting = Math.min(maxHeld, fittingBytes);
+    long fitting = Math.min(Math.max(maxHeld, MIN_MESSAGES_PER_THREAD * threads), fittingBytes);
     int perCall = Math.max(1, Math.min(batch, fittingBytes / threads));
-    if (ordered) { // one thread processes all messages fetched from a queue
-      long one = Math.max(perCall, Math.min(perThread, fitting));
-      return jobs.get() < threads ? (int) Math.min(one, maxFetch) : 0;
-    }
     int busy = threads * perCall;
     int target = (int) Math.max(busy, Math.min(perThread * threads, fitting));
-    int held = messages.get();
+    int held = messages.get() - waiting;
     return held > Math.max(busy - perCall, target / 2) ? 0 : Math.min(target - held, maxFetch);
+  }
+
+  /**
+   * Returns the number of messages for the next pull of one reader.
+   *
+   * @param serial whether one thread must process all messages of the reader's queue
+   */
+  public int pullSize(int readers, boolean serial) {
+    int share = Math.max(MAX_POP_MESSAGES, MAX_REQUESTED_MESSAGES / Math.max(1, readers));
+    int count = Math.max(Math.max(MIN_PULL_MESSAGES, batch), Math.min(share, demand()));
+    return serial ? Math.min(count, perSecond()) : count;
   }
 
   private int maxFetch(long mean) {
@@ -147,30 +183,21 @@ public final class PrefetchLimiter {
     maxBytes = Math.max(maxBytes, (long) threads * each);
   }
 
-  /** Records that a job was submitted to the thread pool. */
   public void onQueued(int count, int bytesEach) {
     usedBytes.addAndGet((long) count * bytesEach);
     messages.addAndGet(count);
-    jobs.incrementAndGet();
   }
 
-  /**
-   * Records that a job has finished or is backing off. A job that is backing off does not count as
-   * prefetched, so that one failing message does not stop the fetching from other queues.
-   */
   public void onDequeued(int count, int bytesEach) {
-    usedBytes.addAndGet((long) -count * bytesEach);
-    messages.addAndGet(-count);
-    jobs.decrementAndGet();
+    onQueued(-count, bytesEach);
   }
 
   /**
-   * Adds the messages of bulk jobs to the number of prefetched messages. A negative count removes
-   * them.
+   * Changes the number of queued messages that count only with their memory, so that a failing
+   * message does not stop the fetching of others.
    */
-  public void onBulkChanged(int count, int bytesEach) {
-    usedBytes.addAndGet((long) count * bytesEach);
-    messages.addAndGet(count);
+  public void onParked(int count) {
+    parked.addAndGet(count);
   }
 
   public void onHandled(int count, long nanos) {

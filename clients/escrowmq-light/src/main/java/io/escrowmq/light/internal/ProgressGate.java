@@ -17,4 +17,9 @@ public interface ProgressGate {
    *     checkpoint
    */
   CompletableFuture<Boolean> nextCheckpoint(String broker, boolean urgent);
+
+  /** Like an urgent {@link #nextCheckpoint}, because messages wait for an acknowledgement. */
+  default CompletableFuture<Boolean> promptCheckpoint(String broker) {
+    return nextCheckpoint(broker, true);
+  }
 }

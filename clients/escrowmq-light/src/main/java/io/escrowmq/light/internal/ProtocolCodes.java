@@ -46,6 +46,7 @@ public final class ProtocolCodes {
   public static final int LIST_UNDECIDED_TRANSACTIONS = 30_050;
   public static final int GET_DELIVERY_HORIZON = 30_060;
   public static final int EXCHANGE_CHECKPOINT = 30_130;
+  public static final int REPORT_PROGRESS = 30_150;
 
   /** EscrowMQ only: the ids of a broker's cluster and shard, and its incarnation. */
   public static final int GET_STORE_IDENTITY = 30_100;

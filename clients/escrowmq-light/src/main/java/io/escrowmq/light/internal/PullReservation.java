@@ -62,6 +62,12 @@ public final class PullReservation {
     }
   }
 
+  /** Ends the reservation of a pull that was not sent. The next pull reserves the same. */
+  public synchronized void cancel() {
+    expectedBytes = reservedBytes;
+    release();
+  }
+
   /** Ends the reservation, if there is one. */
   public synchronized void release() {
     limiter.release(reservedBytes);

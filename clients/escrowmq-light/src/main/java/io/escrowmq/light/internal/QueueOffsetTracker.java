@@ -15,7 +15,6 @@ public final class QueueOffsetTracker {
   private final Queue<Fetch> fetches = new ArrayDeque<>();
 
   private long next = ConsumerGroupSpec.NO_OFFSET;
-  private int running;
   private volatile boolean closed;
 
   /** Tracks which messages of one pull are finished. */
@@ -87,31 +86,6 @@ public final class QueueOffsetTracker {
     return next - committableOffset();
   }
 
-  /**
-   * Records that a listener is about to process a message. Returns false if the tracker is closed
-   * and the message must not start.
-   */
-  public synchronized boolean begin() {
-    running += closed ? 0 : 1;
-    return !closed;
-  }
-
-  /**
-   * Like {@link #begin}, for messages that a listener has already started: they count as running
-   * even if the tracker is closed.
-   */
-  public synchronized void addRunning(int count) {
-    running += count;
-  }
-
-  /**
-   * Records that a started message is no longer running. Unless the message is {@link Fetch#finish
-   * finished}, it is left to the queue's next owner.
-   */
-  public synchronized void end() {
-    running--;
-  }
-
   /** Closes the tracker. Returns false if it was already closed. */
   public synchronized boolean close() {
     boolean first = !closed;
@@ -134,8 +108,14 @@ public final class QueueOffsetTracker {
     return closed;
   }
 
-  /** Whether no listener is processing a message. */
-  public synchronized boolean isIdle() {
-    return running == 0;
+  /** Returns an offset beyond which no message has finished out of order. */
+  public synchronized long finishedUntil() {
+    long until = 0;
+    for (Fetch fetch : fetches) {
+      for (int index = 0; index < fetch.offsets.length; index++) {
+        until = fetch.finished.get(index) == 0 ? until : fetch.offsets[index] + 1;
+      }
+    }
+    return until;
   }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32;
@@ -25,7 +26,11 @@ final class RecordBatchDecoder {
   private static final int BODIES_BYTES_AT = 12;
   private static final int LAST_ID_BYTE_AT = HEADER_BYTES - 1;
 
+  private static final byte[] KEY_PREFIX = (PropertyCodec.ORDERING_KEY + '\u0001').getBytes(UTF_8);
+  private static final byte VALUE_END = 2;
+
   private final StoredMessage envelope;
+  private final String sharedKey;
   private final ByteBuffer payload;
   private final int count;
   private final int tableBytes;
@@ -38,6 +43,7 @@ final class RecordBatchDecoder {
    */
   RecordBatchDecoder(StoredMessage envelope) {
     this.envelope = envelope;
+    this.sharedKey = envelope.orderingKey();
     this.payload = envelope.body();
     CRC32 crc = new CRC32();
     crc.update(payload.duplicate());
@@ -211,6 +217,27 @@ final class RecordBatchDecoder {
       return new String(batch.payload.array(), at, propertiesBytes, UTF_8)
           + batch.idProperty(index)
           + batch.envelope.properties();
+    }
+
+    /** Finds the key in the entry's bytes, because every message is asked for its key. */
+    @Override
+    public String orderingKey() {
+      byte[] bytes = batch.payload.array();
+      int at = batch.payload.arrayOffset() + propertiesAt;
+      int limit = at + propertiesBytes;
+      String key = batch.sharedKey;
+      while (limit - at > KEY_PREFIX.length && batch.sharedKey.isEmpty()) {
+        int end = at;
+        while (end < limit && bytes[end] != VALUE_END) {
+          end++;
+        }
+        int value = at + KEY_PREFIX.length;
+        if (value <= end && Arrays.equals(bytes, at, value, KEY_PREFIX, 0, KEY_PREFIX.length)) {
+          key = new String(bytes, value, end - value, UTF_8);
+        }
+        at = end + 1;
+      }
+      return key;
     }
 
     @Override

@@ -179,6 +179,12 @@ public record StoredMessage(
     return this;
   }
 
+  /** Returns an equal message that shares no memory with the response. */
+  public StoredMessage copy() {
+    ByteBuffer own = ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
+    return of(own).withAttempts(earlierAttempts);
+  }
+
   /** Returns a copy with the given number of earlier attempts. */
   public StoredMessage withAttempts(int attempts) {
     return new StoredMessage(

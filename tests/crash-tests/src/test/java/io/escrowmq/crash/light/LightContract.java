@@ -115,7 +115,7 @@ abstract class LightContract {
   }
 
   @Test
-  void aMessageOnWhichTheListenerFailsComesAgainAndTheRestOfItsBatchDoesNot() throws Exception {
+  void aMessageOnWhichTheListenerFailsComesAgainBeforeTheRestOfItsKey() throws Exception {
     sendAll(
         Stream.of("good", "bad", "fine").map(text -> Outgoing.to(topic, text).orderedBy("one")));
     client.listen(
@@ -129,7 +129,7 @@ abstract class LightContract {
         });
 
     assertThat(Stream.of(next(), next(), next()).map(it -> it.text() + it.attempt()))
-        .containsExactly("good1", "fine1", "bad3");
+        .containsExactly("good1", "bad3", "fine1");
   }
 
   @Test

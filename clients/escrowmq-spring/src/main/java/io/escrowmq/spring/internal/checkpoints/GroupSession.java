@@ -58,6 +58,11 @@ public final class GroupSession implements ProgressGate {
     return worker(broker).next(urgent);
   }
 
+  @Override
+  public CompletableFuture<Boolean> promptCheckpoint(String broker) {
+    return worker(broker).next(true);
+  }
+
   /**
    * Returns the state with the highest precedence. A broker that fails does not delay the others.
    */

@@ -1,17 +1,15 @@
-package io.escrowmq.light;
+package io.escrowmq.light.internal;
 
-import io.escrowmq.light.internal.ClientClock;
-import io.escrowmq.light.internal.ListenerThreadFactory;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /** Runs the shutdown of a client or a subscription with a deadline. */
-final class GracefulShutdown {
+public final class GracefulShutdown {
 
   /**
    * The deadline of a shutdown. It is shorter than the 30 s grace period of Kubernetes and Spring
    * Boot.
    */
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+  public static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private GracefulShutdown() {}
 
@@ -19,7 +17,7 @@ final class GracefulShutdown {
    * Shutdown work that is bounded by a deadline. Must clean up even if the thread is interrupted.
    */
   @FunctionalInterface
-  interface ShutdownTask {
+  public interface ShutdownTask {
     void runUntil(long deadlineNanos) throws InterruptedException;
   }
 
@@ -27,13 +25,13 @@ final class GracefulShutdown {
    * Runs the task on the calling thread. If the caller is a listener thread, the task runs on a new
    * thread instead, because a shutdown waits for the listener threads.
    */
-  static void run(ClientClock clock, ShutdownTask shutdownTask) {
+  public static void run(ClientClock clock, ShutdownTask shutdownTask) {
     if (ListenerThreadFactory.isListenerThread()) {
       new Thread(() -> run(clock, shutdownTask), "escrowmq-closing").start();
       return;
     }
     try {
-      shutdownTask.runUntil(clock.nanos() + TIMEOUT_NANOS);
+      shutdownTask.runUntil(clock.nanos() + TIMEOUT.toNanos());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
