@@ -19,6 +19,7 @@ import io.escrowmq.spi.protocol.JointServices;
 import io.escrowmq.spi.protocol.PopAnswer;
 import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.PopServices;
+import io.escrowmq.spi.protocol.ProgressReport;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.QueueStride;
@@ -97,6 +98,35 @@ final class ResizeTest {
     reset(1);
     drain();
     assertThat(received).containsExactly("a1", "a2", "a1", "a2");
+  }
+
+  @Test
+  void onlyAFailingKeyWaitsForItsMessagesOnTheFormerShard() {
+    send("a1");
+    send("b1");
+    resize(1, 1);
+    send("a2");
+    send("b2");
+    ReaderFixture former =
+        new ReaderFixture(() -> cluster.broker(0).consuming(), new QueueId(TOPIC, 0), "former");
+    ReaderFixture current =
+        new ReaderFixture(() -> cluster.broker(1).consuming(), new QueueId(TOPIC, 0), "current");
+    former.acquire();
+    current.acquire();
+    CompletionStage<PullAnswer> waiting = current.request(20_000);
+    assertThat(former.pull()).containsExactly("a1", "b1");
+    former.report(ProgressReport.Outcome.RUNNING, "a1");
+    cluster.settle();
+    assertThat(waiting).isNotDone();
+
+    former.commit();
+    cluster.settle();
+    assertThat(current.receive(waiting)).containsExactly("b2");
+    waiting = current.request(20_000);
+    assertThat(waiting).isNotDone();
+    former.report(ProgressReport.Outcome.DONE, "a1");
+    cluster.settle();
+    assertThat(current.receive(waiting)).containsExactly("a2");
   }
 
   @Test
