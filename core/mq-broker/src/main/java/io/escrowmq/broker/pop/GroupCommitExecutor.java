@@ -42,8 +42,11 @@ final class GroupCommitExecutor {
     /** Called when the write has failed, to discard the round's changes. */
     void onWriteFailed(Throwable failure);
 
-    /** Called after the futures of the round's jobs have been completed. */
-    void onCompleted();
+    /**
+     * Called after the futures of the round's jobs have been completed. Returns an action that runs
+     * outside the rounds, and so may wait for another one.
+     */
+    Runnable onCompleted();
   }
 
   /**
@@ -61,10 +64,12 @@ final class GroupCommitExecutor {
   }
 
   private void run() {
-    int done;
-    do {
-      done = runRound();
-    } while (backlog.addAndGet(-done) > 0);
+    int done = runRound();
+    Runnable followUp = round.onCompleted();
+    if (backlog.addAndGet(-done) > 0) {
+      workers.execute(this::run);
+    }
+    followUp.run();
   }
 
   private int runRound() {
@@ -83,7 +88,6 @@ final class GroupCommitExecutor {
     for (Job<?> job : taken) {
       job.answer(failure);
     }
-    round.onCompleted();
     return taken.size();
   }
 

@@ -443,7 +443,7 @@ final class PopQueue implements GroupCursor.PopRounds {
     }
 
     @Override
-    public void onCompleted() {
+    public Runnable onCompleted() {
       counts.addTo(counters);
       if (counts.popped > 0) {
         checks.recordDelivery(group, queue.topic(), counts.popped, counts.poppedBytes);
@@ -456,14 +456,15 @@ final class PopQueue implements GroupCursor.PopRounds {
       if (state != null && !waiters.closed()) {
         expiryTimer.schedule(state.nextExpiry(), () -> executor.submit(this::processExpiredLeases));
       }
-      cursor.wakeWaiters();
-      if (wakeWaiters) {
-        wakeWaiters = false;
-        waiters.wake(group, queue);
-        if (state != null && state.isPulled()) {
+      boolean wakes = wakeWaiters;
+      wakeWaiters = false;
+      return () -> {
+        cursor.wakeWaiters();
+        if (wakes) {
+          waiters.wake(group, queue);
           cursor.wakePulls();
         }
-      }
+      };
     }
 
     private void scheduleLazyWrite() {
