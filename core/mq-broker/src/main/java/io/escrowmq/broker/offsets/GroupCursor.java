@@ -1013,7 +1013,9 @@ public final class GroupCursor {
 
   /** Wakes the pulls of the queue, whose reader may now receive a recorded message. */
   public void wakePulls() {
-    shard.dependents().wakePulls.accept(queue());
+    if (pull.tenure.hasOwner()) {
+      shard.dependents().wakePulls.accept(queue());
+    }
   }
 
   /** Makes the turn reflect the stored POP state. The first call blocks. */

@@ -88,6 +88,10 @@ public final class ReaderTenure {
     return owns;
   }
 
+  synchronized boolean hasOwner() {
+    return connection != null;
+  }
+
   public synchronized boolean isOwner(String id) {
     return id.equals(reader);
   }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,16 +59,24 @@ final class GroupCommitExecutor {
     Job<T> job = new Job<>(work);
     jobs.add(job);
     if (backlog.getAndIncrement() == 0) {
-      workers.execute(this::run);
+      startRound();
     }
     return job.answer;
+  }
+
+  private void startRound() {
+    try {
+      workers.execute(this::run);
+    } catch (RejectedExecutionException _) {
+      run(); // The broker is closing, and the callers of the jobs must not wait for ever.
+    }
   }
 
   private void run() {
     int done = runRound();
     Runnable followUp = round.onCompleted();
     if (backlog.addAndGet(-done) > 0) {
-      workers.execute(this::run);
+      startRound();
     }
     followUp.run();
   }
