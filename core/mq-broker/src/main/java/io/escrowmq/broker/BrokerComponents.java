@@ -13,6 +13,7 @@ import io.escrowmq.broker.forwarding.ForwardReceiver;
 import io.escrowmq.broker.forwarding.ShardForwarder;
 import io.escrowmq.broker.history.AuditedAcknowledgements;
 import io.escrowmq.broker.letters.BrokerMessageAdmin;
+import io.escrowmq.broker.letters.DeadKeyReleaser;
 import io.escrowmq.broker.letters.DeadLetterAdmin;
 import io.escrowmq.broker.letters.DeadLetterCopier;
 import io.escrowmq.broker.lookup.MessageEventTable;
@@ -164,6 +165,12 @@ final class BrokerComponents {
         reading.pullService,
         reading.resentMessageMover,
         core.failed(),
+        new DeadKeyReleaser(
+            core.storage(),
+            core.topicManager(),
+            core.offsets(),
+            core.failed(),
+            reading.pullService.recorded()),
         sending.redelivery.sendBacks(),
         reading.offsetService,
         reading.pullService.locks(),

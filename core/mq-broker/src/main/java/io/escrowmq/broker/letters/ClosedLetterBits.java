@@ -4,6 +4,7 @@ import io.escrowmq.broker.messages.MessageStateMachine.LetterState;
 import io.escrowmq.spi.storage.QueueBounds;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -37,6 +38,11 @@ record ClosedLetterBits(long firstOffset, BitSet closed, BitSet removed, BitSet 
 
   boolean isRemoved(long offset) {
     return offset >= firstOffset && removed.get(indexOf(offset));
+  }
+
+  LongPredicate closedOrBelow(long min) {
+    BitSet snapshot = (BitSet) closed.clone();
+    return offset -> offset < min || snapshot.get(indexOf(offset));
   }
 
   long countClosed(QueueBounds range) {

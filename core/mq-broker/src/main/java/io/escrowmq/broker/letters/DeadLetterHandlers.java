@@ -77,6 +77,15 @@ final class DeadLetterHandlers {
         .toList();
   }
 
+  /**
+   * Returns a snapshot of the offsets of the letters that a handler has passed, with any outcome.
+   */
+  LongPredicate passedIn(QueueId queue) {
+    return of(TopicNames.groupOf(queue.topic())).stream()
+        .map(it -> failed.unfinished(it, queue).negate())
+        .reduce(_ -> false, LongPredicate::or);
+  }
+
   /** Broadcasting members, and the pull consumers of tools, store no progress in the broker. */
   private static boolean listens(Consumer member, String topic) {
     Heartbeat.Consumer membership = member.membership();

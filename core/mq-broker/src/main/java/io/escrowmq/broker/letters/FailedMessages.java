@@ -372,6 +372,11 @@ public final class FailedMessages implements BrokerFeature {
     return bitsOf(queue).firstOpen(range, limit);
   }
 
+  /** Returns a snapshot of the offsets whose letters are closed by a row, or deleted. */
+  synchronized LongPredicate closedOrDeleted(QueueId queue) {
+    return storedBitsOf(queue).closedOrBelow(minOf(queue));
+  }
+
   /** Counts a range's open letters, without those that a tool is found to have resent. */
   Open countOpen(QueueId queue, QueueBounds range) {
     List<Long> first = firstOpen(queue, range, MAX_INSPECTED + 1);
@@ -494,6 +499,10 @@ public final class FailedMessages implements BrokerFeature {
         .map(it -> MessageKey.ofHandled(group, it.queue(), it.offset()))
         .flatMap(key -> storage.tables().get(CANCELLATIONS, key.bytes()))
         .map(HandlerRecord::of);
+  }
+
+  DeadLetterHandlers handlers() {
+    return handlers;
   }
 
   /** Whether {@link #recordHandlers} may have anything to do for the group's letters. */
@@ -1049,7 +1058,7 @@ public final class FailedMessages implements BrokerFeature {
     }
     for (TopicDay day : days("")) {
       if (topics.readQueues(day.topic()).stream()
-          .allMatch(it -> oldestStoreMs(it) / DAY_MS > day.day())) {
+          .allMatch(it -> MessageLookups.oldestStoreMs(storage, it) / DAY_MS > day.day())) {
         StoreWrites.deleteRows(storage, HISTORY, rows(HISTORY, day.prefix()));
       }
     }
@@ -1083,16 +1092,6 @@ public final class FailedMessages implements BrokerFeature {
         .filter(row -> TopicResendRows.storedBeforeMs(row) > storedMs)
         .mapToLong(TopicResendRows::originMs)
         .reduce(storedMs, Math::min);
-  }
-
-  private long oldestStoreMs(QueueId queue) {
-    long min = minOf(queue);
-    return storage
-        .archive()
-        .estimatedStoreMs(queue, min)
-        .orElseGet(() ->
-            MessageLookups.firstFrom(storage.log(), queue, min, Message::storeTimeMs)
-                .orElse(Long.MAX_VALUE));
   }
 
   /** Deletes a group's rows, which a new group of that name must not inherit. */

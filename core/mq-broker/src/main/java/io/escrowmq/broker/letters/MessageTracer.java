@@ -165,6 +165,16 @@ final class MessageTracer {
         group, search.isComplete() ? course.state() : State.UNKNOWN, course.attempts(), steps);
   }
 
+  /** Whether a copy that the group has passed is quarantined, or awaits its retry. */
+  boolean isDeferred(String group, Message copy) {
+    return QuarantineRow.find(storage.tables(), group, copy.queueId(), copy.queueOffset())
+            .flatMap(it -> withheld(group, it))
+            .filter(it -> it.state() == State.WAITING)
+            .isPresent()
+        || pendingRetry(group, copy, new FailedCopySearch(storage, topics, group, copy))
+            .isPresent();
+  }
+
   /** An operator can force a second resend before the group reaches the superseded one. */
   private boolean hasLaterResend(String group, FailedCopySearch search) {
     List<Message> retries = search.retries();

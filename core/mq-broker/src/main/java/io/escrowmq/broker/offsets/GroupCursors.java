@@ -108,6 +108,7 @@ public final class GroupCursors implements AutoCloseable {
   private final long flushAfterMs;
   private final long startedMs;
   private final LeaseRowCache leaseRows;
+  private final DeadKeys deadKeys;
   private final Map<OffsetKey, GroupCursor> cursors = new ConcurrentHashMap<>();
   private volatile @Nullable Dependents dependents;
 
@@ -138,6 +139,7 @@ public final class GroupCursors implements AutoCloseable {
     this.consumers = consumers;
     this.flushAfterMs = settings.timings().offsetFlush().toMillis();
     this.startedMs = runtime.time().steadyMs();
+    this.deadKeys = new DeadKeys(storage.tables());
     this.leaseRows = new LeaseRowCache(() -> TableScan.all(storage.tables(), PopRows.LEASES));
     OffsetRows.scan(storage.tables(), Bytes.EMPTY)
         .forEach(it -> of(OffsetKey.of(it)).loadOffset(it));
@@ -605,6 +607,10 @@ public final class GroupCursors implements AutoCloseable {
 
   public StoredAuditLog audit() {
     return audit;
+  }
+
+  public DeadKeys deadKeys() {
+    return deadKeys;
   }
 
   Storage storage() {

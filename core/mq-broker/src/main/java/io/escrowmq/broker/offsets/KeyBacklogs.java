@@ -246,6 +246,10 @@ public final class KeyBacklogs {
     return backlog == null ? null : backlog.dead.get(offset);
   }
 
+  public boolean isDead(long offset) {
+    return byDeadOffset.containsKey(offset);
+  }
+
   /** Returns the offsets of the messages whose dead letters block their keys. */
   public NavigableSet<Long> deadOffsets() {
     return new TreeSet<>(byDeadOffset.keySet());

@@ -54,6 +54,10 @@ final class KeyRows {
     return !tables.scan(TABLE, prefix, Optional.empty(), 1).isEmpty();
   }
 
+  Optional<KeyRow> find(Tables tables, long key) {
+    return tables.get(TABLE, key(KEY, key)).map(KeyRows::decode);
+  }
+
   List<KeyRow> keys(Tables tables) {
     return TableScan.all(tables, TABLE, Bytes.utf8(prefix + KEY)).stream()
         .map(KeyRows::decode)

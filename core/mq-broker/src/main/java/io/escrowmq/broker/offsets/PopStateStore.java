@@ -191,6 +191,11 @@ public final class PopStateStore {
     deadLetterBytes += append.message().size();
   }
 
+  /** Announces a dead letter of this batch that blocks its key. */
+  public void onBlocking(KeyBacklog.DeadMessage message) {
+    shard.deadKeys().onBlocking(owner.group(), message);
+  }
+
   /** Adds an operator's skip, which is the last request of its batch. */
   public void addSkip(SkipRequest request) {
     deadLetters.addAll(request.rows());

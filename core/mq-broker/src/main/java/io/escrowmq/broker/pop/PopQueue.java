@@ -338,6 +338,7 @@ final class PopQueue implements GroupCursor.PopRounds {
         state.remove(offset, letter.key());
         store.addDeadLetter(letter.append());
         if (letter.blocksKey()) {
+          store.onBlocking(letter.message());
           order.block(letter.message(), letter.key(), failure);
         }
       }

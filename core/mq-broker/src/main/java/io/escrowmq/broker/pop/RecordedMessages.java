@@ -1,5 +1,7 @@
 package io.escrowmq.broker.pop;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.escrowmq.broker.layouts.KeyLimits;
 import io.escrowmq.broker.offsets.DeliveryOrder;
 import io.escrowmq.broker.offsets.DeliveryOrder.Admission;
@@ -19,7 +21,9 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Gatherers;
 
@@ -175,6 +179,35 @@ public final class RecordedMessages {
               return order.retryNow(offset, idOf(lease), lease.popTimeMs());
             })
         .orElse(false);
+  }
+
+  /** Returns those of the offsets whose dead letters block their keys. */
+  public Set<Long> deadAmong(String group, QueueId queue, List<Long> offsets) {
+    return inRound(
+            group,
+            queue,
+            (_, order) -> offsets.stream().filter(order.state().keys()::isDead).collect(toSet()))
+        .orElse(Set.of());
+  }
+
+  /**
+   * Returns those of the offsets that the queue's POP state has finished, once that is stored.
+   *
+   * @param keys the hashes of the messages' keys, by offset
+   */
+  public Set<Long> finishedAmong(String group, QueueId queue, Map<Long, Long> keys) {
+    return inRound(
+            group,
+            queue,
+            (round, order) -> {
+              round.store().setWriteNow(true);
+              return keys.entrySet().stream()
+                  .filter(it -> it.getKey() < order.state().cursor())
+                  .filter(it -> !order.isRecorded(it.getKey(), it.getValue()))
+                  .map(Map.Entry::getKey)
+                  .collect(toSet());
+            })
+        .orElse(Set.of());
   }
 
   /** Lets the keys of dead messages continue, and returns the number of keys that were blocked. */

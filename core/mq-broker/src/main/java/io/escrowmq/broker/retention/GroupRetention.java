@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 /**
  * Finds the expiring messages that consumer groups still need: those that a {@link
  * GroupRetentionPolicy} keeps, those that a replay holds, and the unfinished retries and dead
- * letters whose originals may still be stored. Callers let a topic's own limits take precedence.
- * Thread-safe; blocks.
+ * letters whose originals may still be stored or for which messages wait. Callers let a topic's own
+ * limits take precedence. Thread-safe; blocks.
  */
 public final class GroupRetention {
 
@@ -171,6 +171,7 @@ public final class GroupRetention {
     Predicate<Message> needed =
         copy ->
             policy.keepsUnfinished()
+                || offsets.deadKeys().blocksMessages(group, copy)
                 || MessageOrigin.all(copy).stream()
                     .anyMatch(it ->
                         !it.equals(queue.topic())

@@ -78,4 +78,14 @@ public final class MessageLookups {
     QueueBounds bounds = log.bounds(queue);
     return bounds.size() == 0 || timeMs <= 0 ? bounds.min() : log.offsetAt(queue, timeMs);
   }
+
+  /** Returns the store time of a queue's oldest message, or the maximum for an empty queue. */
+  public static long oldestStoreMs(Storage storage, QueueId queue) {
+    long min = storage.log().bounds(queue).min();
+    return storage
+        .archive()
+        .estimatedStoreMs(queue, min)
+        .orElseGet(() ->
+            firstFrom(storage.log(), queue, min, Message::storeTimeMs).orElse(Long.MAX_VALUE));
+  }
 }

@@ -1,0 +1,73 @@
+package io.escrowmq.broker.offsets;
+
+import io.escrowmq.broker.messages.OriginalReference;
+import io.escrowmq.spi.protocol.readers.KeyOrder;
+import io.escrowmq.spi.storage.Bytes;
+import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.QueueId;
+import io.escrowmq.spi.storage.TableRow;
+import io.escrowmq.spi.storage.Tables;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+
+/** Finds the keys that dead letters block, without loading their queues. Thread-safe. */
+public final class DeadKeys {
+
+  private final Tables tables;
+  private final Map<String, Long> sinceMs = new ConcurrentHashMap<>();
+
+  DeadKeys(Tables tables) {
+    this.tables = tables;
+  }
+
+  /** Passes each stored dead message to the action, with its group. Blocks. */
+  public void load(BiConsumer<String, OriginalReference> action) {
+    for (List<TableRow> next = firstAfter(Optional.empty()); !next.isEmpty(); ) {
+      String[] parts = next.getFirst().key().asUtf8().split("@", -1);
+      String group = parts[0];
+      QueueId queue = new QueueId(parts[1], Integer.parseInt(parts[2]));
+      new KeyRows(group, queue)
+          .keys(tables).stream()
+              .flatMap(it -> it.dead().stream())
+              .forEach(it -> {
+                onBlocking(group, it);
+                action.accept(group, new OriginalReference(queue, it.offset(), it.storeTimeMs()));
+              });
+      next = firstAfter(Optional.of(Bytes.utf8(PopRows.keyOf(group, queue) + "@~")));
+    }
+  }
+
+  private List<TableRow> firstAfter(Optional<Bytes> key) {
+    return tables.scan(KeyRows.TABLE, Bytes.EMPTY, key, 1);
+  }
+
+  /** Must be called before the message's dead letter is written. */
+  void onBlocking(String group, KeyBacklog.DeadMessage message) {
+    sinceMs.merge(group, message.storeTimeMs(), Math::min);
+  }
+
+  /**
+   * Returns the groups that have had a blocked key since the broker's start, each with a store time
+   * that none of its blocking letters precedes.
+   */
+  public Map<String, Long> groups() {
+    return Collections.unmodifiableMap(sinceMs);
+  }
+
+  /** Whether messages wait for the original of a dead letter or of a resend. Blocks. */
+  public boolean blocksMessages(String group, Message copy) {
+    return sinceMs.containsKey(group)
+        && OriginalReference.in(copy)
+            .flatMap(original ->
+                new KeyRows(group, original.queue())
+                    .find(tables, KeyHashes.of(copy, KeyOrder.KEY_OR_QUEUE))
+                    .filter(row -> row.firstWaiting() != KeyBacklog.NONE)
+                    .filter(row ->
+                        row.dead().stream().anyMatch(it -> it.offset() == original.offset())))
+            .isPresent();
+  }
+}
