@@ -233,6 +233,25 @@ final class QuarantineDecisionsTest extends QuarantineFixture {
     assertThat(receiver.credits).as("%s", summary()).contains("d1", "d2");
   }
 
+  @Test
+  void aResetPastAnUnfinishedMessageDoesNotSkipFinishedOnesInALaterReplay() {
+    pass(2);
+    Backup backup = receiver.backUp();
+    receiver.running = false;
+    bank.send("failing", "d1", "d2");
+    PopFixture consumer = new PopFixture(fixture, GROUP, QUEUE.topic());
+    consumer.ackAll(consumer.pop(3, 60_000).subList(1, 3));
+    fixture.broker.operations().groups().progress().move(GROUP, Map.of(QUEUE, 3L));
+    receiver.mode = Mode.POP;
+    receiver.running = true;
+    pass(4);
+
+    receiver.restore(backup);
+    pass(20);
+
+    assertThat(receiver.credits).as("%s", summary()).containsExactly("d1", "d2");
+  }
+
   @ParameterizedTest
   @EnumSource
   void aPassDoesNotReadTheFinishedMessages(Mode mode) {

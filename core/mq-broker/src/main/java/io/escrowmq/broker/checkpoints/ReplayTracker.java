@@ -4,6 +4,7 @@ import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.filter.ReplayFilter;
 import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.offsets.GroupCursors;
+import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.recovery.QuarantineRow;
 import io.escrowmq.broker.recovery.QueueQuarantineRow;
 import io.escrowmq.broker.recovery.RecoveryId;
@@ -298,7 +299,7 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
             .get(CheckpointKeys.TABLE, CheckpointKeys.RESETS.of(group, queue))
             .map(QueueResets::decode)
             .orElse(QueueResets.NONE);
-    Predicate<Message> skipped = skippedBy(resets, group);
+    Predicate<Message> skipped = skippedBy(resets, group, queue);
     Predicate<Message> givenUp =
         failed.givenUp(
             group,
@@ -317,16 +318,24 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
   @Override
   public Optional<LongPredicate> skipsInReplay(String group, QueueId queue) {
     return isReplaying(group, queue)
-        ? Optional.of(resetsOf(group).apply(queue)::skips)
+        ? Optional.of(skips(resetsOf(group).apply(queue), group, queue))
         : Optional.empty();
   }
 
+  /** A reset from a failing message passes the later ones that the group has finished. */
+  private LongPredicate skips(QueueResets resets, String group, QueueId queue) {
+    return offset ->
+        resets.skips(offset)
+            && !(offsets.evidenceAt(group, queue, offset) instanceof RangeEvidence.Read);
+  }
+
   /** The release of a held message overrides an earlier reset. */
-  private Predicate<Message> skippedBy(QueueResets resets, String group) {
+  private Predicate<Message> skippedBy(QueueResets resets, String group, QueueId queue) {
     boolean hasHolds =
         !resets.recent().isEmpty()
             && !QueueQuarantineRow.ofGroup(storage.tables(), group).isEmpty();
-    return it -> resets.skips(it.queueOffset()) && !(hasHolds && isReleased(group, it));
+    LongPredicate skips = skips(resets, group, queue);
+    return it -> skips.test(it.queueOffset()) && !(hasHolds && isReleased(group, it));
   }
 
   private boolean isReleased(String group, Message message) {
