@@ -82,8 +82,8 @@ final class ListenerInvoker {
   }
 
   @Nullable OrderScope scopeOf(MessageView message, ServerChannel broker) {
-    return OrderScope.of(
-        listening.order(), topicOf(message), broker.name(), message, message.orderingKey());
+    String key = listening.ordersWholeQueues() ? "" : message.orderingKey();
+    return OrderScope.of(listening.order(), topicOf(message), broker.name(), message, key);
   }
 
   /** Returns the original topic of a retry copy, and otherwise the message's own. */

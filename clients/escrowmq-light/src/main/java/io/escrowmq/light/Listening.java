@@ -56,6 +56,7 @@ public final class Listening {
   private static final class Settings {
     ConsumerGroupSpec group;
     KeyOrder order = KeyOrder.KEY;
+    boolean ordersWholeQueues;
     int threads = 8;
     Duration lease = Duration.ofMinutes(1);
     Duration timeout = Duration.ofMinutes(30);
@@ -73,6 +74,7 @@ public final class Listening {
     Settings copy() {
       Settings copy = new Settings(group);
       copy.order = order;
+      copy.ordersWholeQueues = ordersWholeQueues;
       copy.threads = threads;
       copy.lease = lease;
       copy.timeout = timeout;
@@ -379,6 +381,19 @@ public final class Listening {
 
   boolean isOrdered() {
     return settings.order == KeyOrder.KEY_OR_QUEUE;
+  }
+
+  /** See {@link Wire#inQueueOrder}. */
+  Listening inQueueOrder() {
+    return ordered().with(it -> it.ordersWholeQueues = true);
+  }
+
+  boolean ordersWholeQueues() {
+    return settings.ordersWholeQueues;
+  }
+
+  boolean sendsReports() {
+    return !isBroadcast() && !ordersWholeQueues();
   }
 
   KeyOrder order() {

@@ -148,13 +148,16 @@ final class PopFetcher implements ProgressReporter.Channel {
           Set.of(),
           response -> {
             listenerPool.invoker().onHeartbeat(response);
-            takesReports = ReaderSpec.isSupportedBy(response);
+            takesReports = listening.sendsReports() && ReaderSpec.isSupportedBy(response);
             nextHeartbeatNanos =
                 clientContext.clock().nanos() + BrokerRegistry.HEARTBEAT_INTERVAL_NANOS;
             next();
           });
     } else {
-      pop(Math.min(wanted, maxBatchSize));
+      // In the order of its queue, one thread may have to process the whole response.
+      boolean serial = !takesReports && listenerPool.listening().isOrdered();
+      int limit = serial ? listenerPool.prefetchLimiter().perSecond() : maxBatchSize;
+      pop(Math.min(wanted, Math.min(limit, maxBatchSize)));
     }
   }
 

@@ -116,7 +116,7 @@ final class PullSource implements Subscription.Source, QueueRebalancer.Rebalance
   }
 
   private boolean takesReports(QueueName queue) {
-    return !listenerPool.listening().isBroadcast()
+    return listenerPool.listening().sendsReports()
         && !brokersWithoutReports.contains(queue.broker());
   }
 

@@ -92,6 +92,11 @@ public final class Wire {
     return Listening.of(consumerGroupSpec);
   }
 
+  /** Orders all messages of each queue, as official clients do: a failure blocks its queue. */
+  public static Listening inQueueOrder(Listening listening) {
+    return listening.inQueueOrder();
+  }
+
   /** Like {@link EscrowClient#listen(Listening, int, Listener)}, with further options. */
   public Subscription listen(
       Listening listening, ListenerOptions options, Listener<List<Received>> listener) {

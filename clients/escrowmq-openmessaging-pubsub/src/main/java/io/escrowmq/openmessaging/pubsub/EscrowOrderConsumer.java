@@ -147,12 +147,12 @@ final class EscrowOrderConsumer extends PubSubClientBase<DriverConnection>
           connection
               .client()
               .listen(
-                  Wire.listening(
-                          new ConsumerGroupSpec(
-                              settings().consumerId(),
-                              ConsumerGroupSpec.ConsumeMode.PULL,
-                              subscriptionFilters))
-                      .ordered()
+                  Wire.inQueueOrder(
+                          Wire.listening(
+                              new ConsumerGroupSpec(
+                                  settings().consumerId(),
+                                  ConsumerGroupSpec.ConsumeMode.PULL,
+                                  subscriptionFilters)))
                       .concurrency(settings().concurrency())
                       .onFailure((message, failure) -> failed(message, failure, retry)),
                   this::deliver);

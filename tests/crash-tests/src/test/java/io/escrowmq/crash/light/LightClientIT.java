@@ -29,6 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.rocketmq.client.consumer.DefaultMQPushConsumer;
 import org.apache.rocketmq.client.consumer.listener.ConsumeOrderlyStatus;
 import org.apache.rocketmq.client.consumer.listener.MessageListenerOrderly;
@@ -266,11 +267,11 @@ final class LightClientIT extends LightContract {
   }
 
   @Test
-  void byQueueAMessageThatIsNotFinishedKeepsTheOffsetBeforeIt() throws Exception {
+  void byQueueOnlyTheMessageThatIsNotFinishedComesAgain() throws Exception {
     sendAll(numbers(20).stream().map(number -> Outgoing.to(topic, number).orderedBy("one")));
     Subscription first =
         client.listen(
-            listening.byQueue(),
+            listening.byQueue().unordered(),
             message -> {
               inbox.add(message);
               if (message.text().equals("7")) {
@@ -280,7 +281,7 @@ final class LightClientIT extends LightContract {
     assertThat(next(20)).containsExactlyInAnyOrderElementsOf(numbers(20));
     Awaitility.await()
         .atMost(AWAIT_TIMEOUT)
-        .until(() -> server.get("/api/v1/groups/g-" + topic).contains("\"lag\":13"));
+        .until(() -> server.get("/api/v1/groups/g-" + topic).contains("\"lag\":1,"));
     Thread.currentThread()
         .interrupt(); // With the interrupt flag set, close() does not wait for the listener.
     first.close();
@@ -288,7 +289,10 @@ final class LightClientIT extends LightContract {
 
     client.listen(listening.byQueue().ordered(), inbox::add);
 
-    assertThat(next(13)).isEqualTo(numbers(20).subList(7, 20));
+    client.send(Outgoing.to(topic, "marker").orderedBy("one"));
+
+    assertThat(Stream.of(next(), next()).map(it -> it.text() + " " + it.attempt()))
+        .containsExactly("7 1", "marker 1");
   }
 
   @Test
@@ -327,7 +331,7 @@ final class LightClientIT extends LightContract {
     CountDownLatch unblock = new CountDownLatch(1);
     Subscription subscription =
         client.listen(
-            listening.byQueue().retryAfter(MOMENT),
+            listening.byQueue().unordered().retryAfter(MOMENT),
             message -> {
               if (message.text().equals("2500") && message.attempt() == 1) {
                 throw new IllegalStateException("not yet");
@@ -341,9 +345,9 @@ final class LightClientIT extends LightContract {
             });
 
     Awaitility.await().atMost(AWAIT_TIMEOUT).until(() -> seen.size() == count);
-    Awaitility.await("the offset to stay before the blocked message")
+    Awaitility.await("the position to pass all but the blocked message")
         .atMost(AWAIT_TIMEOUT)
-        .until(() -> server.get("/api/v1/groups/g-" + topic).contains("\"lag\":1000"));
+        .until(() -> server.get("/api/v1/groups/g-" + topic).contains("\"lag\":1,"));
     unblock.countDown();
     subscription.close();
     assertThat(inbox).as("duplicates").isEmpty();

@@ -67,8 +67,7 @@ public final class DeliveryConsumer implements AutoCloseable {
     this.sink = sink;
     this.subscription =
         client.listen(
-            Listening.to(table.delivery().topic(), table.group())
-                .ordered()
+            Wire.inQueueOrder(Listening.to(table.delivery().topic(), table.group()))
                 .lease(LEASE)
                 .concurrency(sink.concurrency())
                 .onFailure(this::onFailure),
