@@ -48,6 +48,9 @@ public final class ProtocolCodes {
   public static final int EXCHANGE_CHECKPOINT = 30_130;
   public static final int REPORT_PROGRESS = 30_150;
 
+  /** EscrowMQ only: asks for the calls or probes that the instances of a listener share. */
+  public static final int REQUEST_PERMITS = 30_151;
+
   /** EscrowMQ only: the ids of a broker's cluster and shard, and its incarnation. */
   public static final int GET_STORE_IDENTITY = 30_100;
 

@@ -155,7 +155,7 @@ public final class MembershipService implements GroupServices, BrokerFeature {
     OutageTracker outages = registry.consumers().outages();
     return switch (request.subject()) {
       case PermitRequest.Calls calls ->
-          rateLimiter.reserve(group, registry.table(), known.getFirst(), calls);
+          rateLimiter.reserve(group, registry.table().stored(group), known.getFirst(), calls);
       case PermitRequest.Paused paused -> outages.onPaused(group, known, paused);
       case PermitRequest.Recovered _ -> {
         outages.onRecovered(group, known);

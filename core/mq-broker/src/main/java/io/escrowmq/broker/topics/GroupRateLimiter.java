@@ -12,6 +12,7 @@ import io.escrowmq.spi.storage.TimeSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Throttles groups that have a limit on messages per second. A pull or pop is admitted while the
@@ -102,8 +103,7 @@ public final class GroupRateLimiter implements BrokerFeature {
    * applies if it is lower than the listener's rate.
    */
   public PermitRequest.Schedule reserve(
-      String group, GroupTable groups, String topic, PermitRequest.Calls wanted) {
-    GroupConfig config = groups.stored(group);
+      String group, @Nullable GroupConfig config, String topic, PermitRequest.Calls wanted) {
     String text = config == null ? null : config.attributes().get(ATTRIBUTE);
     long perSecond = text == null ? 0 : limit(text);
     long intervalNanos =
