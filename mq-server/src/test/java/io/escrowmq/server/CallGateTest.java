@@ -18,11 +18,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -211,7 +213,7 @@ final class CallGateTest {
 
   /** A subscription whose requests take 1 to 4 ms in each direction. */
   private final class Instance implements PermitBroker, ClientClock {
-    final List<Integer> ready = new ArrayList<>();
+    final NavigableSet<Integer> ready = new TreeSet<>();
     final CallGate<Integer> gate;
     final String id;
     int running;
@@ -226,6 +228,7 @@ final class CallGateTest {
     void tick() {
       if (!stopped) {
         gate.tick(canStart());
+        dispatch();
         after(100, this::tick);
       }
     }
@@ -235,17 +238,16 @@ final class CallGateTest {
     }
 
     void dispatch() {
-      while (canStart()) {
-        CallGate.Permit permit = gate.tryStart(Math.min(batchSize, ready.size()));
-        if (permit == null) {
-          return;
-        }
+      while (canStart() && !gate.isRefusing()) {
+        int allowed = gate.allowance(Math.min(batchSize, ready.size()));
         List<Integer> orders = new ArrayList<>();
-        while (orders.size() < permit.messages()) {
-          orders.add(gate.choose(permit, ready, Comparator.naturalOrder()));
-          ready.remove(/* element */ orders.getLast());
+        while (orders.size() < allowed) {
+          orders.add(gate.choose(ready));
+          ready.remove(orders.getLast());
         }
-        call(permit, orders);
+        if (allowed > 0) {
+          call(gate.onStart(allowed), orders);
+        }
       }
     }
 
@@ -257,12 +259,15 @@ final class CallGateTest {
           fails ? failureTakesMs : 10,
           () -> {
             running--;
-            var failure = fails ? new IllegalStateException(new ConnectException("refused")) : null;
-            if (gate.onEnd(permit, orders.getFirst(), failure)) {
+            var failure = new IllegalStateException(new ConnectException("refused"));
+            if (!fails) {
+              gate.onSuccess(permit);
+            } else if (gate.onFailure(permit, orders, failure)) {
               ready.addAll(orders);
-            } else if (fails) {
+            } else {
               usedAnAttempt.addAll(orders);
             }
+            gate.onEnd();
             dispatch();
           });
     }

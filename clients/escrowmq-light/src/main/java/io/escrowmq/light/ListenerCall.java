@@ -2,6 +2,7 @@ package io.escrowmq.light;
 
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.RunningCall;
+import io.escrowmq.light.internal.permits.CallGate;
 import io.escrowmq.light.internal.receiving.Delivery;
 import io.escrowmq.light.internal.receiving.DispatchQueue;
 import io.escrowmq.light.internal.receiving.MessageRange;
@@ -28,6 +29,7 @@ final class ListenerCall {
   private final List<InFlightMessage> messages;
   private final @Nullable MessageRange<InFlightMessage> range;
   private final RunningCall running;
+  private final CallGate.Permit permit;
   private final long startNanos;
 
   /** The renewals for which the call waits; see {@link Delivery#confirm}. */
@@ -42,10 +44,12 @@ final class ListenerCall {
       List<InFlightMessage> messages,
       @Nullable MessageRange<InFlightMessage> range,
       RunningCall running,
+      CallGate.Permit permit,
       long startNanos) {
     this.messages = messages;
     this.range = range;
     this.running = running;
+    this.permit = permit;
     this.startNanos = startNanos;
     for (InFlightMessage message : messages) {
       if (message.takeConfirmation()) {
@@ -65,6 +69,10 @@ final class ListenerCall {
 
   RunningCall running() {
     return running;
+  }
+
+  CallGate.Permit permit() {
+    return permit;
   }
 
   boolean isAlone() {

@@ -161,12 +161,14 @@ final class ListenerInvoker {
    * Decides on the messages of a failed call. May block on the failure handler and on the broker.
    *
    * @param slow whether the call took so long that an operator may have skipped a message
+   * @param dependencyDown whether the failure pauses the subscription
    * @return the action that settles each of the messages, which needs the pool's lock
    */
   Consumer<InFlightMessage> settlementOf(
       List<InFlightMessage> messages,
       Throwable failure,
       boolean slow,
+      boolean dependencyDown,
       DeliveryBuffer<InFlightMessage> buffer) {
     if (messages.isEmpty() || (failure instanceof CallAbortedException it && !it.isTimeout())) {
       return buffer::giveBack;
@@ -174,6 +176,13 @@ final class ListenerInvoker {
     Optional<RetryAfter> retryAfter = CauseChain.find(failure, RetryAfter.class);
     if (retryAfter.isPresent()) {
       return postponement(retryAfter.get().delay(), buffer);
+    }
+    if (dependencyDown) {
+      return message -> {
+        // The failed message and its successors must leave room for another key's probe.
+        buffer.makeRoom(List.of(message), true, clientContext.clock().nanos());
+        retryLocally(Duration.ZERO, false, buffer).accept(message);
+      };
     }
     if (messages.size() == 1) {
       return settlementOf(messages.getFirst(), failure, buffer);

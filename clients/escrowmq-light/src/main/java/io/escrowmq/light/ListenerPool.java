@@ -6,6 +6,7 @@ import io.escrowmq.light.internal.ListenerThreadFactory;
 import io.escrowmq.light.internal.PrefetchLimiter;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.RunningCall;
+import io.escrowmq.light.internal.permits.CallGate;
 import io.escrowmq.light.internal.receiving.Delivery;
 import io.escrowmq.light.internal.receiving.DeliveryBuffer;
 import io.escrowmq.light.internal.receiving.DispatchQueue;
@@ -17,6 +18,7 @@ import io.escrowmq.light.internal.receiving.SubscriptionLock;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +54,8 @@ final class ListenerPool {
   private final DeliveryBuffer<InFlightMessage> buffer;
   private final DispatchQueue<InFlightMessage> queue;
   private final ListenerThreads threads;
+  private final PermitRequests permits;
+  private final CallGate<InFlightMessage> callGate;
   private final Set<ListenerCall> calls = new HashSet<>();
   private final Set<ProgressReporter> reporters = new HashSet<>();
   private final AtomicInteger requests = new AtomicInteger();
@@ -89,6 +93,15 @@ final class ListenerPool {
             listening.threads(),
             new ListenerThreadFactory(listening.consumerGroupSpec().name(), options.threads()),
             this::work);
+    this.permits = new PermitRequests(clientContext, listening.consumerGroupSpec());
+    this.callGate =
+        new CallGate<>(
+            listening.gateRules(),
+            clientContext.clock(),
+            permits,
+            clientContext::schedule,
+            () -> lock.run(this::wake));
+    fitPrefetchToRate();
   }
 
   /** Starts one listener thread, which keeps the JVM running. The others start on demand. */
@@ -156,6 +169,7 @@ final class ListenerPool {
     int size = Math.min(pull.count(), prefetchLimiter.bulkSize());
     boolean stripesBatches = ordered && batchSize > 1;
     if (closing
+        || callGate.hasRules()
         || size < (stripesBatches ? MIN_STRIPED_BATCH_RANGE_SIZE : MIN_RANGE_SIZE)
         || (stripesBatches && options.mergesFetches())) {
       return false;
@@ -187,6 +201,7 @@ final class ListenerPool {
   /** The one place that decides whether a call may start now. */
   private boolean mayStart() {
     return queue.hasReady()
+        && !callGate.isRefusing()
         && (alone == null || alone.ageNanos(clientContext.clock().nanos()) >= ALONE_NANOS);
   }
 
@@ -219,17 +234,31 @@ final class ListenerPool {
       return null;
     }
     var running = new RunningCall(clientContext.clock(), listening().callTimeout());
-    var call = new ListenerCall(messages, range, running, nowNanos);
+    var call =
+        new ListenerCall(messages, range, running, callGate.onStart(messages.size()), nowNanos);
     calls.add(call);
+    if (fitPrefetchToRate()) {
+      lock.afterUnlock(onCapacity);
+    }
     alone = call.isAlone() ? call : alone;
     wake();
     return call;
   }
 
+  /** Returns false if the subscription has no rate. */
+  private boolean fitPrefetchToRate() {
+    OptionalInt perSecond = callGate.messagesPerSecond();
+    perSecond.ifPresent(most -> prefetchLimiter.limitUnstarted(most, calls.size()));
+    return perSecond.isPresent();
+  }
+
   /** Takes the messages of the next call; none if the oldest ready message must not run now. */
   private List<InFlightMessage> takeMessages(long nowNanos) {
+    int most = callGate.allowance(options.batchSize());
     List<InFlightMessage> messages =
-        queue.take(options.batchSize(), (first, next) -> mayJoin(first, next, nowNanos));
+        most == 0
+            ? List.of()
+            : queue.take(callGate::choose, most, (first, next) -> mayJoin(first, next, nowNanos));
     if (messages.isEmpty()) {
       return messages;
     }
@@ -305,6 +334,9 @@ final class ListenerPool {
     }
     int count = call.messages().size() + (range == null ? 0 : range.finishedCount());
     prefetchLimiter.onHandled(Math.max(1, count), call.ageNanos(nowNanos));
+    if (succeeded) {
+      callGate.onSuccess(call.permit());
+    }
     return !succeeded
         || end(call, message -> buffer.acknowledge(message, call.isLong(nowNanos), nowNanos));
   }
@@ -312,14 +344,17 @@ final class ListenerPool {
   /** Settles a claimed call that has failed. May block, and may run the failure handler. */
   private void onFailure(ListenerCall call, Throwable failure) {
     long nowNanos = clientContext.clock().nanos();
+    boolean down = lock.get(() -> callGate.onFailure(call.permit(), call.messages(), failure));
     Consumer<InFlightMessage> settlement =
-        invoker.settlementOf(call.messages(), failure, call.isLong(nowNanos), buffer);
+        invoker.settlementOf(call.messages(), failure, call.isLong(nowNanos), down, buffer);
     lock.run(() -> end(call, settlement));
   }
 
   /** Settles each message of a claimed call, and returns true. */
   private boolean end(ListenerCall call, Consumer<InFlightMessage> settlement) {
     calls.remove(call);
+    callGate.onEnd();
+    fitPrefetchToRate();
     call.messages().forEach(settlement);
     if (call.isAlone()) {
       // Until the broker knows the outcome, a crash in another call would blame this message.
@@ -351,8 +386,11 @@ final class ListenerPool {
       }
       if (closing) {
         buffer.giveBackBackingOff(_ -> true);
+        boolean refusing = callGate.isRefusing();
+        buffer.giveBackIf(_ -> refusing);
       }
       buffer.resumeDue(nowNanos);
+      callGate.tick(calls.size() < listening().threads() && queue.hasReady());
       boolean idle = calls.size() < listening().threads() && !queue.hasReady();
       calls.forEach(call -> buffer.makeRoom(call.messages(), idle, nowNanos));
       reporters.removeIf(ProgressReporter::isFinished);
@@ -373,7 +411,12 @@ final class ListenerPool {
             : reporters.stream()
                 .flatMap(reporter -> reporter.lastFailure().stream())
                 .findFirst()
-                .map(ClientFutures::failureOf));
+                .map(ClientFutures::failureOf)
+                .or(() -> permits.lastFailure().filter(_ -> queue.hasReady())));
+  }
+
+  Optional<String> pauseReason() {
+    return callGate.pauseReason();
   }
 
   /** Stops the fetching, and gives back the popped messages that lose no attempt by that. */

@@ -6,6 +6,7 @@ import io.escrowmq.light.internal.GroupDefaults;
 import io.escrowmq.light.internal.KeyOrder;
 import io.escrowmq.light.internal.PropertyCodec;
 import io.escrowmq.light.internal.SubscriptionFilter;
+import io.escrowmq.light.internal.permits.CallGate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,9 +50,6 @@ public final class Listening {
   record FailurePolicy(
       List<Duration> backoffs, OptionalInt attempts, Optional<FailureHandler> handler) {}
 
-  /** A limit of {@code calls} listener calls in each period. */
-  record Rate(int calls, Duration per) {}
-
   /** The settings while a method changes them. A {@code Listening} never changes its own. */
   private static final class Settings {
     ConsumerGroupSpec group;
@@ -64,7 +62,7 @@ public final class Listening {
         new FailurePolicy(List.of(), OptionalInt.empty(), Optional.empty());
     Optional<Boolean> keyWaits = Optional.empty();
     boolean limitsAttempts;
-    Optional<Rate> rate = Optional.empty();
+    Optional<CallGate.Rate> rate = Optional.empty();
     List<Class<? extends Throwable>> pauseOn = List.of();
 
     Settings(ConsumerGroupSpec group) {
@@ -250,7 +248,8 @@ public final class Listening {
     if (calls < 1) {
       throw new IllegalArgumentException("a rate must allow 1 call or more, not " + calls);
     }
-    Rate rate = new Rate(calls, checkRange(Duration.ofMillis(1), "rate's period", per));
+    CallGate.Rate rate =
+        new CallGate.Rate(calls, checkRange(Duration.ofMillis(1), "rate's period", per));
     return with(it -> it.rate = Optional.of(rate));
   }
 
@@ -411,12 +410,8 @@ public final class Listening {
     return settings.keyWaits.orElse(!givenUp && !settings.limitsAttempts);
   }
 
-  Optional<Rate> rateLimit() {
-    return settings.rate;
-  }
-
-  List<Class<? extends Throwable>> pausingExceptions() {
-    return settings.pauseOn;
+  CallGate.Rules gateRules() {
+    return new CallGate.Rules(toString(), settings.rate, settings.pauseOn);
   }
 
   int threads() {

@@ -1,9 +1,11 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.ConsumerGroupSpec;
 import io.escrowmq.light.internal.FailureSummary;
 import io.escrowmq.light.internal.InboundFrame;
 import io.escrowmq.light.internal.OutboundRequest;
 import io.escrowmq.light.internal.ProtocolCodes;
+import io.escrowmq.light.internal.SubscriptionFilter;
 import io.escrowmq.light.internal.permits.PermitBroker;
 import java.util.Comparator;
 import java.util.List;
@@ -32,11 +34,15 @@ final class PermitRequests implements PermitBroker {
   private final Map<ServerChannel, Long> unsupportedUntil = new ConcurrentHashMap<>();
   private volatile @Nullable ClientException lastFailure;
 
-  PermitRequests(ClientContext clientContext, String group, List<String> topics) {
+  PermitRequests(ClientContext clientContext, ConsumerGroupSpec spec) {
     this.clientContext = clientContext;
-    this.group = group;
-    this.topics = topics;
-    this.reader = Long.toHexString(clientContext.clock().random().nextLong());
+    this.group = spec.name();
+    this.topics =
+        spec.subscriptionFilters().stream()
+            .map(SubscriptionFilter::topic)
+            .filter(it -> !it.equals(spec.retryTopic()))
+            .toList();
+    this.reader = clientContext.idGenerator().next();
   }
 
   /** Returns the reason why the last reservation of calls has failed. */
@@ -81,11 +87,16 @@ final class PermitRequests implements PermitBroker {
         .with("topic", String.join(",", topics));
   }
 
-  /** The result is empty if the broker does not know the request. */
+  /**
+   * Sends on the timer thread, because the caller holds the subscription's lock. The result is
+   * empty if the broker does not know the request.
+   */
   private CompletableFuture<Optional<InboundFrame>> send(OutboundRequest request) {
-    List<CompletableFuture<PublishedRoute>> routes =
-        topics.stream().map(clientContext.topicRouteCache()::of).toList();
-    return ClientFutures.allCompleted(routes).thenCompose(_ -> send(choose(routes), request));
+    return CompletableFuture.supplyAsync(
+            () -> topics.stream().map(clientContext.topicRouteCache()::of).toList(),
+            task -> clientContext.schedule(0, task))
+        .thenCompose(routes ->
+            ClientFutures.allCompleted(routes).thenCompose(_ -> send(choose(routes), request)));
   }
 
   private ServerChannel choose(List<CompletableFuture<PublishedRoute>> routes) {

@@ -146,7 +146,7 @@ public final class Subscription implements AutoCloseable {
 
   /** Returns why the subscription has paused, after an exception of {@link Listening#pauseOn}. */
   public Optional<String> pauseReason() {
-    return Optional.empty();
+    return listenerPool.pauseReason();
   }
 
   void beginToClose() {

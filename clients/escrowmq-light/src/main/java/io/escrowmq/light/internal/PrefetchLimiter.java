@@ -85,6 +85,11 @@ public final class PrefetchLimiter {
 
   private volatile int meanBytes = 1;
 
+  // For a listener with a rate: the limit of the messages that have not started, and those that
+  // have.
+  private volatile int maxUnstarted = Integer.MAX_VALUE;
+  private volatile int started;
+
   /**
    * Creates a limiter.
    *
@@ -95,6 +100,12 @@ public final class PrefetchLimiter {
     this.pulls = pulls;
     this.threads = threads;
     this.batch = batch;
+  }
+
+  /** Limits the prefetched messages beyond those of the running calls. */
+  public void limitUnstarted(int most, int running) {
+    maxUnstarted = most;
+    started = running;
   }
 
   /** Returns the number of messages that one thread processes in a second; at least one call. */
@@ -130,7 +141,11 @@ public final class PrefetchLimiter {
     int busy = threads * perCall;
     int target = (int) Math.max(busy, Math.min(perThread * threads, fitting));
     int held = messages.get() - waiting;
-    return held > Math.max(busy - perCall, target / 2) ? 0 : Math.min(target - held, maxFetch);
+    int unstarted = Math.max(0, held - started);
+    int most = maxUnstarted;
+    return held > Math.max(busy - perCall, target / 2) || unstarted > most / 2
+        ? 0
+        : Math.min(Math.min(target - held, most - unstarted), maxFetch);
   }
 
   /**
@@ -140,7 +155,8 @@ public final class PrefetchLimiter {
    */
   public int pullSize(int readers, boolean serial) {
     int share = Math.max(MAX_POP_MESSAGES, MAX_REQUESTED_MESSAGES / Math.max(1, readers));
-    int count = Math.max(Math.max(MIN_PULL_MESSAGES, batch), Math.min(share, demand()));
+    int least = Math.min(Math.max(MIN_PULL_MESSAGES, batch), maxUnstarted);
+    int count = Math.max(least, Math.min(share, demand()));
     return serial ? Math.min(count, perSecond()) : count;
   }
 

@@ -5,20 +5,21 @@ import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.FailureSummary;
 import io.escrowmq.light.internal.permits.PermitBroker.Step;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SequencedCollection;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a subscription with a rate or with pausing exceptions may start a call. Thread-safe
- * and non-blocking.
+ * Decides when a subscription with a rate or with pausing exceptions may start a call.
+ * Non-blocking, and guarded by the subscription's lock.
  *
  * @param <M> the subscription's messages
  */
@@ -40,27 +41,13 @@ public final class CallGate<M> {
     void schedule(long delayMs, Runnable task);
   }
 
-  /** The right to one call, which must end in {@link #onEnd}. */
-  public static final class Permit {
-    private final int messages;
-    private final long number;
-    private final long lastSuccess;
-    private final @Nullable DependencyPause probed;
-    private final boolean probesOldest;
-
-    private Permit(int messages, long number, long lastSuccess, @Nullable DependencyPause probed) {
-      this.messages = messages;
-      this.number = number;
-      this.lastSuccess = lastSuccess;
-      this.probed = probed;
-      this.probesOldest = probed != null && probed.onProbe() % 2 == 1;
-    }
-
-    /** Returns the most messages that the call may have. */
-    public int messages() {
-      return messages;
-    }
-  }
+  /**
+   * A call that has started.
+   *
+   * @param lastSuccess the highest number of a call that had succeeded at the start
+   * @param probed the pause, if the call is a probe
+   */
+  public record Permit(long number, long lastSuccess, @Nullable Object probed) {}
 
   /**
    * The pausing failures of one message.
@@ -81,7 +68,8 @@ public final class CallGate<M> {
   /** Weak, because a subscription can lose a message at any time. */
   private final Map<M, Failures> failures = new WeakHashMap<>();
 
-  private @Nullable DependencyPause pause;
+  private volatile @Nullable DependencyPause pause;
+  private volatile boolean refusing;
   private long calls;
   private long lastSuccess;
   private long callsAtResume;
@@ -93,91 +81,127 @@ public final class CallGate<M> {
    */
   public CallGate(
       Rules rules, ClientClock clock, PermitBroker broker, Timer timer, Runnable onOpen) {
+    Runnable open =
+        () -> {
+          refusing = false;
+          onOpen.run();
+        };
     this.rules = rules;
     this.clock = clock;
     this.broker = broker;
-    this.wake = () -> timer.schedule(0, onOpen);
-    this.pacer =
-        rules.rate().map(it -> new CallPacer(it, clock, broker, timer, onOpen)).orElse(null);
+    this.wake = () -> timer.schedule(0, open);
+    this.pacer = rules.rate().map(it -> new CallPacer(it, clock, broker, timer, open)).orElse(null);
     this.ramp = new ConcurrencyRamp(clock.nanos());
   }
 
-  /**
-   * Returns the permit for a call with up to {@code wanted} messages, or null if none may start.
-   */
-  public synchronized @Nullable Permit tryStart(int wanted) {
+  /** Whether the gate ever refuses a call. */
+  public boolean hasRules() {
+    return pacer != null || !rules.pauseOn().isEmpty();
+  }
+
+  /** Whether the last {@link #allowance} was 0, and nothing has changed since. */
+  public boolean isRefusing() {
+    return refusing;
+  }
+
+  /** Returns how many of the wanted messages may start now, in one call. */
+  public int allowance(int wanted) {
+    if (!hasRules()) {
+      return wanted;
+    }
+    // Set first, so that no concurrent wake-up is lost.
+    refusing = true;
     resumeIfTold();
-    if (pause != null
-        ? pause.step() != Step.PROBE
-        : !(rules.pauseOn().isEmpty() || ramp.hasRoom())) {
-      return null;
+    int most;
+    if (pause != null) {
+      most = pause.step() == Step.PROBE ? 1 : 0;
+    } else {
+      most = rules.pauseOn().isEmpty() || ramp.hasRoom() ? wanted : 0;
     }
-    int most = pause == null ? wanted : 1;
-    int messages = pacer == null ? most : pacer.take(most);
-    if (messages == 0) {
-      return null;
+    int allowed = pacer == null || most == 0 ? most : Math.min(most, pacer.due());
+    if (allowed > 0) {
+      refusing = false;
     }
-    ramp.onStart();
-    return new Permit(messages, ++calls, lastSuccess, pause);
+    return allowed;
   }
 
   /**
    * Chooses the first message of a call: the oldest. Every second probe instead takes the message
    * that has not failed for the longest time, so that bad messages cannot prolong a pause for ever.
    */
-  public synchronized M choose(Permit permit, Collection<M> ready, Comparator<M> oldestFirst) {
-    Comparator<M> byFailure =
-        Comparator.comparingLong(it -> failures.getOrDefault(it, Failures.NONE).afterCall());
-    return Collections.min(
-        ready,
-        permit.probed == null || permit.probesOldest
-            ? oldestFirst
-            : byFailure.thenComparing(oldestFirst));
+  public M choose(SequencedCollection<M> oldestFirst) {
+    return pause == null || pause.probes() % 2 == 1
+        ? oldestFirst.getFirst()
+        : Collections.min(
+            oldestFirst,
+            Comparator.comparingLong(it -> failures.getOrDefault(it, Failures.NONE).afterCall()));
+  }
+
+  /** Records the start of a call, which must end in {@link #onEnd}. */
+  public Permit onStart(int messages) {
+    if (pacer != null) {
+      pacer.onStart(messages);
+    }
+    if (pause != null) {
+      pause.onProbe();
+    }
+    ramp.onStart();
+    return new Permit(++calls, lastSuccess, pause);
+  }
+
+  public void onSuccess(Permit permit) {
+    lastSuccess = Math.max(lastSuccess, permit.number());
+    ramp.onSuccess();
+    resumeIfProbe(permit);
   }
 
   /**
-   * Records the end of a call.
+   * Records the failure of a call.
    *
-   * @param first the call's first message
    * @return true if the dependency has failed, so that the messages must run again without having
    *     used an attempt
    */
-  public synchronized boolean onEnd(Permit permit, M first, @Nullable Throwable failure) {
-    ramp.onEnd(failure == null);
-    Optional<Throwable> named =
+  public boolean onFailure(Permit permit, List<M> messages, Throwable failure) {
+    Optional<FailureSummary> reason =
         CauseChain.of(failure)
             .filter(cause -> rules.pauseOn().stream().anyMatch(it -> it.isInstance(cause)))
-            .findFirst();
-    if (named.isPresent()) {
-      return onNamedFailure(permit, first, named.get());
-    }
-    failures.remove(first);
-    if (failure == null) {
-      lastSuccess = Math.max(lastSuccess, permit.number);
-    }
-    // Another exception, such as a declined card, is also a sign that the dependency responds.
-    if (pause != null && pause.equals(permit.probed)) {
-      broker.reportRecovery();
-      resume();
-    }
-    return false;
-  }
-
-  private boolean onNamedFailure(Permit permit, M first, Throwable named) {
-    Failures before = failures.getOrDefault(first, Failures.NONE);
-    int lone = before.lone() + (permit.lastSuccess > before.afterCall() ? 1 : 0);
-    if (lone >= MAX_LONE_FAILURES) {
-      failures.remove(first);
+            .findFirst()
+            .map(FailureSummary::of);
+    if (reason.isEmpty()) {
+      // Another exception, such as a declined card, is also a sign that the dependency responds.
+      resumeIfProbe(permit);
       return false;
     }
-    failures.put(first, new Failures(calls, lone));
+    if (isAtFault(permit, messages.getFirst())) {
+      return false;
+    }
     if (pause != null) {
-      pause.setReason(FailureSummary.of(named));
-    } else if (permit.number > callsAtResume) { // an older call belongs to the last outage
-      pause = new DependencyPause(clock, broker, FailureSummary.of(named));
+      pause.setReason(reason.get());
+    } else if (permit.number() > callsAtResume) { // an older call belongs to the last outage
+      pause = new DependencyPause(clock, broker, reason.get());
       log.warn("{} is {}", rules.subscription(), pause);
     }
     return true;
+  }
+
+  private boolean isAtFault(Permit permit, M message) {
+    Failures before = failures.getOrDefault(message, Failures.NONE);
+    int lone = before.lone() + (permit.lastSuccess() > before.afterCall() ? 1 : 0);
+    // A message at fault can come again, and the dependency can have failed by then.
+    failures.put(message, new Failures(calls, Math.min(lone, MAX_LONE_FAILURES - 1)));
+    return lone >= MAX_LONE_FAILURES;
+  }
+
+  public void onEnd() {
+    ramp.onEnd();
+    refusing = false;
+  }
+
+  private void resumeIfProbe(Permit permit) {
+    if (pause != null && pause.equals(permit.probed())) {
+      broker.reportRecovery();
+      resume();
+    }
   }
 
   private void resumeIfTold() {
@@ -195,27 +219,29 @@ public final class CallGate<M> {
   }
 
   /**
-   * Performs periodic work; call it ten times a second.
+   * Performs periodic work, after which a refused call may be able to start. Call this method ten
+   * times a second.
    *
-   * @param refused whether a message and a thread wait for a permit
+   * @param waiting whether a message is ready, and a thread is free
    */
-  public synchronized void tick(boolean refused) {
+  public void tick(boolean waiting) {
     ramp.tick(clock.nanos());
     if (pause != null) {
-      pause.tick(refused || !ramp.isIdle(), refused, wake);
+      pause.tick(waiting || !ramp.isIdle(), waiting, wake);
     }
     resumeIfTold();
-    if (refused) {
-      wake.run();
-    }
+    refusing = false;
   }
 
-  /** Returns the messages that the rate allows in a second; {@code Long.MAX_VALUE} without one. */
-  public long messagesPerSecond() {
-    return pacer == null ? Long.MAX_VALUE : pacer.callsPerSecond();
+  /**
+   * Returns the messages that the rate allows in a second, and at least 1; empty without a rate.
+   */
+  public OptionalInt messagesPerSecond() {
+    return pacer == null ? OptionalInt.empty() : OptionalInt.of(pacer.callsPerSecond());
   }
 
-  public synchronized Optional<String> pauseReason() {
+  /** Needs no lock. */
+  public Optional<String> pauseReason() {
     return Optional.ofNullable(pause).map(DependencyPause::toString);
   }
 }

@@ -53,22 +53,20 @@ final class CallPacer {
     this.nextNanos = clock.nanos();
   }
 
-  /** Returns the number of calls in a second, rounded down. */
-  long callsPerSecond() {
-    return TimeUnit.SECONDS.toNanos(1) / intervalNanos;
+  /** Returns the number of calls in a second, and at least 1. */
+  int callsPerSecond() {
+    return (int) Math.max(1, TimeUnit.SECONDS.toNanos(1) / intervalNanos);
   }
 
-  /** Takes up to {@code wanted} permits that are due. If none is due, {@code onDue} runs later. */
-  synchronized int take(int wanted) {
+  /** Returns the number of calls that are due. If none is due, {@code onDue} runs later. */
+  synchronized int due() {
     if (waiting) {
       return 0;
     }
     long nowNanos = clock.nanos();
     advance(Math.ceilDiv(nowNanos - toleranceNanos - nextNanos, intervalNanos));
     if (reserved > 0 && nowNanos - nextNanos >= 0) {
-      int due = advance(Math.min(wanted, 1 + (nowNanos - nextNanos) / intervalNanos));
-      started += due;
-      return due;
+      return (int) Math.min(reserved, 1 + (nowNanos - nextNanos) / intervalNanos);
     }
     waiting = true;
     if (reserved > 0) {
@@ -77,6 +75,10 @@ final class CallPacer {
       reserve();
     }
     return 0;
+  }
+
+  synchronized void onStart(int calls) {
+    started += advance(calls);
   }
 
   private int advance(long calls) {

@@ -33,11 +33,12 @@ final class ConcurrencyRamp {
     peak = Math.max(peak, ++running);
   }
 
-  void onEnd(boolean succeeded) {
+  void onSuccess() {
+    limit = Math.max(limit, Math.min(limit + 1, peak + INITIAL_CALLS));
+  }
+
+  void onEnd() {
     running--;
-    if (succeeded) {
-      limit = Math.max(limit, Math.min(limit + 1, peak + INITIAL_CALLS));
-    }
   }
 
   void restart() {

@@ -60,11 +60,14 @@ final class DependencyPause {
     reason = latest;
   }
 
-  /** Records the start of a probe, and returns the number of earlier probes. */
-  synchronized int onProbe() {
+  synchronized int probes() {
+    return probes;
+  }
+
+  synchronized void onProbe() {
     step = step == Step.PROBE ? Step.WAIT : step;
     probeMs = ageMs();
-    return probes++;
+    probes++;
   }
 
   /**

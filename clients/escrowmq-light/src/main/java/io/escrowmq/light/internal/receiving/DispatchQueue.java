@@ -12,10 +12,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.SequencedCollection;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -237,16 +239,19 @@ public final class DispatchQueue<M extends Delivery> {
   }
 
   /**
-   * Takes the oldest ready message, and with it the next oldest for as long as they may join it. A
-   * message can join directly behind its predecessor.
+   * Takes a ready message, and with it the next oldest for as long as they may join it. A message
+   * can join directly behind its predecessor.
    *
+   * @param choice picks the first message from the ready ones, which it gets oldest first
    * @return no message if none is ready
    */
-  public List<M> take(int max, BiPredicate<M, M> mayJoin) {
-    M first = ready.pollFirst();
-    if (first == null) {
+  public List<M> take(
+      Function<SequencedCollection<M>, M> choice, int max, BiPredicate<M, M> mayJoin) {
+    if (ready.isEmpty()) {
       return List.of();
     }
+    M first = choice.apply(ready);
+    ready.remove(first);
     M successor = markTaken(first);
     if (max == 1) {
       return List.of(first);
