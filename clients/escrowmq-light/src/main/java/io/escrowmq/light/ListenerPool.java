@@ -7,7 +7,6 @@ import io.escrowmq.light.internal.PrefetchLimiter;
 import io.escrowmq.light.internal.QueueName;
 import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.light.internal.permits.CallGate;
-import io.escrowmq.light.internal.receiving.Delivery;
 import io.escrowmq.light.internal.receiving.DeliveryBuffer;
 import io.escrowmq.light.internal.receiving.DispatchQueue;
 import io.escrowmq.light.internal.receiving.ListenerThreads;
@@ -154,8 +153,8 @@ final class ListenerPool {
   /** Adds the messages of one response, in their order. The caller holds the lock. */
   void accept(List<? extends InFlightMessage> messages) {
     messages.forEach(buffer::add);
-    if (threads.isStopped()) {
-      buffer.giveBackIf(_ -> true);
+    if (closing) {
+      buffer.giveBackIf(this::returnsAtClosing);
     }
     wake();
   }
@@ -423,10 +422,12 @@ final class ListenerPool {
   void beginToClose() {
     lock.run(() -> {
       closing = true;
-      if (listening().isPop()) {
-        buffer.giveBackIf(Delivery::isReportable);
-      }
+      buffer.giveBackIf(this::returnsAtClosing);
     });
+  }
+
+  private boolean returnsAtClosing(InFlightMessage message) {
+    return threads.isStopped() || (listening().isPop() && message.isReportable());
   }
 
   /** Waits until no message runs or waits. Returns false if the deadline passes first. */

@@ -420,7 +420,8 @@ final class QueueReader implements ProgressReporter.Channel {
         withdrawMessages();
         ending = true;
         boolean unlocks = reporter != null || !listenerPool.isRunning(this);
-        lock.afterUnlock(() -> release(unlocks));
+        CompletableFuture<?> reported = reporter == null ? ClientFutures.DONE : reporter.release();
+        lock.afterUnlock(() -> release(reported, unlocks));
       }
     });
   }
@@ -435,10 +436,9 @@ final class QueueReader implements ProgressReporter.Channel {
     unstarted.clear();
   }
 
-  private void release(boolean unlocks) {
+  private void release(CompletableFuture<?> reported, boolean unlocks) {
     long done = queueOffsetTracker.committableOffset();
-    CompletableFuture<?> reported =
-        reporter == null ? ClientFutures.DONE : lock.get(reporter::release);
+
     long commit = reporter == null ? done : ConsumerGroupSpec.NO_OFFSET;
     ClientFutures.whenComplete(
         queueOwnership.release(commit, reported, unlocks), (_, _) -> ended.complete(done));

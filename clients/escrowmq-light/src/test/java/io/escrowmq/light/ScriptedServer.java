@@ -50,6 +50,7 @@ final class ScriptedServer implements AutoCloseable {
   private volatile String missingTopic = "";
   private volatile boolean silent;
   private volatile boolean recordBatches;
+  private volatile boolean takesReports;
   private volatile boolean failsHeartbeats;
 
   /** A request, and the connection that it came on. */
@@ -131,6 +132,11 @@ final class ScriptedServer implements AutoCloseable {
    */
   void acceptsRecordBatches(boolean accepts) {
     recordBatches = accepts;
+  }
+
+  /** Sets whether heartbeat responses announce order by key. */
+  void takesReports(boolean takes) {
+    takesReports = takes;
   }
 
   /** Answers further heartbeats with an error. */
@@ -223,6 +229,8 @@ final class ScriptedServer implements AutoCloseable {
           routeAsJson().getBytes(UTF_8),
           "recordBatches",
           recordBatches ? "true" : "",
+          "keyOrder",
+          Boolean.toString(takesReports),
           "priorities",
           recordBatches ? "true" : "");
     }

@@ -141,7 +141,9 @@ final class StreamsIT {
     List<Received> parts = new CopyOnWriteArrayList<>();
     try (Streams _ = Streams.over(client).start(topology);
         Subscription _ =
-            client.listen(Listening.to("parts", "part-audit").byQueue().ordered(), parts::add)) {
+            client.listen(
+                Listening.to("parts", "part-audit").byQueue().ordered().concurrency(1),
+                parts::add)) {
       eventually(() -> assertThat(parts).hasSameSizeAs(expected));
     }
     assertThat(parts).extracting(Received::id).doesNotHaveDuplicates();

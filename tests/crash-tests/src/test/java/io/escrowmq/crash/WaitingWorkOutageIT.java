@@ -16,6 +16,7 @@ import io.escrowmq.light.ClientException;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Wire;
 import io.escrowmq.outbox.OutboxRelay;
 import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.saga.EscrowSagas;
@@ -255,7 +256,7 @@ final class WaitingWorkOutageIT {
     for (String topic : TOPICS) {
       texts.put(topic, new CopyOnWriteArrayList<>());
       client.listen(
-          Listening.to(topic, group + "-" + topic).ordered(),
+          Wire.inQueueOrder(Listening.to(topic, group + "-" + topic)),
           it -> {
             if (positions.add(List.of(topic, it.text(), it.queue(), it.offset()))) {
               texts.get(topic).add(it.text());

@@ -78,7 +78,7 @@ final class LinkIT {
                 .toList();
         Queue<String> received = new ConcurrentLinkedQueue<>();
         atCentre.listen(
-            Listening.to(topic, topic).byQueue().ordered(),
+            Listening.to(topic, topic).byQueue().ordered().concurrency(1),
             it -> received.add(it.id() + " via " + it.property("EMQ_VIA").orElse("")));
         await().atMost(TIMEOUT).until(() -> received.size() >= expected.size());
         assertThat(List.copyOf(received)).isEqualTo(expected);

@@ -10,6 +10,7 @@ import io.escrowmq.dev.postgres.DevPostgres;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Outgoing;
+import io.escrowmq.light.Wire;
 import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.DatabaseVendor;
@@ -191,7 +192,8 @@ final class ServerRelayIT {
             .tls(BrokerTrustManager.context(directory.resolve("mq.pem"), List.of()))
             .start()) {
       var _ =
-          client.listen(Listening.to("credits", "audit").ordered(), it -> received.add(it.text()));
+          client.listen(
+              Wire.inQueueOrder(Listening.to("credits", "audit")), it -> received.add(it.text()));
       await().atMost(TIMEOUT).untilAsserted(() -> assertThat(received).containsExactly(bodies));
     }
   }

@@ -95,7 +95,9 @@ final class ListenerProgramsIT {
     try (EscrowClient client = EscrowClient.at(running.address()).start();
         TenantApplication application =
             new TenantApplication(settings, jpa, true, false, new ProgramListener(this::receive))) {
-      client.listen(Listening.to(name, name).byQueue().ordered(), it -> delivered.add(it.text()));
+      client.listen(
+          Listening.to(name, name).byQueue().ordered().concurrency(1),
+          it -> delivered.add(it.text()));
       sql = new JdbcTemplate(application.bean(DataSource.class));
       sql.execute("create table effect (message varchar(60), part varchar(10))");
       interpreters = () -> new ProgramInterpreter(application, name, 0, new HashSet<>());

@@ -251,7 +251,9 @@ final class RandomProgramsIT {
     urls.forEach(RandomProgramsIT::createTables);
     server.request("POST", "/api/v1/topics", "{\"name\":\"" + name + "\",\"queues\":1}");
     try (EscrowClient client = EscrowClient.at(server.nameServer()).start()) {
-      client.listen(Listening.to(name, name).byQueue().ordered(), it -> delivered.add(it.text()));
+      client.listen(
+          Listening.to(name, name).byQueue().ordered().concurrency(1),
+          it -> delivered.add(it.text()));
       CompletableFuture<?> jpa =
           CompletableFuture.runAsync(() -> runInstances(settings, true), threads);
       TenantApplication survivor = runInstances(settings, false);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.escrowmq.light.EscrowClient;
 import io.escrowmq.light.Listening;
 import io.escrowmq.light.Received;
+import io.escrowmq.light.Wire;
 import io.escrowmq.spring.internal.client.SharedClient;
 import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.half.HalfMessagePath;
@@ -66,7 +67,7 @@ final class SendingApplication implements AutoCloseable {
             OutboxSettings.defaults(name, mode, true),
             Optional.of(database));
     this.reader = EscrowClient.at(running.address()).start();
-    reader.listen(Listening.to(name, name).ordered(), received::add);
+    reader.listen(Wire.inQueueOrder(Listening.to(name, name)), received::add);
   }
 
   static ApplicationDatabase withTables(ApplicationDatabase database) throws SQLException {

@@ -72,7 +72,7 @@ public final class ProgressReporter {
   private boolean sending;
   private long retryAtNanos;
   private long failingSinceNanos;
-  private volatile @Nullable Throwable lastFailure;
+  private @Nullable Throwable lastFailure;
 
   private enum Stage {
     /** The reader does not own the queue, and reports only about its leases. */
@@ -459,9 +459,10 @@ public final class ProgressReporter {
     }
   }
 
-  /** Returns the failure of the report that is being repeated. Needs no lock. */
+  /** Returns the failure of a report that has been repeated for longer than a failover takes. */
   public Optional<Throwable> lastFailure() {
-    return Optional.ofNullable(lastFailure);
+    return Optional.ofNullable(lastFailure)
+        .filter(_ -> clock.nanos() - failingSinceNanos >= REPEAT_INTERVAL_NANOS);
   }
 
   /** Whether the broker has every outcome. */

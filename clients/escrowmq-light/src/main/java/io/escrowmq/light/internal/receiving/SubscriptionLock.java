@@ -7,6 +7,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The reentrant lock that guards a subscription's messages, calls and reports. Its holder sends no
@@ -44,7 +45,14 @@ public final class SubscriptionLock {
     List<Runnable> tasks = deferred;
     deferred = new ArrayList<>();
     lock.unlock();
-    tasks.forEach(Runnable::run);
+    for (Runnable task : tasks) {
+      try {
+        task.run();
+      } catch (RuntimeException e) { // the other tasks belong to other messages
+        LoggerFactory.getLogger(SubscriptionLock.class)
+            .error("Unexpected error in a subscription; please report this as a bug", e);
+      }
+    }
   }
 
   /** Runs a task when the calling thread, which holds the lock, has released it. */

@@ -166,7 +166,7 @@ public final class EdgeDemo implements DemoCommand.Run {
     SITES.forEach(site -> received.put(site + "/water", new CopyOnWriteArrayList<>()));
     try (EscrowClient client = EscrowClient.at(centre.nameServer()).start()) {
       client.listen(
-          Listening.to("readings", "recount").byQueue().ordered(),
+          Listening.to("readings", "recount").byQueue().ordered().concurrency(1),
           reading ->
               Objects.requireNonNull(received.get(reading.tag().orElseThrow()))
                   .add(reading.text()));

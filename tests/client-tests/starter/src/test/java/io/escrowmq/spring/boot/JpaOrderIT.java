@@ -158,7 +158,9 @@ final class JpaOrderIT {
     factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
     List<String> received = new CopyOnWriteArrayList<>();
     try (EscrowClient client = EscrowClient.at(running.address()).start()) {
-      client.listen(Listening.to(name, name).byQueue().ordered(), it -> received.add(it.text()));
+      client.listen(
+          Listening.to(name, name).byQueue().ordered().concurrency(1),
+          it -> received.add(it.text()));
       new ApplicationContextRunner()
           .withConfiguration(AutoConfigurations.of(EscrowAutoConfiguration.class))
           .withPropertyValues(
