@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.SequencedCollection;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
@@ -45,12 +46,16 @@ final class DispatchQueueTest {
     List<String> keys = List.of("a", "b", "a", "b", "c");
     IntStream.range(0, 5).forEach(it -> queue.add(new Message(it, scope(keys.get(it)))));
 
-    Message first = queue.take(1, (_, _) -> true).getFirst();
+    Message first = queue.take(SequencedCollection::getFirst, 1, (_, _) -> true).getFirst();
 
-    assertThat(queue.take(10, (_, _) -> true)).extracting(it -> it.id).containsExactly(1, 3, 4);
+    assertThat(queue.take(SequencedCollection::getFirst, 10, (_, _) -> true))
+        .extracting(it -> it.id)
+        .containsExactly(1, 3, 4);
     assertThat(queue.hasReady()).isFalse();
     queue.release(first);
-    assertThat(queue.take(10, (_, _) -> true)).extracting(it -> it.id).containsExactly(2);
+    assertThat(queue.take(SequencedCollection::getFirst, 10, (_, _) -> true))
+        .extracting(it -> it.id)
+        .containsExactly(2);
   }
 
   private static OrderScope scope(String key) {
@@ -158,7 +163,8 @@ final class DispatchQueueTest {
         run(range);
         return;
       }
-      List<Message> call = queue.take(batchSize, (_, _) -> random.nextInt(8) > 0);
+      List<Message> call =
+          queue.take(SequencedCollection::getFirst, batchSize, (_, _) -> random.nextInt(8) > 0);
       if (!call.isEmpty()) {
         begin(call.stream().map(it -> it.id).toList());
         calls.add(call);
