@@ -232,6 +232,25 @@ begin
   end if;
 end$$
 
+-- A send with auto-commit holds no lock, so a transaction may have taken the key just before its insert.
+-- The send then returns only after that transaction, and either order of their messages is right.
+-- A transaction of its own would stay open after KILL QUERY. The message is committed, so no timeout ends the wait.
+create procedure ${schema}escrow_internal_await_key(lock_id bigint)
+sql security invoker
+begin
+  declare waiting boolean default false;
+  declare continue handler for 1205, 1213 set waiting = true;
+  begin
+    declare exit handler for 1305 set waiting = true;
+    savepoint escrow_probe;
+    release savepoint escrow_probe;
+  end;
+  while waiting do
+    set waiting = false;
+    call escrow_internal_lock_key(lock_id);
+  end while;
+end$$
+
 -- Inserts a valid message. The key hash is the low half of a version 3 UUID, as in Java.
 create procedure ${schema}escrow_internal_insert(topic ${text}, body longblob, properties ${text}, ordering_key ${text}, out message_id ${text})
 sql security invoker
@@ -259,6 +278,9 @@ begin
   insert into escrow_outbox (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body)
     values (nonce, message_id, topic, coalesce(key_hash, nonce), now_ms, length(body), properties, body);
   set callers_id = last_insert_id(callers_id);
+  if key_hash is not null then
+    call escrow_internal_await_key(key_hash);
+  end if;
 end$$
 
 -- The form of escrow_send for triggers and routines.

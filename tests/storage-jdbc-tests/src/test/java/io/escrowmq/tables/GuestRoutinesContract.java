@@ -6,6 +6,8 @@ import static io.escrowmq.tables.RoutineScenario.SEND;
 import static io.escrowmq.tables.RoutineScenario.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.Outgoing;
@@ -264,6 +266,41 @@ public abstract class GuestRoutinesContract {
           .hasSize(3)
           .endsWith(secondId, thirdId);
     }
+  }
+
+  /** On MySQL, a trigger stops the send between its wait for the key and its insert. */
+  @Test
+  void aTransactionDoesNotOvertakeASendWithAutoCommit() throws Exception {
+    assumeFalse(database.isPostgres(), "PostgreSQL holds the key from before the insert");
+    database.execute(
+        "create trigger stall before insert on escrow_outbox for each row"
+            + " set new.nonce = if(@stalls, get_lock(database(), 60), new.nonce)");
+    try (SqlSession alone = SqlSession.open(url)) {
+      alone.connection().setAutoCommit(true);
+      alone.run("set @stalls = true, innodb_lock_wait_timeout = 1");
+      other.run("do get_lock(database(), 0)");
+      FutureTask<String> send = new FutureTask<>(() -> run(alone, SEND).getFirst());
+      Thread.startVirtualThread(send);
+      await().until(() -> isInState("User lock"));
+      String first = run(caller, SEND).getFirst();
+      other.run("do release_lock(database())");
+
+      assertThatThrownBy(() -> send.get(1_500, TimeUnit.MILLISECONDS))
+          .isInstanceOf(TimeoutException.class);
+      caller.commit();
+
+      assertThat(database.query("select message_id from escrow_outbox order by id"))
+          .containsExactly(first, send.get());
+    } finally {
+      caller.rollback();
+      database.execute("drop trigger stall");
+    }
+  }
+
+  private boolean isInState(String state) throws SQLException {
+    return !database
+        .query("select id from information_schema.processlist where state = ?", state)
+        .isEmpty();
   }
 
   private static Future<String> assertWaits(Callable<String> send) {
