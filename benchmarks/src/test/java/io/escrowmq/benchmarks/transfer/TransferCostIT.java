@@ -32,8 +32,8 @@ class TransferCostIT {
   void onPostgres() throws Exception {
     assertThat(measure(BenchmarkDatabase.postgres()))
         .containsEntry("local", new Counts(8, 6, 2))
-        .containsEntry("outbox", new Counts(19, 9, 3))
-        .containsEntry("outbox-jpa", new Counts(21, 11, 3))
+        .containsEntry("outbox", new Counts(18, 8, 3))
+        .containsEntry("outbox-jpa", new Counts(20, 10, 3))
         .containsEntry("half", new Counts(12, 8, 2));
   }
 

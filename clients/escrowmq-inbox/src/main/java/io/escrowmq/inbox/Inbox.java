@@ -4,6 +4,7 @@ import io.escrowmq.tables.ApplicationTable;
 import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.TableSchema;
 import io.escrowmq.tables.internal.Dialect;
+import io.escrowmq.tables.internal.GuardedInsert;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.WorkTransaction;
 import java.sql.Connection;
@@ -12,6 +13,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import javax.sql.DataSource;
 
 /**
@@ -171,6 +173,28 @@ public final class Inbox {
       throws SQLException {
     return new InboxWriter(connection, table, clock.millis())
         .write(checkedEntries(connection, group, contents));
+  }
+
+  /**
+   * Returns the insert of one row for PostgreSQL, which fails for a duplicate. Not part of the API.
+   *
+   * @param expectedTable the qualified name of the table that the insert must reach
+   */
+  public GuardedInsert guardedInsert(
+      String group, String messageKey, byte[] content, String expectedTable) {
+    InboxEntry entry = InboxEntry.of(group, messageKey, content);
+    return new GuardedInsert(
+        "insert into "
+            + table
+            + " (consumer_group, message_key, processed_at_ms, content_hash) values ("
+            + GuardedInsert.guardedValue(table)
+            + ", ?, ?, ?)",
+        List.of(
+            expectedTable,
+            group,
+            messageKey,
+            clock.millis(),
+            Objects.requireNonNull(entry.contentHash())));
   }
 
   private static List<InboxEntry> checkedEntries(

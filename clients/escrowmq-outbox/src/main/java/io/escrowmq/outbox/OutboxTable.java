@@ -161,22 +161,22 @@ public final class OutboxTable {
    * @return on PostgreSQL, the statements that must precede the inserts; elsewhere they have run,
    *     or {@link #awaitKeys} replaces them
    */
-  public List<GuardedInsert> keyLocks(Connection connection, List<Outgoing> messages)
+  public List<GuardedInsert> keyLocks(Connection connection, SortedSet<Long> keyHashes)
       throws SQLException {
-    SortedSet<Long> keyHashes = keyHashes(messages);
     return keyHashes.isEmpty()
         ? List.of()
         : SenderInsert.lockForCommit(connection, this, keyHashes);
   }
 
   /** Like {@link #keyLocks}, after the inserts, for MySQL and MariaDB. Not part of the API. */
-  public void awaitKeys(Connection connection, List<Outgoing> messages) throws SQLException {
+  public void awaitKeys(Connection connection, SortedSet<Long> keyHashes) throws SQLException {
     if (Dialect.of(connection) == Dialect.MYSQL) {
-      SenderInsert.awaitHolders(connection, this, keyHashes(messages));
+      SenderInsert.awaitHolders(connection, this, keyHashes);
     }
   }
 
-  private static SortedSet<Long> keyHashes(List<Outgoing> messages) {
+  /** Returns the hashes of the messages' ordering keys. Not part of the API. */
+  public static SortedSet<Long> keyHashes(List<Outgoing> messages) {
     SortedSet<Long> keyHashes = new TreeSet<>();
     for (Outgoing message : messages) {
       PropertyCodec.find(Wire.properties(message), PropertyCodec.ORDERING_KEY)

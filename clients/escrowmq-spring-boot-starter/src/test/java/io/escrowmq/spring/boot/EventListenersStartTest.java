@@ -1,6 +1,7 @@
 package io.escrowmq.spring.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.SetupException;
@@ -9,20 +10,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.modulith.events.core.EventPublicationRegistry;
+import org.springframework.modulith.events.support.CompletionRegisteringAdvisor;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.event.TransactionalEventListenerFactory;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** A transactional event listener that sends either joins the transaction, or stops the start. */
 final class EventListenersStartTest {
@@ -139,5 +147,48 @@ final class EventListenersStartTest {
     application(AlsoWrites.class)
         .withPropertyValues("escrowmq.client.send.without-transaction=direct")
         .run(context -> assertThat(context).hasNotFailed());
+  }
+
+  /** Stands for a listener with {@code @Transactional(propagation = REQUIRES_NEW)}. */
+  static class Repeatable {
+    @TransactionalEventListener
+    public void on(Runnable event) {
+      event.run();
+    }
+  }
+
+  @Test
+  void aListenerThatModulithRepeatsMaySendInATransactionOfItsOwn() {
+    MethodInterceptor ignoring = _ -> null;
+    ProxyFactory advised = new ProxyFactory(new Repeatable());
+    advised.addAdvisor(
+        new CompletionRegisteringAdvisor(
+            () -> ProxyFactory.getProxy(EventPublicationRegistry.class, ignoring)));
+    application(OnlyWrites.class)
+        .run(context -> {
+          TransactionTemplate own =
+              new TransactionTemplate(context.getBean(JdbcTransactionManager.class));
+          own.setPropagationBehavior(Propagation.REQUIRES_NEW.value());
+          Notifier notifier = context.getBean(Notifier.class);
+          Runnable send = () -> own.executeWithoutResult(_ -> notifier.notify(new Debited(5)));
+
+          afterCommit(own, () -> ((Repeatable) advised.getProxy()).on(send));
+
+          assertThatThrownBy(() -> afterCommit(own, () -> new Repeatable().on(send)))
+              .hasMessageContaining("a crash would lose it");
+          JdbcTemplate sql = new JdbcTemplate(context.getBean(DataSource.class));
+          assertThat(sql.update("delete from escrow_outbox")).isOne();
+        });
+  }
+
+  private static void afterCommit(TransactionTemplate transaction, Runnable action) {
+    transaction.executeWithoutResult(_ ->
+        TransactionSynchronizationManager.registerSynchronization(
+            new TransactionSynchronization() {
+              @Override
+              public void afterCommit() {
+                action.run();
+              }
+            }));
   }
 }

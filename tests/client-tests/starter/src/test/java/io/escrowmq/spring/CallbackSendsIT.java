@@ -11,14 +11,20 @@ import io.escrowmq.spring.internal.database.ApplicationDatabase;
 import io.escrowmq.spring.internal.template.DefaultOutbox;
 import io.escrowmq.spring.internal.transactions.WatchedTransactions;
 import io.escrowmq.spring.setup.EscrowBeans;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,8 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.messaging.converter.ByteArrayMessageConverter;
@@ -161,6 +169,106 @@ class CallbackSendsIT {
           .allSatisfy(it -> assertThat(it).hasMessageContaining("after the commit"));
       assertThat(bank.delivered()).containsExactly("payment");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OUTBOX, false", "OUTBOX, true", "HALF, false"})
+  void aNewTransactionAfterTheCommitSendsOnlyWithAChange(TransactionMode mode, boolean jpa) {
+    pool.setMaximumPoolSize(3);
+    observer.execute(
+        "create function book() returns void language sql as 'insert into debit values (2)'");
+    try (SendingApplication bank =
+        new SendingApplication(
+            running,
+            mode,
+            new ApplicationDatabase(pool),
+            jpa ? jpa(pool) : new DataSourceTransactionManager(pool))) {
+      BiConsumer<String, String> sendAndRun =
+          (text, statement) ->
+              within(
+                  bank,
+                  Propagation.REQUIRES_NEW,
+                  () -> {
+                    bank.send(text);
+                    bank.sql.execute(statement);
+                  });
+      Runnable onlySend = () -> within(bank, Propagation.REQUIRES_NEW, () -> bank.send("alone"));
+      List<Throwable> refusals = new ArrayList<>();
+
+      bank.commit(() -> {
+        afterCommit(() -> {
+          refusals.add(catchThrowable(onlySend::run));
+          sendAndRun.accept("insert", "insert into debit values (1)");
+          sendAndRun.accept("function", "select * from book()");
+          refusals.add(catchThrowable(() -> sendAndRun.accept("query", "select * from debit")));
+        });
+        afterCompletion(() -> refusals.add(catchThrowable(onlySend::run)));
+      });
+      bank.transaction.executeWithoutResult(status -> {
+        status.setRollbackOnly();
+        afterCompletion(onlySend);
+      });
+
+      assertThat(refusals)
+          .hasSize(3)
+          .allSatisfy(it -> assertThat(it).hasStackTraceContaining("a crash would lose it"));
+      assertThat(bank.delivered()).containsExactly("insert", "function", "alone");
+    }
+  }
+
+  /** The connection shortens the timeout, and a deferred trigger holds up the answer. */
+  @Test
+  void aCommitWithoutAnAnswerHasAnUnknownOutcome() throws SQLException {
+    observer.execute(
+        """
+        create function stall() returns trigger language plpgsql as
+          $$ begin perform pg_advisory_xact_lock(tg_relid::bigint); return null; end $$;
+        create constraint trigger stall after insert on debit initially deferred
+          for each row execute function stall()
+        """);
+    List<Integer> timeouts = new CopyOnWriteArrayList<>();
+    pool.setMaximumPoolSize(2);
+    DataSource source = shorteningTimeouts(timeouts);
+    try (SendingApplication bank = application(source, new DataSourceTransactionManager(source))) {
+      try (Connection other = DriverManager.getConnection(pool.getJdbcUrl());
+          Statement lock = other.createStatement()) {
+        lock.execute("select pg_advisory_lock('debit'::regclass::bigint)");
+
+        assertThatThrownBy(() ->
+                bank.commit(() -> {
+                  bank.sql.update("insert into debit values (5)");
+                  bank.send("payment");
+                }))
+            .cause()
+            .isInstanceOfSatisfying(
+                SQLException.class, it -> assertThat(it.getSQLState()).isEqualTo("08007"));
+      }
+
+      assertThat(timeouts).anyMatch(ms -> ms >= 15 * 60_000);
+      SendingApplication.until(() -> bank.texts().contains("payment"));
+      assertThat(debits()).containsExactly(5);
+    }
+  }
+
+  private DataSource shorteningTimeouts(List<Integer> asked) {
+    MethodInterceptor shortening =
+        call -> {
+          if (call.getMethod().getName().equals("setNetworkTimeout")
+              && call.getArguments()[1] instanceof Integer ms
+              && ms > 2 * 60_000) {
+            asked.add(ms);
+            call.getArguments()[1] = 500;
+          }
+          return call.proceed();
+        };
+    return new DelegatingDataSource(pool) {
+      @Override
+      public Connection getConnection() throws SQLException {
+        ProxyFactory proxy = new ProxyFactory(super.getConnection());
+        proxy.addAdvice(shortening);
+        return (Connection) proxy.getProxy();
+      }
+    };
   }
 
   @Test

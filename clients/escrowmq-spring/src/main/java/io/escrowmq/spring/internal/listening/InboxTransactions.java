@@ -3,6 +3,7 @@ package io.escrowmq.spring.internal.listening;
 import io.escrowmq.inbox.Inbox;
 import io.escrowmq.light.Wire;
 import io.escrowmq.light.internal.CauseChain;
+import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.checkpoints.CheckpointedTransaction;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
@@ -31,6 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Runs listener methods in transactions that record their messages in the inbox. Thread-safe. */
 public final class InboxTransactions {
@@ -40,12 +42,14 @@ public final class InboxTransactions {
   private final DatabaseAccess database;
   private final MethodTransaction defaultTransaction;
   private final Inbox inbox;
+  private final InboxDeferral deferral;
   private volatile boolean ready;
 
   InboxTransactions(InboxDatabase once) {
     this.defaultTransaction = once.transaction();
     this.database = defaultTransaction.database();
     this.inbox = database.schema().name().map(Inbox::inSchema).orElseGet(Inbox::create);
+    this.deferral = new InboxDeferral(database);
   }
 
   /**
@@ -85,7 +89,12 @@ public final class InboxTransactions {
       List<IncomingMessage> messages,
       ListenerAttempt attempt)
       throws Exception {
-    InboxRows rows = new InboxRows(inbox, group, messages);
+    return call(transaction, method, new InboxRows(inbox, group, messages, null), attempt);
+  }
+
+  private @Nullable Object call(
+      MethodTransaction transaction, ListenerMethod method, InboxRows rows, ListenerAttempt attempt)
+      throws Exception {
     GroupSession session = attempt.session();
     if (session == null) {
       return run(
@@ -131,6 +140,53 @@ public final class InboxTransactions {
     }
   }
 
+  /**
+   * Like {@link #call}, for a listener that {@link InboxDeferral#suits}. The row of a first
+   * delivery shares the round trip of the commit. If the message is a duplicate after all, the
+   * method's effects are rolled back, and its failure is not reported.
+   */
+  @Nullable Object callDeferring(
+      MethodTransaction transaction,
+      ListenerMethod method,
+      String group,
+      List<IncomingMessage> messages,
+      ListenerAttempt attempt)
+      throws Exception {
+    // An interceptor's transaction commits later, and could not be repeated here.
+    if (ready
+        && deferral.isFirstDelivery(messages.getFirst())
+        && !TransactionSynchronizationManager.isActualTransactionActive()) {
+      InboxRows rows = new InboxRows(inbox, group, messages, deferral);
+      try {
+        return call(transaction, method, rows, attempt);
+      } catch (Exception | Error e) { // any exception of the application
+        if (!rows.isUnwritten()) {
+          throw e;
+        }
+        RunningCall.current().ifPresent(RunningCall::requireNotAborted);
+        if (!rows.hasMissedTable() && isNew(rows, e)) {
+          throw e;
+        }
+        log.info(
+            "{} has rolled {} back, and checks the inbox first: {}", group, messages, e.toString());
+      }
+      deferral.pause();
+      attempt.reset();
+    }
+    return call(transaction, method, group, messages, attempt);
+  }
+
+  /** Returns false for a duplicate, which a method may well refuse, and if the check fails. */
+  private boolean isNew(InboxRows rows, Throwable failure) {
+    InboxRows trial = new InboxRows(inbox, rows.group(), rows.messages(), null);
+    try {
+      return inTrial(connection -> !recordInInbox(connection, trial).isEmpty());
+    } catch (SQLException | RuntimeException e) {
+      failure.addSuppressed(e);
+      return false;
+    }
+  }
+
   private @Nullable Object run(
       MethodTransaction transaction,
       InboxRows rows,
@@ -161,7 +217,7 @@ public final class InboxTransactions {
       if (!attempt.hasReachedCommit() && rows.mayBeCommitted() && hasOwnRows(rows)) {
         throw new PartialCommitException(e);
       }
-      if (attempt.isInDoubt() && areProcessed(rows, e)) {
+      if (attempt.isInDoubt() && !rows.isUnwritten() && areProcessed(rows, e)) {
         attempt.markCommitted();
       }
       throw e;
@@ -226,7 +282,7 @@ public final class InboxTransactions {
     }
     try {
       // An insert, unlike a query, waits for a commit in progress.
-      InboxRows trial = new InboxRows(inbox, rows.group(), rows.messages());
+      InboxRows trial = new InboxRows(inbox, rows.group(), rows.messages(), null);
       return inTrial(connection -> {
         boolean processed = recordInInbox(connection, trial).isEmpty();
         if (processed

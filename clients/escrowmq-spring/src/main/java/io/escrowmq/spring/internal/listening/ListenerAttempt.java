@@ -78,6 +78,13 @@ final class ListenerAttempt implements TransactionSynchronization {
     return null;
   }
 
+  /** Forgets a transaction that was rolled back, because the attempt runs another one. */
+  void reset() {
+    called = false;
+    committing = false;
+    outage = false;
+  }
+
   void verifySharing(Connection connection) throws SQLException {
     if (sharedCalls != null) {
       sharedCalls.verify(connection);

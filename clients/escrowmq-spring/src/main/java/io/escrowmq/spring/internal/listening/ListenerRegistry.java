@@ -291,7 +291,10 @@ public final class ListenerRegistry implements EscrowListeners, BeanPostProcesso
             timeoutStarters.get(handler).run();
             return method.call(some);
           };
-      return inbox.obtain().call(withRow.get(handler), limited, config.group(), messages, attempt);
+      MethodTransaction chosen = withRow.get(handler);
+      return InboxDeferral.suits(config)
+          ? inbox.obtain().callDeferring(chosen, limited, config.group(), messages, attempt)
+          : inbox.obtain().call(chosen, limited, config.group(), messages, attempt);
     };
   }
 

@@ -6,12 +6,13 @@ import io.escrowmq.outbox.OutboxTable;
 import io.escrowmq.spring.SendFailedException;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.outbox.OutboxRelays.Place;
-import io.escrowmq.spring.internal.outbox.PipelinedTable.Target;
 import io.escrowmq.spring.internal.sending.CommitPath;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
 import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.spring.internal.transactions.OutboxWriter;
+import io.escrowmq.spring.internal.transactions.PipelinedTable;
+import io.escrowmq.spring.internal.transactions.PipelinedTable.Target;
 import io.escrowmq.spring.internal.transactions.WatchedConnection;
 import io.escrowmq.tables.SqlErrors;
 import io.escrowmq.tables.internal.DatabaseLogin;
@@ -25,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +46,7 @@ public final class OutboxPath implements CommitPath {
     this.database = database;
     this.relays = relays;
     this.table = relays.table();
-    this.pipelinedTable = new PipelinedTable(database);
+    this.pipelinedTable = new PipelinedTable(database, OutboxRelays.TABLE);
   }
 
   @Override
@@ -85,18 +87,19 @@ public final class OutboxPath implements CommitPath {
     public void writeEarly(Connection target, MessageDraft message) {
       connection = target;
       try {
+        Outgoing row = message.outgoing();
         if (isWithinLockingTransaction()) {
-          insert(target, message);
+          insert(target, row);
           return;
         }
         String location = table.location(target);
         if (!relays.isServed(new Place(location, DatabaseLogin.of(target)))) {
-          throw unserved(message);
+          throw unserved(row);
         }
         if (message.orderingKey() != null) {
           LOCKING.set(this);
         }
-        table.send(target, message.outgoing());
+        table.send(target, row);
         locations.add(location);
       } catch (SQLException e) {
         throw failure(List.of(message), e);
@@ -115,26 +118,24 @@ public final class OutboxPath implements CommitPath {
       connection = target;
       try {
         List<Outgoing> rows = messages.stream().map(MessageDraft::outgoing).toList();
-        List<GuardedInsert> statements =
-            new ArrayList<>(
-                isWithinLockingTransaction() ? List.of() : table.keyLocks(target, rows));
+        SortedSet<Long> keys =
+            OutboxTable.keyHashes(isWithinLockingTransaction() ? List.of() : rows);
+        List<GuardedInsert> statements = new ArrayList<>(table.keyLocks(target, keys));
         Optional<Target> known = pipelined ? knownTable(target) : Optional.empty();
         if (known.isPresent()) {
           for (Outgoing row : rows) {
             statements.add(table.guardedInsert(target, row, known.get().name()));
           }
-          locations.add(known.get().place().location());
+          locations.add(known.get().location());
           return statements;
         }
         for (GuardedInsert lock : statements) {
           Sql.on(target).run(lock.sql(), PreparedStatement::execute, lock.values().toArray());
         }
-        for (MessageDraft message : messages) {
-          insert(target, message);
+        for (Outgoing row : rows) {
+          insert(target, row);
         }
-        if (!isWithinLockingTransaction()) {
-          table.awaitKeys(target, rows);
-        }
+        table.awaitKeys(target, keys);
         return List.of();
       } catch (SQLException e) {
         throw failure(messages, e);
@@ -143,18 +144,19 @@ public final class OutboxPath implements CommitPath {
 
     private Optional<Target> knownTable(Connection target) throws SQLException {
       Optional<Target> found = pipelinedTable.reachedBy(target);
-      if (found.isPresent() && !relays.isKnown(found.get().place())) {
+      if (found.isPresent()
+          && !relays.isKnown(new Place(found.get().location(), found.get().login()))) {
         pipelinedTable.forget();
         return Optional.empty();
       }
       return found;
     }
 
-    private void insert(Connection target, MessageDraft message) throws SQLException {
+    private void insert(Connection target, Outgoing message) throws SQLException {
       DatabaseLogin login = DatabaseLogin.of(target);
       locations.add(
           table
-              .sendIfServed(target, message.outgoing(), it -> relays.isServed(new Place(it, login)))
+              .sendIfServed(target, message, it -> relays.isServed(new Place(it, login)))
               .orElseThrow(() -> unserved(message))
               .location());
     }
@@ -195,7 +197,7 @@ public final class OutboxPath implements CommitPath {
     }
   }
 
-  private static IllegalStateException unserved(MessageDraft message) {
+  private static IllegalStateException unserved(Outgoing message) {
     return new IllegalStateException(
         message
             + " was sent into a table escrow_outbox that no relay serves: list the"

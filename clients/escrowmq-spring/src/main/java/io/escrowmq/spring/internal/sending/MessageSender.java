@@ -56,7 +56,7 @@ public final class MessageSender {
     }
     validateAttributes(message);
     String id = forReceipt ? message.idOrNew() : "";
-    TransactionMessages.add(path, forReceipt ? message.withId(id) : message);
+    TransactionMessages.add(path, forReceipt ? message.withId(id) : message, refusesAfterCommit());
     return new SendReceipt(id, Optional.empty());
   }
 

@@ -158,6 +158,11 @@ public final class CurrentTransaction implements TransactionSynchronization, Pri
     return Optional.empty();
   }
 
+  /** Returns whether this thread runs a callback after a commit, even in a new transaction. */
+  static boolean isInCallbackOfCommit() {
+    return completing(it -> it.ownPhase() == Phase.AFTER_COMMIT).isPresent();
+  }
+
   /** Returns the connection of a completed transaction of this thread, even a suspended one. */
   static Optional<Connection> completedConnection(DataSource source) {
     Object key = TransactionSynchronizationUtils.unwrapResourceIfNecessary(source);

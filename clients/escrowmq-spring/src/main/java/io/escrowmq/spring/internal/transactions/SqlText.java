@@ -15,6 +15,8 @@ final class SqlText {
   private static final Pattern ROWS =
       pattern(COMMENTS + "(?:select|insert|update|delete|with|merge|replace|values|\\(|$)");
 
+  private static final Pattern TABLE_QUERY =
+      pattern(COMMENTS + "select\\b.*?\\bfrom\\s++(?![\\w.\"]++\\s*+\\()");
   private static final Pattern ROLLBACK =
       pattern(
           COMMENTS
@@ -43,6 +45,11 @@ final class SqlText {
     return ROWS.matcher(sql).lookingAt()
         && (end < 0 || sql.substring(end + 1).isBlank())
         && SESSION_OR_OUTBOX.stream().noneMatch(sql::contains);
+  }
+
+  /** Returns whether a plain statement queries a table. A function's call may change rows. */
+  static boolean queriesTable(String sql) {
+    return TABLE_QUERY.matcher(sql).lookingAt();
   }
 
   /** Returns whether a script may have a rollback that {@link #rollbackTarget} does not find. */

@@ -1,12 +1,15 @@
 package io.escrowmq.spring.internal.transactions;
 
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.spring.internal.messages.MessageDraft;
+import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.internal.ConfirmedCommit;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.GuardedInsert;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.WorkTransaction;
+import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -17,6 +20,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +39,12 @@ public final class WatchedConnection {
   /** Each number of statements in a request is another entry in the driver's cache. */
   private static final int MAX_PIPELINED = 8;
 
+  /** Outlasts the restart of a synchronous standby. */
+  private static final long COMMIT_TIMEOUT_MS = TimeUnit.MINUTES.toMillis(15);
+
+  /** The commit of a bulk load may check deferred constraints for longer than the load took. */
+  private static final int AGE_FACTOR = 10;
+
   /** The SQLSTATE "invalid transaction termination". */
   private static final String NOT_OWNER = "2D000";
 
@@ -42,9 +52,12 @@ public final class WatchedConnection {
   private final CurrentTransaction transaction;
   private final IdentityHashMap<Savepoint, Snapshot> savepoints = new IdentityHashMap<>(0);
   private final @Nullable CallGuard guard = CallGuard.find().orElse(null);
+  private final long startNanos = System.nanoTime();
   private TransactionProof proof;
   private @Nullable Waiting waiting;
+  private @Nullable DeferredRow deferred;
   private boolean exposed;
+  private boolean onlyContinuesCommit;
 
   /** The last waiting message. The list is immutable, so that a savepoint can share it. */
   private record Waiting(
@@ -56,6 +69,7 @@ public final class WatchedConnection {
     this.target = target;
     this.transaction = transaction;
     this.proof = new TransactionProof(target);
+    this.onlyContinuesCommit = CurrentTransaction.isInCallbackOfCommit();
   }
 
   TransactionProof proof() {
@@ -65,6 +79,14 @@ public final class WatchedConnection {
   /** Returns whether the transaction may have been committed without the proxy's knowledge. */
   public boolean isOpaque() {
     return proof.isOpaque();
+  }
+
+  /**
+   * Returns whether the transaction began in a callback after another one's commit, and has changed
+   * nothing so far. Its messages can then only report the changes of that commit.
+   */
+  public boolean onlyContinuesCommit() {
+    return onlyContinuesCommit;
   }
 
   Dialect begin() throws SQLException {
@@ -90,6 +112,35 @@ public final class WatchedConnection {
     }
   }
 
+  /** Returns whether the proxy sees every statement, and the commit can carry a row. */
+  public boolean canDefer() throws SQLException {
+    return !exposed && savepoints.isEmpty() && DriverConnection.canPipeline(target);
+  }
+
+  /** Lets a row wait for the commit, or for the first call that could end or undo a part. */
+  public void defer(DeferredRow row) {
+    deferred = row;
+  }
+
+  /** Throws if the transaction is known to be broken. Usually needs no round trip. */
+  public void requireNoEnd() throws SQLException {
+    proof.requireNoEnd();
+  }
+
+  /** A row that cannot be written stays, so that each later call of this kind fails too. */
+  private void writeDeferred() throws SQLException {
+    if (deferred != null) {
+      try (Reset _ = WorkTransaction.limitWaits(target)) {
+        proof.onStatement(true);
+        deferred.write(target);
+        deferred = null;
+      } catch (SQLException e) {
+        proof.onEnd(e);
+        throw e;
+      }
+    }
+  }
+
   private List<Waiting> takeWaiting() {
     List<Waiting> all = new ArrayList<>();
     for (; waiting != null; waiting = waiting.earlier()) {
@@ -99,6 +150,7 @@ public final class WatchedConnection {
   }
 
   private void writeEarly() throws SQLException {
+    writeDeferred();
     List<Waiting> all = takeWaiting();
     // An aborted transaction can only return to a savepoint, which restores or undoes the messages.
     if (all.isEmpty() || proof.abortion().isPresent()) {
@@ -117,6 +169,7 @@ public final class WatchedConnection {
   void onExposure() throws SQLException {
     begin();
     exposed = true;
+    onlyContinuesCommit = false;
     writeEarly();
     proof.onExposure();
   }
@@ -141,6 +194,7 @@ public final class WatchedConnection {
       writeEarly();
     }
     proof.onStatement(plain);
+    onlyContinuesCommit = onlyContinuesCommit && plain && SqlText.queriesTable(sql);
     return plain;
   }
 
@@ -180,6 +234,7 @@ public final class WatchedConnection {
 
   Savepoint setSavepoint(@Nullable String name) throws SQLException {
     begin();
+    writeDeferred();
     Savepoint savepoint = name == null ? target.setSavepoint() : target.setSavepoint(name);
     savepoints.put(savepoint, new Snapshot(name, waiting));
     return savepoint;
@@ -207,6 +262,7 @@ public final class WatchedConnection {
 
   private void onRollback() {
     waiting = null;
+    deferred = null;
     proof.onEnd(new SQLException("the transaction was rolled back"));
   }
 
@@ -248,10 +304,14 @@ public final class WatchedConnection {
       proof.requireNoEnd();
       transaction.runLastSteps();
       proof.requireNoEnd();
-      // A sender's commit may take any time, for example to check a bulk load's constraints.
-      try (Reset _ = transaction.isOwnedByMethod() ? WorkTransaction.limitWaits(target) : null;
-          Reset _ = guard == null ? null : guard.beginCommit()) {
-        writeAndCommit(takeWaiting());
+      try (Reset _ = guard == null ? null : guard.beginCommit()) {
+        if (transaction.isOwnedByMethod()) {
+          try (Reset _ = WorkTransaction.limitWaits(target)) {
+            writeAndCommit(takeWaiting());
+          }
+        } else {
+          commitAsSender();
+        }
       }
     } catch (SQLException | RuntimeException | Error e) {
       // Spring would otherwise commit the rest when it restores auto-commit.
@@ -265,48 +325,78 @@ public final class WatchedConnection {
     }
   }
 
+  /** Nothing repeats a sender, so its timeout must end only a commit that gets no answer at all. */
+  private void commitAsSender() throws SQLException {
+    long ageMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    int timeoutMs = Math.clamp(COMMIT_TIMEOUT_MS + AGE_FACTOR * ageMs, 0, Integer.MAX_VALUE);
+    try (Reset _ = PooledConnections.replaceTimeout(target, ms -> ms == 0, timeoutMs)) {
+      writeAndCommit(takeWaiting());
+    } catch (SQLException e) {
+      if (CauseChain.of(e).noneMatch(SocketTimeoutException.class::isInstance)) {
+        throw e;
+      }
+      throw new SQLException(
+          "the outcome of the commit is unknown, because the database has not answered in time. The"
+              + " messages are sent if and only if it has committed: look the changes up before"
+              + " you repeat the transaction",
+          ConfirmedCommit.UNKNOWN_OUTCOME,
+          e);
+    }
+  }
+
   private void writeAndCommit(List<Waiting> all) throws SQLException {
     Map<OutboxWriter, List<MessageDraft>> byWriter = new LinkedHashMap<>();
     all.forEach(
         it -> byWriter.computeIfAbsent(it.writer(), _ -> new ArrayList<>()).add(it.message()));
     boolean pipelined = byWriter.size() == 1 && DriverConnection.canPipeline(target);
+    List<GuardedInsert> statements = new ArrayList<>();
     for (Map.Entry<OutboxWriter, List<MessageDraft>> rows : byWriter.entrySet()) {
       proof.onStatement(true);
-      List<GuardedInsert> inserts = rows.getKey().writeLast(target, rows.getValue(), pipelined);
-      if (!inserts.isEmpty()) {
-        proof.verify();
-        commitWith(inserts, rows.getKey(), rows.getValue());
-        // The driver sends nothing, but the pool learns that the transaction has ended.
-        target.commit();
-        return;
-      }
+      statements.addAll(rows.getKey().writeLast(target, rows.getValue(), pipelined));
     }
     // The proof comes last, because a driver can also hide a rollback in the inserts.
     proof.verify();
-    ConfirmedCommit.commit(target);
-  }
-
-  private void commitWith(
-      List<GuardedInsert> statements, OutboxWriter writer, List<MessageDraft> messages)
-      throws SQLException {
+    boolean hasMessages = !statements.isEmpty();
+    DeferredRow row = deferred;
+    deferred = null;
+    if (row != null) {
+      statements.addFirst(row.beforeCommit());
+    }
     try {
-      for (Iterator<List<GuardedInsert>> parts = Sql.parts(statements, MAX_PIPELINED).iterator();
-          parts.hasNext(); ) {
-        List<GuardedInsert> part = parts.next();
-        String sql = part.stream().map(GuardedInsert::sql).collect(Collectors.joining("; "));
-        Object[] values = part.stream().flatMap(it -> it.values().stream()).toArray();
-        if (parts.hasNext()) {
-          Sql.on(target).run(sql, PreparedStatement::execute, values);
-        } else {
-          ConfirmedCommit.withStatements(target, sql, _ -> true, values);
-        }
-      }
+      commitWith(statements);
     } catch (SQLException e) {
       // After a failed insert, PostgreSQL skips the commit. Any other failure is the commit's.
-      if (DriverConnection.isAborted(target)) {
-        throw writer.onRefusal(messages, e);
+      if (statements.isEmpty() || !DriverConnection.isAborted(target)) {
+        throw e;
+      }
+      if (row != null) {
+        row.onRefusal(e);
+      }
+      if (hasMessages) {
+        OutboxWriter writer = all.getFirst().writer();
+        throw writer.onRefusal(all.stream().map(Waiting::message).toList(), e);
       }
       throw e;
     }
+  }
+
+  private void commitWith(List<GuardedInsert> statements) throws SQLException {
+    if (statements.isEmpty()) {
+      ConfirmedCommit.commit(target);
+      return;
+    }
+    for (Iterator<List<GuardedInsert>> parts = Sql.parts(statements, MAX_PIPELINED).iterator();
+        parts.hasNext(); ) {
+      List<GuardedInsert> part = parts.next();
+      String sql = part.stream().map(GuardedInsert::sql).collect(Collectors.joining("; "));
+      Object[] values = part.stream().flatMap(it -> it.values().stream()).toArray();
+      if (parts.hasNext()) {
+        Sql.on(target).run(sql, PreparedStatement::execute, values);
+      } else {
+        ConfirmedCommit.withStatements(target, sql, _ -> true, values);
+      }
+    }
+    // The driver sends nothing, but the pool learns that the transaction has ended.
+    target.commit();
   }
 }

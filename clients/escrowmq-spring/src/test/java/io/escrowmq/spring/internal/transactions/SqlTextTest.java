@@ -12,6 +12,20 @@ final class SqlTextTest {
   @CsvSource(
       delimiter = '|',
       value = {
+        "/* load */ SELECT count(*) FROM bank.card c where id in (?)|true",
+        "select book(?)|false",
+        "select * from bank.book (?)|false",
+        "delete from card|false",
+        "with gone as (delete from card returning id) select * from gone|false"
+      })
+  void onlyAQueryOfATableChangesNothing(String sql, boolean query) {
+    assertThat(SqlText.queriesTable(sql)).isEqualTo(query);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
         "update card set state = ?|true",
         "/* update Card */ UPDATE card set state = ?;|true",
         "(select 1) union (select 2)|true",

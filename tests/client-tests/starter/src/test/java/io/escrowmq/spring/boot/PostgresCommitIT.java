@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -239,6 +240,46 @@ final class PostgresCommitIT {
 
     assertThat(app.received()).containsExactly("paid");
     assertThat(timeouts).as("the timeout of the application's statements").containsExactly(0);
+  }
+
+  /** The outbox gets a row twice, so the listener takes the duplicate for a first delivery. */
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "sending", "savepoint", "failing"})
+  void aDuplicateWhoseInboxRowWaitsForTheCommitHasNoEffect(String work) {
+    start("twice_" + work, "");
+    AtomicInteger calls = new AtomicInteger();
+    app.sql.execute("create table effect (id serial)");
+    app.onMessage(text -> {
+      if (text.equals("paid")) {
+        calls.incrementAndGet();
+        app.sql.update("insert into effect default values");
+        switch (work) {
+          case "sending" -> app.send("notice");
+          case "savepoint" -> app.onConnection(it -> it.rollback(it.setSavepoint()));
+          case "failing" -> app.book(1);
+          default -> {}
+        }
+      }
+    });
+
+    app.inTransaction(() -> {
+      app.send("paid");
+      // Rows from the future pass the test of the relay's delay on a slow machine too.
+      app.sql.update("update escrow_outbox set created_at_ms = created_at_ms + 60000");
+      app.sql.update(
+          """
+          insert into escrow_outbox (nonce, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body)
+          select nonce / 2, message_id, topic, key_hash, created_at_ms, body_bytes, properties, body
+          from escrow_outbox where body = 'paid'
+          """);
+    });
+
+    app.received(); // the next marker follows the listener's own message
+    assertThat(app.received())
+        .isEqualTo(work.equals("sending") ? List.of("paid", "notice") : List.of("paid"));
+    assertThat(calls).as("calls, of which the second was rolled back").hasValue(2);
+    assertThat(app.sql.queryForList("select id from effect")).hasSize(1);
+    assertThat(app.failures).isEmpty();
   }
 
   @Test

@@ -1,7 +1,5 @@
-package io.escrowmq.spring.internal.outbox;
+package io.escrowmq.spring.internal.transactions;
 
-import io.escrowmq.spring.internal.outbox.OutboxRelays.Place;
-import io.escrowmq.spring.internal.transactions.DatabaseAccess;
 import io.escrowmq.tables.internal.DatabaseLogin;
 import io.escrowmq.tables.internal.GuardedInsert;
 import io.escrowmq.tables.internal.Sql;
@@ -19,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Knows the table that an insert on PostgreSQL must reach if it shares the round trip of the
  * commit, where its result arrives too late to check. Thread-safe.
  */
-final class PipelinedTable {
+public final class PipelinedTable {
   private static final Logger log = LoggerFactory.getLogger(PipelinedTable.class);
 
   /** Each restart of the database adds a login. */
@@ -41,17 +39,18 @@ final class PipelinedTable {
    * The table that a login reaches.
    *
    * @param name the name with its schema
+   * @param location the server, the database and the schema
    */
-  record Target(String name, Place place) {}
+  public record Target(String name, String location, DatabaseLogin login) {}
 
   /** A tenant's table is known only from the result of the insert. */
-  PipelinedTable(DatabaseAccess database) {
-    this.table = database.qualified(OutboxRelays.TABLE);
+  public PipelinedTable(DatabaseAccess database, String table) {
+    this.table = database.qualified(table);
     this.enabled = !database.listsTenants();
   }
 
   /** Returns empty if the insert needs a round trip of its own. */
-  Optional<Target> reachedBy(Connection connection) throws SQLException {
+  public Optional<Target> reachedBy(Connection connection) throws SQLException {
     if (!enabled) {
       return Optional.empty();
     }
@@ -71,8 +70,7 @@ final class PipelinedTable {
       return Optional.empty();
     }
     Sql.Mapper<ResultSet, Target> reader =
-        row ->
-            new Target(row.getString(1), new Place(login.server() + " " + row.getString(2), login));
+        row -> new Target(row.getString(1), login.server() + " " + row.getString(2), login);
     Optional<Target> target = sql.query(IDENTIFY, reader, table).stream().findFirst();
     if (target.isPresent()) {
       targets.put(login, target);
@@ -80,7 +78,7 @@ final class PipelinedTable {
     return target;
   }
 
-  void onFailure(SQLException failure) {
+  public void onFailure(SQLException failure) {
     forget();
     if (enabled && GuardedInsert.WRONG_TABLE.equals(failure.getSQLState())) {
       enabled = false;
@@ -90,7 +88,7 @@ final class PipelinedTable {
     }
   }
 
-  void forget() {
+  public void forget() {
     targets.clear();
   }
 }
