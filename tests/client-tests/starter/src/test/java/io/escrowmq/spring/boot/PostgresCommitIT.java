@@ -215,10 +215,16 @@ final class PostgresCommitIT {
     });
     app.inTransaction(() -> app.send("paid"));
 
-    assertThat(app.received()).isEmpty();
+    // The dead letter blocks its key, so no marker can follow it.
+    await()
+        .atMost(CommitApplication.AWAIT_TIMEOUT)
+        .until(() ->
+            running
+                .server()
+                .get("/api/v1/dead-letters/commit_" + way)
+                .contains("a part of the listener"));
     assertThat(app.failures).singleElement().asString().contains("a part of the listener's work");
-    assertThat(running.server().get("/api/v1/dead-letters/commit_" + way))
-        .contains("a part of the listener");
+    assertThat(app.bookings()).containsExactly(1);
   }
 
   @Test
