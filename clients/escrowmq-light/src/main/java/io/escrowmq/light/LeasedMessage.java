@@ -51,9 +51,10 @@ final class LeasedMessage extends InFlightMessage {
     this.renewedNanos = batch.fetchedNanos();
   }
 
+  /** An ordered pop gets a queue only when the messages of earlier pops have left it. */
   @Override
   public Object source() {
-    return broker;
+    return origin().ordered() ? batch() : broker;
   }
 
   @Override
