@@ -12,11 +12,14 @@
 
   <artifactId>bench-kafka</artifactId>
   <name>EscrowMQ :: bench-kafka</name>
-  <description>The Kafka broker and clients of ./mq bench speed and transfer, and the Kafka Streams versions of the topologies of ./mq bench streams. Its test compares random topologies with Kafka Streams. Only these commands and the profile campaign build this module.</description>
+  <description>The Kafka broker and clients of ./mq bench speed, transfer and keys, and the Kafka Streams versions of the topologies of ./mq bench streams. Its test compares random topologies with Kafka Streams. Only these commands and the profile campaign build this module.</description>
 
   <properties>
     <escrowmq.client-side>true</escrowmq.client-side>
     <kafka.version>4.4.0</kafka.version>
+    <parallel-consumer.version>0.5.3.3</parallel-consumer.version>
+    <!-- The client of the parallel consumer, which fails on 4.4.0 for lack of the class CloseableIterator. -->
+    <parallel-consumer.client.version>3.9.1</parallel-consumer.client.version>
     <!-- The version that Kafka Streams uses. -->
     <rocksdb.version>10.1.3</rocksdb.version>
   </properties>
@@ -37,6 +40,11 @@
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-server</artifactId>
       <version>${kafka.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.confluent.parallelconsumer</groupId>
+      <artifactId>parallel-consumer-core</artifactId>
+      <version>${parallel-consumer.version}</version>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>
@@ -65,6 +73,7 @@
               </compileSourceRoots>
               <includes>
                 <include>io/escrowmq/benchmarks/kafka/*.java</include>
+                <include>io/escrowmq/benchmarks/keys/shared/*.java</include>
                 <include>io/escrowmq/benchmarks/speed/shared/*.java</include>
                 <include>io/escrowmq/benchmarks/streams/shared/*.java</include>
                 <include>io/escrowmq/benchmarks/transfer/shared/*.java</include>
@@ -86,6 +95,24 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>parallel-consumer-client</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-clients</artifactId>
+                  <version>${parallel-consumer.client.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <stripVersion>true</stripVersion>
+              <outputDirectory>${project.build.directory}/parallel-consumer</outputDirectory>
             </configuration>
           </execution>
         </executions>

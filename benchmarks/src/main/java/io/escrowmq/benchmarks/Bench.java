@@ -9,6 +9,7 @@ import io.escrowmq.benchmarks.growth.GrowthBenchmark;
 import io.escrowmq.benchmarks.harness.BenchmarkSetup;
 import io.escrowmq.benchmarks.harness.ThrowingRunnable;
 import io.escrowmq.benchmarks.history.HistoryBenchmark;
+import io.escrowmq.benchmarks.keys.KeyOrderBenchmark;
 import io.escrowmq.benchmarks.scaleout.ScaleOutBenchmark;
 import io.escrowmq.benchmarks.speed.ArchiveBenchmark;
 import io.escrowmq.benchmarks.speed.SpeedBenchmark;
@@ -46,6 +47,7 @@ public final class Bench {
         light    memory per connected gRPC client, and the latency from producer to consumer
         transfer  transfers from debit to credit in a Spring Boot application, compared with a hand-written outbox and Kafka
         outbox   an alias of transfer
+        keys     listeners that keep the order of 10,000 keys, compared with a Kafka consumer group and Confluent's parallel consumer
         spring   the overhead of the Spring template over the official client, and the latency of an application's first messages
         saga     three-step sagas on PostgreSQL, compared with Seata, whose server listens on all addresses during the run;
                  then a restart with many open sagas (--turns 0 measures only the restart)
@@ -178,6 +180,7 @@ public final class Bench {
     ThrowingRunnable transfer = () -> configured(() -> new TransferBenchmark(setup)).run();
     all.put("transfer", transfer);
     all.put("outbox", transfer);
+    all.put("keys", () -> configured(() -> new KeyOrderBenchmark(setup)).run());
     all.put("spring", () -> new SpringBenchmark(setup).run());
     all.put("saga", () -> new SagaBenchmark(setup).run());
     all.put("speed", () -> configured(() -> new SpeedBenchmark(setup)).run());
@@ -214,6 +217,7 @@ public final class Bench {
             AgedStoreBenchmark.USAGE,
             ScaleOutBenchmark.USAGE,
             TransferBenchmark.USAGE,
+            KeyOrderBenchmark.USAGE,
             SpeedBenchmark.USAGE));
     System.exit(Stream.of(arguments).anyMatch(it -> it.matches("(--)?help")) ? 0 : 2);
   }

@@ -110,7 +110,15 @@ final class StarterTransferService implements TransferService {
 
   @Override
   public void pay(BankTransfer transfer) {
-    ledger.debit(transfer, () -> messages.send(topic, transfer));
+    ledger.debit(transfer, () -> send(transfer));
+  }
+
+  private void send(BankTransfer transfer) {
+    if (topic.endsWith(TransferSides.KEYED_SUFFIX)) {
+      messages.to(topic).orderingKey(Integer.toString(transfer.from())).send(transfer);
+    } else {
+      messages.send(topic, transfer);
+    }
   }
 
   @Override

@@ -25,7 +25,8 @@ public final class TransferBenchmark {
         --what PARTS         spread (10,000 accounts), hot (one debited account), latency, drain; on request also bytes
                              (the growth of the tables on PostgreSQL), and ladder (the cost of each part of the product)
         --side NAMES         local (no broker), kafka, kafka-batch, outbox, outbox-batch, outbox-shared, kafka-jpa and
-                             outbox-jpa (with entities), half, half-jdbc and outbox-jdbc (the broker's store is in the database)
+                             outbox-jpa (with entities), half, half-jdbc and outbox-jdbc (the broker's store is in the database),
+                             outbox-keyed (the debited account is the ordering key)
         --rung NAMES         ladder: hand-written, inbox-table, outbox-table, client, relay, kept-batches, conversion,
                              send-hooks, container, listener-hooks, checkpoints, observations
         --seconds N          measured time of each side in each part, in five turns (default 8); a ratio is their median

@@ -72,6 +72,7 @@ final class TransferRounds {
     }
     setup.print("%n");
     printVariants(setup, TransferSides.JDBC_SUFFIX, "the store in the database to the commitlog");
+    printVariants(setup, TransferSides.KEYED_SUFFIX, "an ordering key to none");
     printCosts(setup);
   }
 

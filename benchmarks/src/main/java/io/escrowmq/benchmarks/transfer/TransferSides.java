@@ -39,6 +39,7 @@ final class TransferSides implements AutoCloseable {
           "outbox",
           "outbox-batch",
           "outbox-shared",
+          "outbox-keyed",
           "kafka-jpa",
           "outbox-jpa",
           "half",
@@ -47,6 +48,9 @@ final class TransferSides implements AutoCloseable {
 
   /** Marks a side whose broker has its store in the banks' database. */
   static final String JDBC_SUFFIX = "-jdbc";
+
+  /** Marks a side that sends with the debited account as its ordering key. */
+  static final String KEYED_SUFFIX = "-keyed";
 
   private static final String CHECKPOINTS = "escrowmq.client.recovery.checkpoints";
 
