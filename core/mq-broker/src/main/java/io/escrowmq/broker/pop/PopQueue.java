@@ -161,6 +161,10 @@ final class PopQueue implements GroupCursor.PopRounds {
         new LeaseExpiryTimer(group, queue, runtime, counters);
     private RoundCounts counts = new RoundCounts();
     private @Nullable PopQueueState loadedState;
+
+    /** Whether a write has failed, and the store may have a state that is not loaded. */
+    private boolean discarded;
+
     private boolean lazyWriteScheduled;
     private boolean ordered;
     private boolean lastPopOrdered;
@@ -397,6 +401,7 @@ final class PopQueue implements GroupCursor.PopRounds {
       if (loadedState == null) {
         overdue.requireNone();
         loadedState = store.restore();
+        discarded = false;
       }
       return loadedState;
     }
@@ -413,7 +418,7 @@ final class PopQueue implements GroupCursor.PopRounds {
       cursor.endRound(loadedState);
       drainedHint = DrainedHint.of(loadedState, runtime.time().steadyMs());
       PullHint before = pullHint;
-      pullHint = before.next(loadedState, drainedHint, wakeWaiters);
+      pullHint = discarded ? before : before.next(loadedState, drainedHint, wakeWaiters);
       wakeWaiters |= before.full() && !pullHint.full();
     }
 
@@ -438,6 +443,7 @@ final class PopQueue implements GroupCursor.PopRounds {
       counts = new RoundCounts();
       loadedState = null;
       drainedHint = DrainedHint.NOT_DRAINED;
+      discarded = true;
       pullHint = pullHint.unknown();
       store.clearPending();
       cursor.endRound(null);
