@@ -3,6 +3,7 @@ package io.escrowmq.simulation;
 import io.escrowmq.broker.recovery.QuarantineDecision;
 import io.escrowmq.broker.recovery.RecoveryKind;
 import io.escrowmq.simulation.cluster.ClusterStep;
+import io.escrowmq.simulation.cluster.KeyOrderStep;
 import io.escrowmq.simulation.cluster.RestoreStep;
 import io.escrowmq.simulation.steps.StepKind;
 import java.util.ArrayList;
@@ -56,13 +57,15 @@ final class Campaign {
   enum Target {
     BROKERS,
     CLUSTERS,
-    RESTORES;
+    RESTORES,
+    KEYS;
 
     Scenario scenario(long seed) {
       return switch (this) {
         case BROKERS -> BrokerScenario.of(seed);
         case CLUSTERS -> ClusterScenario.of(seed);
         case RESTORES -> RestoreScenario.of(seed);
+        case KEYS -> KeyOrderScenario.of(seed);
       };
     }
 
@@ -74,6 +77,10 @@ final class Campaign {
             Stream.concat(
                 Stream.of(ClusterStep.Kind.values()).map(Enum::name),
                 REQUIRED_CLUSTER_EVENTS.stream());
+        case KEYS ->
+            Stream.concat(
+                Stream.of(KeyOrderStep.Kind.values()).map(Enum::name),
+                Stream.of("died-from-crashes", "no-lease", "late", "resized", "taken-over"));
         case RESTORES ->
             Stream.concat(
                 Stream.of(RestoreStep.Kind.values()).map(Enum::name),

@@ -3,6 +3,7 @@ package io.escrowmq.simulation;
 import io.escrowmq.simulation.cluster.ClusterRun;
 import io.escrowmq.simulation.cluster.Outages;
 import io.escrowmq.simulation.cluster.RestoreConfiguration;
+import io.escrowmq.simulation.cluster.RestoreConfiguration.Listening;
 import io.escrowmq.simulation.cluster.RestoreRun;
 import io.escrowmq.simulation.cluster.RestoreStep;
 import io.escrowmq.simulation.cluster.RestoreStep.Kind;
@@ -22,13 +23,19 @@ record RestoreScenario(long seed, RestoreConfiguration configuration, List<Resto
   private static final int MIN_STEPS = 10;
   private static final int MAX_STEPS = 35;
 
+  /** Most seeds use the default of Spring listeners. */
+  private static final List<Listening> LISTENINGS =
+      Stream.concat(
+              Stream.of(Listening.values()), Collections.nCopies(4, Listening.KEYED_PULL).stream())
+          .toList();
+
   static RestoreScenario of(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     var configuration =
         new RestoreConfiguration(
             new ClusterRun.Configuration(random.nextInt(1, 4), random.nextInt(1, 4), seed % 2 == 1),
             random.nextInt(1, 3),
-            anyOf(List.of(RestoreConfiguration.Listening.values()), random),
+            anyOf(LISTENINGS, random),
             random.nextInt(8) == 0,
             random.nextInt(3) == 0,
             Set.of());

@@ -39,6 +39,23 @@ class RestoreSimulationIT {
   }
 
   @Test
+  void aListenerThatReportsItsProgressReplaysEachKeyInOrder() {
+    List<RestoreStep> steps =
+        List.of(
+            new RestoreStep(Kind.TRANSFER, 0, 6, 0),
+            new RestoreStep(Kind.TRANSFER, 0, 6, 12_000),
+            new RestoreStep(Kind.RESTORE_RECEIVER, 0, 1, 0),
+            new RestoreStep(Kind.TRANSFER, 0, 6, 0));
+
+    ScenarioRunner.Result result =
+        ScenarioRunner.run(
+            new RestoreScenario(1, configuration(Listening.KEYED_PULL, Set.of()), steps));
+
+    assertThat(result.failure().map(Failure::report)).isEmpty();
+    assertThat(result.history().counts()).containsKeys("session-ended", "retried", "late");
+  }
+
+  @Test
   void theCheckpointOfAReceiverRevealsALostSite() {
     // Pops present no offsets, and the official consumer's offsets are not checked.
     RestoreConfiguration configuration =

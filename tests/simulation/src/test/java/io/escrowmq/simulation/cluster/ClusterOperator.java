@@ -50,6 +50,11 @@ final class ClusterOperator {
   }
 
   void setUp() {
+    setUp(GroupReaders.GROUPS, SagaWorkload.STEPS, MAX_RETRIES);
+  }
+
+  /** Creates the topic, the groups that read it, and other groups. */
+  void setUp(List<String> readers, List<String> others, int maxRetries) {
     cluster.submit(
         "set-up",
         () ->
@@ -60,14 +65,14 @@ final class ClusterOperator {
                       CatalogKind.TOPIC,
                       MessageLedger.TOPIC,
                       TopicConfig.of(MessageLedger.TOPIC, 2));
-                  Stream.concat(GroupReaders.GROUPS.stream(), SagaWorkload.STEPS.stream())
+                  Stream.concat(readers.stream(), others.stream())
                       .forEach(
-                          it -> draft.put(CatalogKind.GROUP, it, GroupConfig.of(it, MAX_RETRIES)));
+                          it -> draft.put(CatalogKind.GROUP, it, GroupConfig.of(it, maxRetries)));
                 }));
     cluster.awaitNone(
         Invariant.CATALOG, "the catalog accepts no change: %s", cluster::unfinishedWork);
     // A reduction of the queues waits only for the groups that have an offset in the topic.
-    for (String group : GroupReaders.GROUPS) {
+    for (String group : readers) {
       client.retry(() ->
           client.ask(
               0,

@@ -22,7 +22,14 @@ public record RestoreConfiguration(
   public enum Listening {
     ORDERED_PULL,
     UNORDERED_PULL,
-    POP
+    POP,
+    KEYED_PULL,
+    KEYED_POP;
+
+    /** Whether the listeners keep the order of keys, and send progress reports. */
+    boolean isKeyed() {
+      return this == KEYED_PULL || this == KEYED_POP;
+    }
   }
 
   /** The parts of the product that the promise depends on. */

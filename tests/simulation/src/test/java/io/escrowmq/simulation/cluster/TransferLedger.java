@@ -177,7 +177,8 @@ final class TransferLedger {
     for (Transfer credit : credits) {
       Invariant.TRANSFER.require(seen.add(credit), "%s was credited twice", credit);
       // An admitted copy lacks the original's debits, so those are held while their keys continue.
-      if (configuration.listening() == Listening.ORDERED_PULL
+      if ((configuration.listening() == Listening.ORDERED_PULL
+              || configuration.listening().isKeyed())
           && !copyHasSent
           && debits.contains(credit)
           && !resentElsewhere.contains(credit)

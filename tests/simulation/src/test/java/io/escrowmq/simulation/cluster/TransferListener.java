@@ -13,6 +13,7 @@ import io.escrowmq.simulation.cluster.RestoreConfiguration.Safeguard;
 import io.escrowmq.simulation.nodes.SimulatedConnection;
 import io.escrowmq.simulation.threads.SimulatedProcess;
 import io.escrowmq.spi.protocol.PopRequest;
+import io.escrowmq.spi.protocol.ProgressReport;
 import io.escrowmq.spi.protocol.SendBackRequest;
 import io.escrowmq.spi.protocol.positions.ConsumerPosition;
 import io.escrowmq.spi.storage.Message;
@@ -136,7 +137,9 @@ final class TransferListener {
           if (configuration.has(Safeguard.CHECKPOINTS) && !(subscribed && isOpen())) {
             return;
           }
-          if (configuration.listening() != Listening.POP) {
+          if (configuration.listening().isKeyed()) {
+            subscribe(current, instance);
+          } else if (configuration.listening() != Listening.POP) {
             pullQueues(current, instance);
           } else {
             pop(current);
@@ -170,6 +173,56 @@ final class TransferListener {
     current.readers().clear();
     current = newSession();
     subscribed = false;
+  }
+
+  /** Runs a subscription until its session ends. */
+  private void subscribe(Session session, int instance) {
+    var settings =
+        new KeyedSubscription.Settings(
+            group,
+            service.role().input(),
+            configuration.listening() == Listening.KEYED_POP ? Receiving.POP : Receiving.PULL,
+            KeyedSubscription.BATCH_SIZE,
+            new ProgressReport.FailureRules(Integer.MAX_VALUE, true));
+    KeyedListener listener = new SessionListener(session, instance);
+    var lossy = new ConsumerConnection(cluster, process, shard, () -> true);
+    new KeyedSubscription(settings, lossy, listener, new CallGate(process)).start();
+    process.await(() -> !listener.isActive(), Long.MAX_VALUE);
+  }
+
+  private final class SessionListener implements KeyedListener {
+    private final Session session;
+    private final int instance;
+
+    SessionListener(Session session, int instance) {
+      this.session = session;
+      this.instance = instance;
+    }
+
+    @Override
+    public ProgressReport.Outcome call(Message message, long fetchedAtMs) {
+      if (process.oneIn(FAILURE_RARITY)) {
+        cluster.record("retried", Transfer.of(message) + " by " + process);
+        return ProgressReport.Outcome.FAILED;
+      }
+      process(session.checkpoints(), message, fetchedAtMs);
+      return ProgressReport.Outcome.DONE;
+    }
+
+    @Override
+    public boolean isActive() {
+      return session.checkpoints().isValid() && session.checkpoints().equals(current.checkpoints());
+    }
+
+    @Override
+    public boolean isAssigned(QueueId queue) {
+      return queue.queue() % configuration.instances() == instance;
+    }
+
+    @Override
+    public void afterCheckpoint(Runnable action) {
+      session.afterCheckpoint().add(action);
+    }
   }
 
   private void pop(Session session) {

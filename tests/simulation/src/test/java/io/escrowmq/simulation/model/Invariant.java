@@ -8,6 +8,12 @@ public enum Invariant {
   VISIBILITY,
   /** The messages of a key are stored and delivered in the order in which they became visible. */
   KEY_ORDER,
+  /** A message that fails, hangs or crashes its consumer delays no other key. */
+  KEY_ISOLATION,
+  /** Only a failure, or a crash while a message runs alone, costs the message an attempt. */
+  ATTEMPTS,
+  /** A pulled message that succeeds promptly gets no lease. */
+  PROMPT_SUCCESS,
   /** A started group receives every matching message, and repeats one only for a reason. */
   DELIVERY,
   /** An unordered pop takes the messages of the highest priority first. */

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** A client's connection, which collects the broker's pushes. */
@@ -18,10 +19,16 @@ public final class SimulatedConnection implements ClientConnection {
   private final String id;
   private final Supplier<Caller> caller;
   private final List<ServerPush> pushes = new CopyOnWriteArrayList<>();
+  private BooleanSupplier open = () -> true;
 
   public SimulatedConnection(String id, Supplier<Caller> caller) {
     this.id = id;
     this.caller = caller;
+  }
+
+  public SimulatedConnection openWhile(BooleanSupplier condition) {
+    open = condition;
+    return this;
   }
 
   public <T extends ServerPush> List<T> pushes(Class<T> type) {
@@ -45,7 +52,7 @@ public final class SimulatedConnection implements ClientConnection {
 
   @Override
   public boolean isOpen() {
-    return true;
+    return open.getAsBoolean();
   }
 
   @Override
