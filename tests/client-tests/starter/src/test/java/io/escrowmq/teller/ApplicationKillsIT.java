@@ -79,7 +79,8 @@ final class ApplicationKillsIT {
   @Test
   void aPaymentThatWasCommittedJustBeforeAKillArrivesOnce(EscrowServer server) throws Exception {
     try (DevPostgres database = DevPostgres.start()) {
-      BankApplicationLauncher tellers = new BankApplicationLauncher(directory);
+      BankApplicationLauncher tellers =
+          new BankApplicationLauncher(directory, BankApplication.class);
       String url = database.url("once");
       List<String> names = List.of(unique("payer"), unique("payee"));
       Bank payer = new Bank(names, mode, unique("once"), url, server.address(), tellers);
@@ -155,7 +156,7 @@ final class ApplicationKillsIT {
     long seed = Long.getLong("escrowmq.seed", ThreadLocalRandom.current().nextLong());
     System.out.println("application kills: replay with -Descrowmq.seed=" + seed);
     Random random = new Random(seed);
-    BankApplicationLauncher tellers = new BankApplicationLauncher(directory);
+    BankApplicationLauncher tellers = new BankApplicationLauncher(directory, BankApplication.class);
     rehearse(
         tellers,
         new Bank(

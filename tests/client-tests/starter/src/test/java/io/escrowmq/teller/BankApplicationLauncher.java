@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.spi.ToolProvider;
 
 /**
- * Starts the processes of {@link BankApplication}. After a training run, they start in a third of
- * the time.
+ * Starts the processes of an application. After a training run, they start in a third of the time.
  */
 final class BankApplicationLauncher {
 
+  private final Class<?> application;
   private final Path log;
   private final String classPath;
   private final Path startCache;
@@ -26,7 +26,8 @@ final class BankApplicationLauncher {
    *
    * @param directory the folder for the log and the class cache
    */
-  BankApplicationLauncher(Path directory) throws IOException {
+  BankApplicationLauncher(Path directory, Class<?> application) throws IOException {
+    this.application = application;
     this.log = directory.resolve("teller.log");
     this.classPath = packed(directory);
     this.startCache = directory.resolve("teller.aot");
@@ -68,7 +69,7 @@ final class BankApplicationLauncher {
     command.add("-Dstep=" + step);
     command.add("-Dtimes=" + times);
     command.addAll(List.of("-cp", classPath));
-    command.add(BankApplication.class.getName());
+    command.add(application.getName());
     settings.forEach((name, value) -> command.add("--" + name + "=" + value));
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
