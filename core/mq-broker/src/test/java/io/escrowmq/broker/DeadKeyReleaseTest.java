@@ -102,6 +102,22 @@ final class DeadKeyReleaseTest {
     assertThat(group.consume()).containsExactly("a2", "a3");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theKeyContinuesWhenItsLetterIsGoneBeforeAnyPassHasReadIt(boolean deleted) {
+    group.send("c1", "c2");
+    group.fail(group.pop().getFirst(), 1);
+    group.fail(group.pop().getFirst(), 1);
+
+    if (deleted) {
+      fixture.broker.topics().delete(LETTERS.topic());
+    } else {
+      group.change(new Purge(), 0, 1);
+    }
+
+    assertThat(group.consume()).containsExactlyInAnyOrder("a2", "a3", "c2");
+  }
+
   @Test
   void theKeyContinuesOnceAHandlerHasConsumedItsLetter() {
     group.send("c1", "c2");

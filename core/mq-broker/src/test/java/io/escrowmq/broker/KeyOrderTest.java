@@ -11,9 +11,11 @@ import static io.escrowmq.spi.protocol.ProgressReport.Outcome.FAILED;
 import static io.escrowmq.spi.protocol.ProgressReport.Outcome.RETURNED;
 import static io.escrowmq.spi.protocol.ProgressReport.Outcome.RUNNING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.runtime.TableScan;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.ProgressReport;
 import io.escrowmq.spi.protocol.ProgressReport.FailureRules;
 import io.escrowmq.spi.protocol.ProgressReport.Status;
@@ -94,6 +96,23 @@ final class KeyOrderTest {
 
     assertThat(popper.committed()).isEqualTo(5);
     assertThat(List.of(rows("pop-leases"), rows("waiting-keys"))).allMatch(List::isEmpty);
+  }
+
+  @Test
+  void aKeyKeepsWaitingWhileTheOutcomeOfAWriteIsUnknown() {
+    ReaderFixture reader = failAtFirstOf("a1", "b1");
+    send("c1");
+    assertThat(reader.pull()).containsExactly("c1");
+    send("a2");
+
+    site.storage.missDeadline();
+    assertThatThrownBy(() -> reader.report(FAILED, "c1")).isInstanceOf(BrokerException.class);
+    assertThatThrownBy(() -> reader.report(FAILED, "c1")).isInstanceOf(BrokerException.class);
+    assertThatThrownBy(reader::pull).isInstanceOf(BrokerException.class);
+
+    site.storage.goOn();
+    assertThat(reader.pull()).isEmpty();
+    assertThat(reader.flags).containsExactly(Flag.RECORDED);
   }
 
   @Test

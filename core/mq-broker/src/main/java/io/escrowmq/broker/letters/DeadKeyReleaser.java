@@ -103,13 +103,7 @@ public final class DeadKeyReleaser implements BrokerFeature {
 
   @Override
   public void loadState() {
-    cursors
-        .deadKeys()
-        .load((group, it) ->
-            groups
-                .computeIfAbsent(group, BlockedGroup::new)
-                .dead
-                .computeIfAbsent(new Place(it.queue(), it.offset()), DeadMessage::new));
+    cursors.deadKeys().load((group, _) -> groups.computeIfAbsent(group, BlockedGroup::new));
   }
 
   @Override
@@ -168,11 +162,26 @@ public final class DeadKeyReleaser implements BrokerFeature {
     private final String group;
     private final Map<QueueId, Long> readUntil = new HashMap<>();
 
+    /** Whether a letter may have been removed before a pass has read it. */
+    private boolean missedLetters = true;
+
     BlockedGroup(String group) {
       this.group = group;
     }
 
+    private void loadMissed() {
+      if (missedLetters) {
+        cursors
+            .deadKeys()
+            .loadGroup(
+                group,
+                it -> dead.computeIfAbsent(new Place(it.queue(), it.offset()), DeadMessage::new));
+        missedLetters = false;
+      }
+    }
+
     void forget(String topic) {
+      missedLetters |= topic.equals(TopicNames.deadLetterOf(group));
       readUntil.keySet().removeIf(it -> it.topic().equals(topic));
       dead.keySet().removeIf(it -> it.queue().topic().equals(topic));
       for (DeadMessage it : dead.values()) {
@@ -182,6 +191,7 @@ public final class DeadKeyReleaser implements BrokerFeature {
     }
 
     void release() {
+      loadMissed();
       readLetters();
       pass++;
       Set<DeadMessage> free = withSettledLetters();
@@ -289,8 +299,10 @@ public final class DeadKeyReleaser implements BrokerFeature {
 
     private void readLetters() {
       for (QueueId queue : topics.readQueues(TopicNames.deadLetterOf(group))) {
+        long readBefore = readUntil.getOrDefault(queue, 0L);
         long end = storage.log().bounds(queue).max();
         unread(queue, end).gather(Gatherers.windowFixed(PAGE_SIZE)).forEach(this::onLetters);
+        missedLetters |= storage.log().bounds(queue).min() > readBefore;
         readUntil.put(queue, end);
       }
     }

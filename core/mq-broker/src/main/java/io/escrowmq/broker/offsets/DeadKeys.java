@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Finds the keys that dead letters block, without loading their queues. Thread-safe. */
 public final class DeadKeys {
@@ -26,7 +27,16 @@ public final class DeadKeys {
 
   /** Passes each stored dead message to the action, with its group. Blocks. */
   public void load(BiConsumer<String, OriginalReference> action) {
-    for (List<TableRow> next = firstAfter(Optional.empty()); !next.isEmpty(); ) {
+    load(Bytes.EMPTY, action);
+  }
+
+  /** Passes each stored dead message of one group to the action. Blocks. */
+  public void loadGroup(String group, Consumer<OriginalReference> action) {
+    load(Bytes.utf8(group + "@"), (_, it) -> action.accept(it));
+  }
+
+  private void load(Bytes prefix, BiConsumer<String, OriginalReference> action) {
+    for (List<TableRow> next = firstAfter(prefix, Optional.empty()); !next.isEmpty(); ) {
       String[] parts = next.getFirst().key().asUtf8().split("@", -1);
       String group = parts[0];
       QueueId queue = new QueueId(parts[1], Integer.parseInt(parts[2]));
@@ -37,12 +47,12 @@ public final class DeadKeys {
                 onBlocking(group, it);
                 action.accept(group, new OriginalReference(queue, it.offset(), it.storeTimeMs()));
               });
-      next = firstAfter(Optional.of(Bytes.utf8(PopRows.keyOf(group, queue) + "@~")));
+      next = firstAfter(prefix, Optional.of(Bytes.utf8(PopRows.keyOf(group, queue) + "@~")));
     }
   }
 
-  private List<TableRow> firstAfter(Optional<Bytes> key) {
-    return tables.scan(KeyRows.TABLE, Bytes.EMPTY, key, 1);
+  private List<TableRow> firstAfter(Bytes prefix, Optional<Bytes> key) {
+    return tables.scan(KeyRows.TABLE, prefix, key, 1);
   }
 
   /** Must be called before the message's dead letter is written. */
