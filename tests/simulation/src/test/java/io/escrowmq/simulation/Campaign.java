@@ -80,7 +80,8 @@ final class Campaign {
         case KEYS ->
             Stream.concat(
                 Stream.of(KeyOrderStep.Kind.values()).map(Enum::name),
-                Stream.of("died-from-crashes", "no-lease", "late", "resized", "taken-over"));
+                Stream.of(
+                    "died-from-crashes", "no-lease", "skipped", "late", "resized", "taken-over"));
         case RESTORES ->
             Stream.concat(
                 Stream.of(RestoreStep.Kind.values()).map(Enum::name),

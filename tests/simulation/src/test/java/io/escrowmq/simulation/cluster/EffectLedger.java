@@ -6,6 +6,7 @@ import io.escrowmq.simulation.driver.History;
 import io.escrowmq.simulation.model.Invariant;
 import io.escrowmq.simulation.threads.SimulatedProcess;
 import io.escrowmq.spi.protocol.ProgressReport.Outcome;
+import io.escrowmq.spi.protocol.letters.DeathReason;
 import io.escrowmq.spi.storage.Message;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -75,13 +77,16 @@ final class EffectLedger {
       this.kind = kind;
     }
 
+    Place place() {
+      return place;
+    }
+
     void repair() {
       kind = Kind.SEND;
     }
 
     /** Called before an operator's request, which may take effect without a response. */
     void discard() {
-      repair();
       givenUp = true;
       discarded = true;
     }
@@ -110,6 +115,8 @@ final class EffectLedger {
     if (message.topic().equals(MessageLedger.TOPIC)) {
       Item item = new Item(message, shard, nextKinds.get(QueueReader.keyOf(message)));
       items.put(item.body, item);
+    } else if (DeathReason.of(message.propertiesText()).equals(Optional.of(DeathReason.SKIPPED))) {
+      record("skipped", itemOf(message));
     } else if (message.topic().equals(TopicNames.deadLetterOf(GROUP))) {
       Item item = itemOf(message);
       record("dead-lettered", item + " at " + Place.of(shard, message));
@@ -188,6 +195,8 @@ final class EffectLedger {
     process.delay();
     Outcome outcome = item.effective ? Outcome.DONE : behave(process, item);
     record("called", item + " by " + process + ": " + outcome);
+    // A reader ignores the replay of a message whose call is still running.
+    item.deliveredAtMs = time.nowMs();
     item.failures += outcome == Outcome.FAILED ? 1 : 0;
     if (outcome == Outcome.DEAD) {
       item.rejected = true;
@@ -230,6 +239,14 @@ final class EffectLedger {
     return items.values().stream()
         .takeWhile(it -> !it.equals(item))
         .filter(it -> it.key.equals(item.key));
+  }
+
+  /** Returns the messages that have failed, and have neither an effect nor a dead letter. */
+  List<Item> failing() {
+    return items.values().stream()
+        .filter(it -> it.failures > 0 && !it.effective && !it.discarded)
+        .filter(item -> unresolved.stream().noneMatch(it -> it.item().equals(item)))
+        .toList();
   }
 
   List<Letter> unresolved() {

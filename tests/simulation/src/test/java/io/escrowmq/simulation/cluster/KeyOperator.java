@@ -16,13 +16,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Resolves the dead letters of the {@link EffectLedger}'s group, and resets the group. */
 final class KeyOperator {
   private static final String WORKER = "key-operator";
   private static final String PARKING_TOPIC = "parked";
-  private static final int MAX_LETTER_WAIT_MS = 20_000;
+  private static final int MAX_WAIT_MS = 20_000;
 
   private final SimulatedCluster cluster;
   private final EffectLedger ledger;
@@ -34,16 +35,27 @@ final class KeyOperator {
     this.client = new ClusterClient(cluster, WORKER);
   }
 
-  /** Waits a while for a dead letter, and applies the action to it. */
-  void withLetter(KeyOrderStep step, Consumer<Letter> action) {
+  /** Waits a while for a candidate, and applies the action to one. */
+  <T> void withAny(KeyOrderStep step, Supplier<List<T>> candidates, Consumer<T> action) {
     cluster.submit(
         WORKER,
         () -> {
-          if (cluster.clients().await(() -> !ledger.unresolved().isEmpty(), MAX_LETTER_WAIT_MS)) {
-            List<Letter> letters = ledger.unresolved();
-            action.accept(letters.get(step.subject() % letters.size()));
+          if (cluster.clients().await(() -> !candidates.get().isEmpty(), MAX_WAIT_MS)) {
+            List<T> found = candidates.get();
+            action.accept(found.get(step.subject() % found.size()));
             cluster.record(step.kind().name(), "took effect");
           }
+        });
+  }
+
+  void skip(EffectLedger.Item item) {
+    Place at = item.place();
+    item.discard();
+    retry(
+        at.shard(),
+        broker -> {
+          ledger.onOverride();
+          return BrokerAdmin.of(broker).groups().skip(GROUP, at.queue(), at.offset(), false);
         });
   }
 
@@ -99,7 +111,8 @@ final class KeyOperator {
             false,
             NodeSpec.ADMINISTRATOR,
             "simulated");
-    var change = new DeadLetterChange(order, operation, false);
+    // A handler that has consumed earlier letters counts as responsible for this one too.
+    var change = new DeadLetterChange(order, operation, false, true, true);
     cluster.record("changing", letter + " by " + operation);
     cluster.record(
         "changed",

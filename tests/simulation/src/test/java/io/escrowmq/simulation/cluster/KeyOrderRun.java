@@ -122,10 +122,13 @@ public final class KeyOrderRun {
       case HAND_OVER -> consumers.handOver();
       case KILL_CONSUMER -> consumers.process(step.subject()).kill();
       case PAUSE_CONSUMER -> consumers.process(step.subject()).pause(2 * step.durationMs());
-      case RESEND -> keyOperator.withLetter(step, it -> keyOperator.resend(it, step.amount() > 2));
-      case PURGE -> keyOperator.withLetter(step, keyOperator::purge);
-      case MOVE -> keyOperator.withLetter(step, keyOperator::move);
-      case HANDLE -> keyOperator.withLetter(step, keyOperator::handle);
+      case RESEND ->
+          keyOperator.withAny(
+              step, ledger::unresolved, it -> keyOperator.resend(it, step.amount() > 2));
+      case PURGE -> keyOperator.withAny(step, ledger::unresolved, keyOperator::purge);
+      case MOVE -> keyOperator.withAny(step, ledger::unresolved, keyOperator::move);
+      case HANDLE -> keyOperator.withAny(step, ledger::unresolved, keyOperator::handle);
+      case SKIP -> keyOperator.withAny(step, ledger::failing, keyOperator::skip);
       case RESET -> keyOperator.reset(step);
       case RESIZE -> operator.resize(step.subject(), (step.amount() + 1) / 2);
       case GROW -> effective = operator.grow();

@@ -32,6 +32,7 @@ public record KeyOrderStep(Kind kind, int subject, int amount, int thenWaitMs) {
     PURGE,
     MOVE,
     HANDLE,
+    SKIP,
     RESET,
     RESIZE,
     GROW,
