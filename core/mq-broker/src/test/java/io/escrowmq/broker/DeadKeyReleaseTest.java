@@ -148,6 +148,17 @@ final class DeadKeyReleaseTest {
   }
 
   @Test
+  void aReplayedMessageThatWaitsForItsKeyDoesNotWaitForItsOwnLetter() {
+    group.send("c1", "c2", "c3");
+    group.member.ackAll(group.pop());
+    group.failUntilDead();
+
+    reset(4);
+
+    assertThat(group.consume()).containsExactly("c1", "c2", "c3");
+  }
+
+  @Test
   void aReplayThatFailsAgainBlocksTheKeyAgain() {
     reset(0);
     group.failUntilDead();

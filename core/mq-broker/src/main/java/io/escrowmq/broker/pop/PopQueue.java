@@ -347,6 +347,8 @@ final class PopQueue implements GroupCursor.PopRounds {
         }
       }
       plan.keys.waiting.forEach(state::addWaiting);
+      // A replayed message must not wait for its own letter.
+      plan.keys.waiting.keySet().forEach(state.keys()::removeDead);
       state.advance(plan.cursor);
       counts.lost += plan.removals.lost.size();
       counts.deadLettered += plan.removals.deadLetters.size();
