@@ -134,7 +134,7 @@ final class MySqlCommitIT {
     }
   }
 
-  private static String forConnectorJ(String url) {
+  static String forConnectorJ(String url) {
     return url.replace("jdbc:mariadb:", "jdbc:mysql:")
         .replace("sslMode=disable", "sslMode=DISABLED");
   }
