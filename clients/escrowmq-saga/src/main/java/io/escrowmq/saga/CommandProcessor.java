@@ -26,8 +26,8 @@ record CommandProcessor(
   interface Handler {
     StepReply answer(StepAttempt attempt) throws Exception;
 
-    /** Returns the handler that refuses the step, if the attempt that timed out was the last. */
-    default Optional<Handler> refusalAfter(JsonMembers command, Throwable timeout) {
+    /** Returns the handler that refuses the step, if the failed attempt was the last. */
+    default Optional<Handler> refusalAfter(JsonMembers command, Throwable failure) {
       return Optional.empty();
     }
   }
@@ -36,8 +36,11 @@ record CommandProcessor(
   private static final class PostponedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    PostponedException(Throwable cause) {
-      super(cause);
+    private final Throwable failure;
+
+    PostponedException(Throwable failure) {
+      super(failure);
+      this.failure = failure;
     }
   }
 
@@ -62,14 +65,14 @@ record CommandProcessor(
   }
 
   /**
-   * Like {@link #process}, for a command whose call has timed out, and may still be running on
-   * another thread.
+   * Like {@link #process}, for a call that has failed without a reply. After a timeout, the call may still be running on another thread.
    */
-  boolean processTimeout(
-      Received message, JsonMembers command, Throwable timeout, Consumer<StepReply> replies) {
-    replies.accept(failureReply(commandOf(message, command), command, timeout));
+  boolean processFailure(
+      Received message, JsonMembers command, Throwable thrown, Consumer<StepReply> replies) {
+ Throwable failure = thrown instanceof PostponedException it ? it.failure : thrown;
+    replies.accept(failureReply(commandOf(message, command), command, failure));
     return handler
-        .refusalAfter(command, timeout)
+        .refusalAfter(command, failure)
         .map(it ->
             new CommandProcessor(it, retryPolicy, interceptors).process(message, command, replies))
         .orElse(false);

@@ -100,8 +100,8 @@ record StepParticipant(StepFunctions<?, ?> functions, Optional<LocalTransactions
   }
 
   @Override
-  public Optional<CommandProcessor.Handler> refusalAfter(JsonMembers command, Throwable timeout) {
-    return exhaustionBy(command, timeout)
+  public Optional<CommandProcessor.Handler> refusalAfter(JsonMembers command, Throwable failure) {
+    return exhaustionBy(command, failure)
         .map(reason -> attempt -> replyFor(close(attempt, StepReply.reason(reason), false)));
   }
 

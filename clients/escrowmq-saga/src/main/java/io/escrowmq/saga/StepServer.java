@@ -147,11 +147,12 @@ final class StepServer {
     }
 
     private Verdict onFailure(Received message, Throwable failure) {
-      if (failure instanceof CallAbortedException aborted && aborted.isTimeout()) {
+      // The client passes an exception of pauseOn only if other commands succeed meanwhile.
+      if (failure instanceof CallAbortedException || processor.retryPolicy().postpones(failure)) {
         try {
           process(
               message,
-              (command, replies) -> processor.processTimeout(message, command, failure, replies));
+              (command, replies) -> processor.processFailure(message, command, failure, replies));
           return Verdict.done();
         } catch (RuntimeException e) {
           failure.addSuppressed(e);

@@ -374,7 +374,7 @@ final class StepParticipantTest {
         new RunningCall(ClientClock.SYSTEM, Duration.ofDays(1))
             .run(() -> processor.process(message, command, sender));
     if (failure instanceof CallAbortedException aborted && aborted.isTimeout()) {
-      processor.processTimeout(message, command, failure, sender);
+      processor.processFailure(message, command, failure, sender);
     } else if (failure != null) {
       replies.add("no reply: " + failure);
     }

@@ -69,7 +69,7 @@ public record ListenerConfig(
     /** Lets Spring's own timeout fail a statement first, which keeps the connection usable. */
     private static final Duration TRANSACTION_GRACE = Duration.ofSeconds(1);
 
-    private static final Duration MIN_WAIT_FOR_CONNECTION = Duration.ofMinutes(30);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(30);
 
     /**
      * Returns the action that starts a call's timeout anew when its method begins. The wait for a
@@ -80,13 +80,19 @@ public record ListenerConfig(
       return () -> limit.ifPresent(it -> RunningCall.current().ifPresent(call -> call.limitTo(it)));
     }
 
+    /** Consecutive calls can share a {@link RunningCall}, which has the last method's timeout. */
+    void resetTimeout() {
+      RunningCall.current().ifPresent(call -> call.limitTo(outerTimeout()));
+    }
+
+    private Duration outerTimeout() {
+      return timeout.filter(it -> it.compareTo(DEFAULT_TIMEOUT) > 0).orElse(DEFAULT_TIMEOUT);
+    }
+
     @SuppressWarnings("unchecked") // an array of a generic type
     Listening applyTo(Listening plain) {
       Listening limited = rate.map(it -> plain.rate(it.calls(), it.per())).orElse(plain);
-      return timeout
-          .filter(it -> it.compareTo(MIN_WAIT_FOR_CONNECTION) > 0)
-          .map(limited::timeout)
-          .orElse(limited)
+      return limited.timeout(outerTimeout())
           .pauseOn((Class<? extends Throwable>[]) pauseOn.toArray(Class<?>[]::new));
     }
   }

@@ -1,5 +1,8 @@
 package io.escrowmq.spring.internal.listening;
 
+import io.escrowmq.light.RetryAfter;
+import io.escrowmq.light.internal.CauseChain;
+
 import io.escrowmq.inbox.ReusedKeyException;
 import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.Received;
@@ -97,6 +100,7 @@ final class ListenerInvoker {
    * @param session null without checkpoints
    */
   void call(List<Received> received, @Nullable GroupSession session) throws Exception {
+    listenerConfig.limits().resetTimeout();
     poolConsumer.call(() -> {
       if (session != null && session.sendsFromBatch()) {
         for (Received message : received) {
@@ -115,7 +119,15 @@ final class ListenerInvoker {
     Arrays.setAll(incoming, index -> new ReceivedMessage(received.get(index)));
     List<IncomingMessage> messages = List.of(incoming);
     if (sharing != null && messages.size() > 1) {
-      sharing.process(messages, shared -> processShared(sharing, shared, session));
+      try {
+        sharing.process(messages, shared -> processShared(sharing, shared, session));
+      } catch (Exception e) { // any exception of the application
+        if (CauseChain.find(e, RetryAfter.class).isPresent()) {
+          // As a cause, it would delay all of the messages, and not only the one that asks for it.
+          throw new IllegalStateException("a call that shares its transaction has thrown " + e);
+        }
+        throw e;
+      }
       return;
     }
     ListenerAttempt attempt = new ListenerAttempt(null, session);

@@ -329,6 +329,16 @@ class ListenerInvokerTest {
     credit();
   }
 
+  @Test
+  void aRetryAfterDoesNotDelayTheOtherMessagesOfASharedTransaction() {
+    inMethod = () -> { throw new RetryAfter(Duration.ofHours(1)); };
+    List<Received> messages = Stream.generate(() -> Received.of(Outgoing.to("transfers", "1"), 1)).limit(2).toList();
+
+    assertThat(catchThrowable(() -> invoker("sharingCredit").call(messages, null)))
+        .isInstanceOf(IllegalStateException.class)
+        .hasNoCause();
+  }
+
   @ParameterizedTest
   @CsvSource({"read committed, 2", "repeatable read, 4", "serializable, 4"})
   void callsShareNoSnapshot(String isolation, int transactions) throws Exception {
