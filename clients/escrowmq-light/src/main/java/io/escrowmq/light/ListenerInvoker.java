@@ -245,7 +245,7 @@ final class ListenerInvoker {
     if (!message.isReportable()) {
       return settlementWithoutReports(message, verdict, summary, buffer);
     }
-    if (!message.isOrdered() && message.lease() == null) {
+    if (usesRetryTopic(message)) {
       int level =
           isLast(message, verdict, OptionalInt.empty())
               ? DelayLevels.NEVER
@@ -256,6 +256,18 @@ final class ListenerInvoker {
     }
     ReportedOutcome outcome = outcomeOf(message, verdict, summary);
     return it -> buffer.report(it, outcome);
+  }
+
+  /**
+   * A pulled dead letter uses the retry topic even after a long call. Only the history of a copy
+   * separates the letter's own attempts from those that the message has had before.
+   */
+  private boolean usesRetryTopic(InFlightMessage message) {
+    return !message.isOrdered()
+        && (message.lease() == null
+            || (!listening.isPop()
+                && !message.isAlone()
+                && topicOf(message.message()).startsWith("%DLQ%")));
   }
 
   private boolean isLast(InFlightMessage message, Verdict verdict, OptionalInt ofGroup) {

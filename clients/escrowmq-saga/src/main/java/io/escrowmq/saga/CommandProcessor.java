@@ -65,11 +65,12 @@ record CommandProcessor(
   }
 
   /**
-   * Like {@link #process}, for a call that has failed without a reply. After a timeout, the call may still be running on another thread.
+   * Like {@link #process}, for a call that has failed without a reply. After a timeout, the call
+   * may still be running on another thread.
    */
   boolean processFailure(
       Received message, JsonMembers command, Throwable thrown, Consumer<StepReply> replies) {
- Throwable failure = thrown instanceof PostponedException it ? it.failure : thrown;
+    Throwable failure = thrown instanceof PostponedException it ? it.failure : thrown;
     replies.accept(failureReply(commandOf(message, command), command, failure));
     return handler
         .refusalAfter(command, failure)

@@ -92,7 +92,8 @@ public record ListenerConfig(
     @SuppressWarnings("unchecked") // an array of a generic type
     Listening applyTo(Listening plain) {
       Listening limited = rate.map(it -> plain.rate(it.calls(), it.per())).orElse(plain);
-      return limited.timeout(outerTimeout())
+      return limited
+          .timeout(outerTimeout())
           .pauseOn((Class<? extends Throwable>[]) pauseOn.toArray(Class<?>[]::new));
     }
   }

@@ -1,13 +1,12 @@
 package io.escrowmq.spring.internal.listening;
 
-import io.escrowmq.light.RetryAfter;
-import io.escrowmq.light.internal.CauseChain;
-
 import io.escrowmq.inbox.ReusedKeyException;
 import io.escrowmq.inbox.checkpoint.DerivedIds;
 import io.escrowmq.light.Received;
+import io.escrowmq.light.RetryAfter;
 import io.escrowmq.light.Verdict;
 import io.escrowmq.light.internal.CallAbortedException;
+import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.NextStep;

@@ -331,8 +331,12 @@ class ListenerInvokerTest {
 
   @Test
   void aRetryAfterDoesNotDelayTheOtherMessagesOfASharedTransaction() {
-    inMethod = () -> { throw new RetryAfter(Duration.ofHours(1)); };
-    List<Received> messages = Stream.generate(() -> Received.of(Outgoing.to("transfers", "1"), 1)).limit(2).toList();
+    inMethod =
+        () -> {
+          throw new RetryAfter(Duration.ofHours(1));
+        };
+    List<Received> messages =
+        Stream.generate(() -> Received.of(Outgoing.to("transfers", "1"), 1)).limit(2).toList();
 
     assertThat(catchThrowable(() -> invoker("sharingCredit").call(messages, null)))
         .isInstanceOf(IllegalStateException.class)

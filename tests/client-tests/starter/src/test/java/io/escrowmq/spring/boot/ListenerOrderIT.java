@@ -8,10 +8,14 @@ import io.escrowmq.light.RetryAfter;
 import io.escrowmq.saga.Saga;
 import io.escrowmq.saga.SagaEnd;
 import io.escrowmq.saga.StepCall;
+import io.escrowmq.spring.EscrowDeadLetters;
 import io.escrowmq.spring.EscrowListener;
 import io.escrowmq.spring.EscrowListeners;
 import io.escrowmq.spring.EscrowTemplate;
 import io.escrowmq.spring.IncomingMessage;
+import io.escrowmq.spring.NextStep;
+import io.escrowmq.spring.ReceiveError;
+import io.escrowmq.spring.ReceiveErrorHandler;
 import io.escrowmq.spring.SagaStep;
 import io.escrowmq.spring.Sagas;
 import io.escrowmq.spring.TestServer;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,7 +114,7 @@ final class ListenerOrderIT {
               .until(() ->
                   running
                       .server()
-                      .get("/api/v1/groups/" + name + "/waiting-keys")
+                      .get("/api/v1/messages/" + name + "/0/0/life")
                       .contains("the card is unknown"));
           assertThat(cards.done).containsExactly("b1", "b2", "b3");
           cards.broken = false;
@@ -152,6 +157,36 @@ final class ListenerOrderIT {
           eventually().until(() -> cards.done.size() >= 2);
           assertThat(cards.done).containsExactly("a2", "a3");
           assertThat(cards.failures).hasSize(1);
+        });
+  }
+
+  static class SlowDeadLetters extends GivesUp implements ReceiveErrorHandler {
+    final List<Integer> attempts = new CopyOnWriteArrayList<>();
+
+    /** The first call leases the letter, as a long call would. */
+    @EscrowDeadLetters(of = "${name}")
+    void onLetter(String text) {
+      done.add(text);
+      throw done.size() == 1 ? new RetryAfter(Duration.ofMillis(1)) : new ArithmeticException();
+    }
+
+    @Override
+    public NextStep handle(ReceiveError error) {
+      attempts.add(error.attempt());
+      return error.usual();
+    }
+  }
+
+  @Test
+  @Tag("campaign")
+  void theAttemptsAtALeasedDeadLetterAreCounted(TestServer.Running running) {
+    application(running, "order_letters", SlowDeadLetters.class)
+        .run(context -> {
+          List<Integer> attempts = context.getBean(SlowDeadLetters.class).attempts;
+          send(context, "a1");
+
+          eventually().until(() -> attempts.size() >= 3);
+          assertThat(attempts).startsWith(1, 1, 2);
         });
   }
 
