@@ -245,8 +245,8 @@ public class EscrowAutoConfiguration {
   }
 
   @Bean
-  static SendingEventListeners escrowSendingEventListeners(ConfigurableListableBeanFactory beans) {
-    return new SendingEventListeners(beans);
+  static SendingEventListeners escrowSendingEventListeners() {
+    return new SendingEventListeners();
   }
 
   /**

@@ -57,8 +57,8 @@ public final class EscrowBeans {
    * Creates the bean that lets transactional event listeners send, for a static {@code @Bean}
    * method.
    */
-  public static EventListenerFactory eventListeners(ConfigurableListableBeanFactory beans) {
-    return new SendingEventListeners(beans);
+  public static EventListenerFactory eventListeners() {
+    return new SendingEventListeners();
   }
 
   /** Creates the messaging tables that are missing. */

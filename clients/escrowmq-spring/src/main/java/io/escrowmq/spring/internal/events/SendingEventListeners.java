@@ -7,7 +7,11 @@ import io.escrowmq.spring.internal.transactions.CurrentTransaction;
 import io.escrowmq.spring.internal.transactions.CurrentTransaction.Phase;
 import io.escrowmq.spring.internal.transactions.SavepointAwareCallback;
 import java.lang.reflect.Method;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
@@ -27,17 +31,26 @@ import org.springframework.util.ClassUtils;
  * After the commit, a crash would lose them. A method that does nothing but send therefore runs as
  * the last step before the commit, and any other method that sends stops the start.
  */
-public final class SendingEventListeners implements EventListenerFactory, Ordered {
+public final class SendingEventListeners
+    implements EventListenerFactory, Ordered, BeanFactoryAware {
 
   /** Spring Modulith's registry stores an event with the commit, and repeats its listeners. */
   private static final String REGISTRY =
       "org.springframework.modulith.events.core.EventPublicationRegistry";
 
-  private final ConfigurableListableBeanFactory beans;
+  private @Nullable ConfigurableListableBeanFactory factory;
 
-  /** Resolves no bean before all singletons exist. */
-  public SendingEventListeners(ConfigurableListableBeanFactory beans) {
-    this.beans = beans;
+  /**
+   * Spring creates this bean before any post-processor. Autowiring an argument would then create
+   * the application's factory beans and their data sources, without their properties.
+   */
+  @Override
+  public void setBeanFactory(BeanFactory beans) {
+    factory = (ConfigurableListableBeanFactory) beans;
+  }
+
+  private ConfigurableListableBeanFactory beans() {
+    return Objects.requireNonNull(factory);
   }
 
   /** Precedes Spring's factory for these methods. */
@@ -55,7 +68,7 @@ public final class SendingEventListeners implements EventListenerFactory, Ordere
         || listener.phase() == TransactionPhase.AFTER_ROLLBACK) {
       return false;
     }
-    MethodEffects effects = MethodEffects.of(method, beans);
+    MethodEffects effects = MethodEffects.of(method, beans());
     if (!effects.sends() || !refusesAfterCommit() || isRepeatedByModulith(method)) {
       return false;
     }
@@ -76,15 +89,16 @@ public final class SendingEventListeners implements EventListenerFactory, Ordere
   }
 
   private boolean refusesAfterCommit() {
-    return beans.getBeanProvider(Outbox.class).stream()
+    return beans().getBeanProvider(Outbox.class).stream()
         .anyMatch(it -> DefaultOutbox.of(it).sender().refusesAfterCommit());
   }
 
   private boolean isRepeatedByModulith(Method method) {
-    ClassLoader loader = beans.getBeanClassLoader();
+    ClassLoader loader = beans().getBeanClassLoader();
     return AnnotatedElementUtils.hasAnnotation(method, Transactional.class)
         && ClassUtils.isPresent(REGISTRY, loader)
-        && beans.getBeanNamesForType(ClassUtils.resolveClassName(REGISTRY, loader), true, false)
+        && beans()
+                .getBeanNamesForType(ClassUtils.resolveClassName(REGISTRY, loader), true, false)
                 .length
             > 0;
   }
