@@ -1,13 +1,12 @@
 package io.escrowmq.tables;
 
-import java.lang.reflect.Method;
+import io.escrowmq.tables.internal.PostgresDriver;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Shows without a round trip that a PostgreSQL transaction still contains an earlier statement.
@@ -22,19 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PostgresTransactionMark {
   private static final String SETTING = "default_transaction_read_only";
-  private static final @Nullable Driver DRIVER = Driver.load();
 
   /** The token of each physical connection's latest mark, since all marks set the same value. */
   private static final Map<Object, Object> LATEST =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  private final Driver driver;
-  private final Object physical;
+  private final PostgresDriver driver;
   private final Object token = new Object();
 
-  private PostgresTransactionMark(Driver driver, Object physical) {
+  private PostgresTransactionMark(PostgresDriver driver) {
     this.driver = driver;
-    this.physical = physical;
   }
 
   /**
@@ -45,31 +41,13 @@ public final class PostgresTransactionMark {
    */
   public static Optional<PostgresTransactionMark> create(Connection connection)
       throws SQLException {
-    PostgresTransactionMark mark = unset(connection);
-    if (mark == null || !mark.read(mark.driver.parameterStatus(), SETTING).equals("off")) {
+    PostgresDriver driver = PostgresDriver.of(connection).orElse(null);
+    if (driver == null || !driver.parameter(SETTING).equals("off")) {
       return Optional.empty();
     }
-    LATEST.put(mark.physical, mark.token);
+    PostgresTransactionMark mark = new PostgresTransactionMark(driver);
+    LATEST.put(driver.physical(), mark.token);
     return Optional.of(mark);
-  }
-
-  /** Returns false if the driver knows that the connection's transaction has not failed. */
-  public static boolean mayBeAborted(Connection connection) throws SQLException {
-    PostgresTransactionMark mark = unset(connection);
-    return mark == null || !mark.isOpen();
-  }
-
-  /** Returns a mark that is not set, or null if the driver's connection is not accessible. */
-  private static @Nullable PostgresTransactionMark unset(Connection connection)
-      throws SQLException {
-    if (DRIVER == null || !connection.isWrapperFor(DRIVER.type())) {
-      return null;
-    }
-    // A monitoring proxy may wrap the unwrapped connection again.
-    Object physical = connection.unwrap(DRIVER.type());
-    return DRIVER.type().isInstance(physical)
-        ? new PostgresTransactionMark(DRIVER, physical)
-        : null;
   }
 
   /**
@@ -84,36 +62,8 @@ public final class PostgresTransactionMark {
    * nothing: ask the database.
    */
   public boolean isIntact() throws SQLException {
-    return isOpen()
-        && read(driver.parameterStatus(), SETTING).equals("on")
-        && token.equals(LATEST.get(physical));
-  }
-
-  private boolean isOpen() throws SQLException {
-    return read(driver.transactionState()).equals("OPEN");
-  }
-
-  private String read(Method accessor, Object... arguments) throws SQLException {
-    try {
-      return String.valueOf(accessor.invoke(physical, arguments));
-    } catch (ReflectiveOperationException e) {
-      throw new SQLException("PostgreSQL's driver failed in " + accessor.getName(), e);
-    }
-  }
-
-  /** The accessors of PostgreSQL's driver, on which this library does not depend. */
-  private record Driver(Class<?> type, Method transactionState, Method parameterStatus) {
-    /** Returns null if the driver is absent or lacks the accessors. */
-    static @Nullable Driver load() {
-      try {
-        Class<?> type = Class.forName("org.postgresql.core.BaseConnection");
-        return new Driver(
-            type,
-            type.getMethod("getTransactionState"),
-            type.getMethod("getParameterStatus", String.class));
-      } catch (ReflectiveOperationException e) {
-        return null;
-      }
-    }
+    return driver.state().equals("OPEN")
+        && driver.parameter(SETTING).equals("on")
+        && token.equals(LATEST.get(driver.physical()));
   }
 }

@@ -7,6 +7,7 @@ import io.escrowmq.tables.PooledConnections.Reset;
 import io.escrowmq.tables.internal.ConfirmedCommit;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.GuardedInsert;
+import io.escrowmq.tables.internal.PostgresDriver;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.WorkTransaction;
 import java.net.SocketTimeoutException;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 
 /**
  * The connection of one read-write transaction, with the messages that wait for its commit. {@link
@@ -114,7 +116,11 @@ public final class WatchedConnection {
 
   /** Returns whether the proxy sees every statement, and the commit can carry a row. */
   public boolean canDefer() throws SQLException {
-    return !exposed && savepoints.isEmpty() && DriverConnection.canPipeline(target);
+    return !exposed && savepoints.isEmpty() && canPipeline();
+  }
+
+  private boolean canPipeline() throws SQLException {
+    return PostgresDriver.canPipeline(DataSourceUtils.getTargetConnection(target));
   }
 
   /** Lets a row wait for the commit, or for the first call that could end or undo a part. */
@@ -348,7 +354,7 @@ public final class WatchedConnection {
     Map<OutboxWriter, List<MessageDraft>> byWriter = new LinkedHashMap<>();
     all.forEach(
         it -> byWriter.computeIfAbsent(it.writer(), _ -> new ArrayList<>()).add(it.message()));
-    boolean pipelined = byWriter.size() == 1 && DriverConnection.canPipeline(target);
+    boolean pipelined = byWriter.size() == 1 && canPipeline();
     List<GuardedInsert> statements = new ArrayList<>();
     for (Map.Entry<OutboxWriter, List<MessageDraft>> rows : byWriter.entrySet()) {
       proof.onStatement(true);
@@ -366,7 +372,7 @@ public final class WatchedConnection {
       commitWith(statements);
     } catch (SQLException e) {
       // After a failed insert, PostgreSQL skips the commit. Any other failure is the commit's.
-      if (statements.isEmpty() || !DriverConnection.isAborted(target)) {
+      if (statements.isEmpty() || !PostgresDriver.isAborted(target)) {
         throw e;
       }
       if (row != null) {
