@@ -135,7 +135,9 @@ public final class WatchedConnection {
 
   /** A row that cannot be written stays, so that each later call of this kind fails too. */
   private void writeDeferred() throws SQLException {
-    if (deferred != null) {
+    if (deferred != null && proof.abortion().isPresent()) {
+      onRollback(); // the transaction has no savepoint to return to
+    } else if (deferred != null) {
       try (Reset _ = WorkTransaction.limitWaits(target)) {
         proof.onStatement(true);
         deferred.write(target);
