@@ -55,8 +55,8 @@ public final class PrefetchLimiter {
 
   private static final int MAX_PARKED_MESSAGES = 8_192;
 
-  /** Many threads need several messages each, because some messages wait for their keys. */
-  private static final int MIN_MESSAGES_PER_THREAD = 4;
+  /** Raises the prefetch limit for many threads, which would otherwise wait for each fetch. */
+  private static final int MIN_MESSAGES_PER_THREAD = 32;
 
   private static final int MAX_PREFETCH_BYTES = 32 << 20;
 

@@ -34,10 +34,6 @@ final class GroupTaskIT {
       for (String body : List.of("poison", "second", "third")) {
         client.send(Outgoing.to("postings", body).orderedBy("account-7"));
       }
-      // A listener retries locally, so the broker learns of a failure only when a consumer stops.
-      try (EscrowClient stopping = fixture.client()) {
-        failOnPoison(stopping, booked);
-      }
       failOnPoison(client, booked);
       browser.open("groups/posting-ledger");
       browser.sees("Lag: 3", "is blocked at offset 0", "1 failed attempt", "Owner: ", "In flight");
