@@ -290,7 +290,7 @@ final class CallGateTest {
     public CompletableFuture<Schedule> reserve(int calls, long intervalNanos) {
       return ask(() ->
               limiter.reserve("g", null, "orders", new PermitRequest.Calls(calls, intervalNanos)))
-          .thenApply(it -> new Schedule(it.delayNanos(), it.intervalNanos()));
+          .thenApply(it -> new Schedule(it.calls(), it.delayNanos(), it.intervalNanos()));
     }
 
     @Override

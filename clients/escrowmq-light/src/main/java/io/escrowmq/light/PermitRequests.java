@@ -56,8 +56,12 @@ final class PermitRequests implements PermitBroker {
         send(request().with("calls", calls).with("intervalNanos", intervalNanos))
             .thenApply(response ->
                 response
-                    .map(it -> new Schedule(it.number("delayNanos"), it.number("intervalNanos")))
-                    .orElse(new Schedule(0, intervalNanos)));
+                    .map(it ->
+                        new Schedule(
+                            (int) it.number("calls"),
+                            it.number("delayNanos"),
+                            it.number("intervalNanos")))
+                    .orElse(new Schedule(calls, 0, intervalNanos)));
     ClientFutures.whenComplete(schedule, (_, failure) -> lastFailure = failure);
     return schedule;
   }

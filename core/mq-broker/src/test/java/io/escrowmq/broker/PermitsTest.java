@@ -55,21 +55,35 @@ final class PermitsTest {
 
   @Test
   void callsAreSpacedAlsoAfterAnIdleTimeAndBelowOneASecond() {
+    long interval = 4 * SECOND;
+    assertThat(ask(new Calls(2, interval), "orders")).isEqualTo(new Schedule(2, 0, interval));
+    fixture.pass(Duration.ofSeconds(2));
+    assertThat(ask(new Calls(1, interval), "orders"))
+        .isEqualTo(new Schedule(1, 6 * SECOND, interval));
+    fixture.pass(Duration.ofMinutes(1));
+    assertThat(ask(new Calls(1, interval), "orders")).isEqualTo(new Schedule(1, 0, interval));
+    assertThat(ask(new Calls(1, interval), "orders"))
+        .isEqualTo(new Schedule(1, interval, interval));
+  }
+
+  @Test
+  void anInstanceThatKeepsRestartingPostponesNoCall() {
     long minute = 60 * SECOND;
-    assertThat(ask(new Calls(2, minute), "orders")).isEqualTo(new Schedule(0, minute));
-    fixture.pass(Duration.ofSeconds(30));
-    assertThat(ask(new Calls(1, minute), "orders")).isEqualTo(new Schedule(90 * SECOND, minute));
-    fixture.pass(Duration.ofMinutes(10));
-    assertThat(ask(new Calls(1, minute), "orders")).isEqualTo(new Schedule(0, minute));
-    assertThat(ask(new Calls(1, minute), "orders")).isEqualTo(new Schedule(minute, minute));
+    ask(new Calls(1, minute), "orders");
+    for (int i = 0; i < 100; i++) {
+      assertThat(ask(new Calls(1, minute), "orders"))
+          .isEqualTo(new Schedule(0, 50 * SECOND, minute));
+    }
+    fixture.pass(Duration.ofSeconds(61));
+    assertThat(ask(new Calls(1, minute), "orders")).isEqualTo(new Schedule(1, 0, minute));
   }
 
   @Test
   void eachListenerOfAGroupHasItsOwnRate() {
     ask(new Calls(1, SECOND), "refunds", "absent", "orders");
-    assertThat(ask(new Calls(1, SECOND), "refunds")).isEqualTo(new Schedule(0, SECOND));
+    assertThat(ask(new Calls(1, SECOND), "refunds")).isEqualTo(new Schedule(1, 0, SECOND));
     assertThat(ask(new Calls(1, SECOND), "orders", "refunds"))
-        .isEqualTo(new Schedule(SECOND, SECOND));
+        .isEqualTo(new Schedule(1, SECOND, SECOND));
   }
 
   @Test
@@ -80,8 +94,8 @@ final class PermitsTest {
         .groups()
         .createOrUpdate(
             GroupConfig.of("g", 3).withAttributes(Map.of(GroupRateLimiter.ATTRIBUTE, "2")));
-    assertThat(ask(new Calls(1, 1), "orders")).isEqualTo(new Schedule(0, SECOND / 2));
-    assertThat(ask(new Calls(1, SECOND), "refunds")).isEqualTo(new Schedule(0, SECOND));
+    assertThat(ask(new Calls(1, 1), "orders")).isEqualTo(new Schedule(1, 0, SECOND / 2));
+    assertThat(ask(new Calls(1, SECOND), "refunds")).isEqualTo(new Schedule(1, 0, SECOND));
   }
 
   @Test

@@ -28,6 +28,9 @@ public final class GroupRateLimiter implements BrokerFeature {
 
   private static final double NANOS_PER_SECOND = 1e9;
 
+  /** Instances that end before their reserved calls waste at most this time, and one interval. */
+  private static final long MAX_DELAY_NANOS = 10_000_000_000L;
+
   private record Listener(String group, String topic) {}
 
   /** A bucket of one token, so that calls never come in a burst. */
@@ -118,10 +121,12 @@ public final class GroupRateLimiter implements BrokerFeature {
               (_, it) ->
                   new CallBucket(
                       it == null ? new TokenBucket(1, nowNanos) : it.tokens(), intervalNanos));
-      double missing = 1 - bucket.refill(nowNanos);
+      long delayNanos = Math.round((1 - bucket.refill(nowNanos)) * (double) intervalNanos);
+      if (delayNanos > MAX_DELAY_NANOS) {
+        return new PermitRequest.Schedule(0, delayNanos - MAX_DELAY_NANOS, intervalNanos);
+      }
       bucket.tokens().take(wanted.count());
-      return new PermitRequest.Schedule(
-          Math.round(missing * (double) intervalNanos), intervalNanos);
+      return new PermitRequest.Schedule(wanted.count(), delayNanos, intervalNanos);
     }
   }
 

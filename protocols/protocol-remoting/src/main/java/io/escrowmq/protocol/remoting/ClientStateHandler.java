@@ -150,10 +150,14 @@ final class ClientStateHandler {
     }
     return RemotingResponse.success(
         switch (services.groups().permit(request)) {
-          case PermitRequest.Schedule(long delayNanos, long intervalNanos) ->
+          case PermitRequest.Schedule(int calls, long delayNanos, long intervalNanos) ->
               Map.of(
-                  "delayNanos", Long.toString(delayNanos),
-                  "intervalNanos", Long.toString(intervalNanos));
+                  "calls",
+                  Integer.toString(calls),
+                  "delayNanos",
+                  Long.toString(delayNanos),
+                  "intervalNanos",
+                  Long.toString(intervalNanos));
           case PermitRequest.Step step -> Map.of("step", step.name());
         });
   }

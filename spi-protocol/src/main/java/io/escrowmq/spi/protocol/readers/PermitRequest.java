@@ -62,8 +62,12 @@ public record PermitRequest(String consumerGroup, List<String> topics, Subject s
   /** The broker's response. */
   public sealed interface Result {}
 
-  /** The first call may start after the delay, and each further call one interval later. */
-  public record Schedule(long delayNanos, long intervalNanos) implements Result {}
+  /**
+   * The first call may start after the delay, and each further call one interval later.
+   *
+   * @param calls the reserved calls; 0 if the subscription must ask again after the delay
+   */
+  public record Schedule(int calls, long delayNanos, long intervalNanos) implements Result {}
 
   /** The next step of a paused subscription. */
   public enum Step implements Result {

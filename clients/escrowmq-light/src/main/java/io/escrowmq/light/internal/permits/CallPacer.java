@@ -93,14 +93,17 @@ final class CallPacer {
     int most = Math.clamp(MAX_RESERVATION_NANOS / intervalNanos, 1, MAX_RESERVED_CALLS);
     int calls = Math.clamp(2L * started, 1, most);
     var _ =
-        broker
-            .reserve(calls, ownIntervalNanos)
-            .whenComplete((schedule, _) -> onReserved(calls, schedule));
+        broker.reserve(calls, ownIntervalNanos).whenComplete((schedule, _) -> onReserved(schedule));
   }
 
-  private synchronized void onReserved(int calls, PermitBroker.@Nullable Schedule schedule) {
+  private synchronized void onReserved(PermitBroker.@Nullable Schedule schedule) {
     if (schedule == null) {
       wakeAfter(RETRY_DELAY_NANOS);
+      return;
+    }
+    if (schedule.calls() == 0) {
+      // The jitter gives all instances the same chance of the next call.
+      wakeAfter(schedule.delayNanos() + clock.random().nextLong(RETRY_DELAY_NANOS));
       return;
     }
     // A broker that has restarted, or that has no permits, does not know the earlier calls.
@@ -108,7 +111,7 @@ final class CallPacer {
     long delayNanos = Math.max(schedule.delayNanos(), nextNanos - nowNanos);
     nextNanos = nowNanos + delayNanos;
     intervalNanos = schedule.intervalNanos();
-    reserved = calls;
+    reserved = schedule.calls();
     started = 0;
     wakeAfter(delayNanos);
   }

@@ -6,8 +6,12 @@ import java.util.concurrent.CompletableFuture;
 /** The broker that coordinates the instances of a listener. Thread-safe and non-blocking. */
 public interface PermitBroker {
 
-  /** The first call may start after the delay, and each further call one interval later. */
-  record Schedule(long delayNanos, long intervalNanos) {}
+  /**
+   * The first call may start after the delay, and each further call one interval later.
+   *
+   * @param calls the reserved calls; 0 if the subscription must ask again after the delay
+   */
+  record Schedule(int calls, long delayNanos, long intervalNanos) {}
 
   /** The next step of a paused subscription. */
   enum Step {
