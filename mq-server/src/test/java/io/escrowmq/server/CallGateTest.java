@@ -63,6 +63,7 @@ final class CallGateTest {
   private long downUntilMs;
   private long failureTakesMs = 10;
   private int batchSize = 1;
+  private boolean stalls;
 
   @ParameterizedTest
   @CsvSource({"1, 10", "3, 10", "3, 5000", "3, 10000"})
@@ -167,6 +168,18 @@ final class CallGateTest {
     int orders = 12 * calls;
     start(count, Optional.of(new CallGate.Rate(calls, Duration.ofMillis(perMs))), orders);
     runUntil(14 * perMs);
+    assertRate(orders, calls, perMs);
+  }
+
+  @Test
+  void aDelayedResponseCausesNoBurst() {
+    stalls = true;
+    start(3, Optional.of(new CallGate.Rate(5, Duration.ofSeconds(1))), 150);
+    runUntil(45_000);
+    assertRate(150, 5, 1_000);
+  }
+
+  private void assertRate(int orders, int calls, long perMs) {
     List<Long> starts = succeeded.stream().map(Call::startMs).sorted().toList();
     assertThat(starts).hasSize(orders);
     for (int i = calls; i < orders; i++) {
@@ -281,7 +294,9 @@ final class CallGateTest {
           random.nextInt(1, 5),
           () -> {
             T result = broker.get();
-            after(random.nextInt(1, 5), () -> response.complete(result));
+            after(
+                stalls && random.nextInt(10) == 0 ? 300 : random.nextInt(1, 5),
+                () -> response.complete(result));
           });
       return response;
     }

@@ -20,6 +20,7 @@ final class CallPacer {
 
   private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final int MAX_RESERVED_CALLS = 4_096;
+  private static final int SMOOTHING_DIVISOR = 8;
 
   private final ClientClock clock;
   private final PermitBroker broker;
@@ -31,6 +32,12 @@ final class CallPacer {
 
   /** The time of the next reserved call; without one, the earliest time of the next call. */
   private long nextNanos;
+
+  /** The usual duration of a reservation. It falls at once, and rises slowly. */
+  private long roundTripNanos;
+
+  /** How much longer the last reservation took; its times may be late by as much. */
+  private long excessNanos;
 
   private int reserved;
   private int started;
@@ -64,7 +71,7 @@ final class CallPacer {
       return 0;
     }
     long nowNanos = clock.nanos();
-    advance(Math.ceilDiv(nowNanos - toleranceNanos - nextNanos, intervalNanos));
+    advance(Math.ceilDiv(nowNanos + excessNanos - toleranceNanos - nextNanos, intervalNanos));
     if (reserved > 0 && nowNanos - nextNanos >= 0) {
       return (int) Math.min(reserved, 1 + (nowNanos - nextNanos) / intervalNanos);
     }
@@ -92,11 +99,14 @@ final class CallPacer {
   private void reserve() {
     int most = Math.clamp(MAX_RESERVATION_NANOS / intervalNanos, 1, MAX_RESERVED_CALLS);
     int calls = Math.clamp(2L * started, 1, most);
+    long sentNanos = clock.nanos();
     var _ =
-        broker.reserve(calls, ownIntervalNanos).whenComplete((schedule, _) -> onReserved(schedule));
+        broker
+            .reserve(calls, ownIntervalNanos)
+            .whenComplete((schedule, _) -> onReserved(sentNanos, schedule));
   }
 
-  private synchronized void onReserved(PermitBroker.@Nullable Schedule schedule) {
+  private synchronized void onReserved(long sentNanos, PermitBroker.@Nullable Schedule schedule) {
     if (schedule == null) {
       wakeAfter(RETRY_DELAY_NANOS);
       return;
@@ -106,8 +116,15 @@ final class CallPacer {
       wakeAfter(schedule.delayNanos() + clock.random().nextLong(RETRY_DELAY_NANOS));
       return;
     }
-    // A broker that has restarted, or that has no permits, does not know the earlier calls.
     long nowNanos = clock.nanos();
+    excessNanos = Math.max(0, nowNanos - sentNanos - roundTripNanos);
+    roundTripNanos =
+        Math.min(nowNanos - sentNanos, roundTripNanos + excessNanos / SMOOTHING_DIVISOR);
+    if (excessNanos >= toleranceNanos) {
+      wakeAfter(0);
+      return;
+    }
+    // A broker that has restarted, or that has no permits, does not know the earlier calls.
     long delayNanos = Math.max(schedule.delayNanos(), nextNanos - nowNanos);
     nextNanos = nowNanos + delayNanos;
     intervalNanos = schedule.intervalNanos();
