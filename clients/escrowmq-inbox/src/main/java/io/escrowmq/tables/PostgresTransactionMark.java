@@ -1,6 +1,5 @@
 package io.escrowmq.tables;
 
-import io.escrowmq.tables.internal.PostgresDriver;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collections;
@@ -26,10 +25,10 @@ public final class PostgresTransactionMark {
   private static final Map<Object, Object> LATEST =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  private final PostgresDriver driver;
+  private final PostgresDriverState driver;
   private final Object token = new Object();
 
-  private PostgresTransactionMark(PostgresDriver driver) {
+  private PostgresTransactionMark(PostgresDriverState driver) {
     this.driver = driver;
   }
 
@@ -41,7 +40,7 @@ public final class PostgresTransactionMark {
    */
   public static Optional<PostgresTransactionMark> create(Connection connection)
       throws SQLException {
-    PostgresDriver driver = PostgresDriver.of(connection).orElse(null);
+    PostgresDriverState driver = PostgresDriverState.of(connection).orElse(null);
     if (driver == null || !driver.parameter(SETTING).equals("off")) {
       return Optional.empty();
     }

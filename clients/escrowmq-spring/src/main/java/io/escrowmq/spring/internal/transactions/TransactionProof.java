@@ -2,8 +2,8 @@ package io.escrowmq.spring.internal.transactions;
 
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Action;
+import io.escrowmq.tables.PostgresDriverState;
 import io.escrowmq.tables.internal.Dialect;
-import io.escrowmq.tables.internal.PostgresDriver;
 import io.escrowmq.tables.internal.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -126,7 +126,7 @@ final class TransactionProof {
   }
 
   static Optional<SQLException> abortionOf(Connection postgres) throws SQLException {
-    if (!PostgresDriver.isOpen(postgres)) {
+    if (!PostgresDriverState.isOpen(postgres)) {
       try {
         execute(postgres, "select 1");
       } catch (SQLException e) {

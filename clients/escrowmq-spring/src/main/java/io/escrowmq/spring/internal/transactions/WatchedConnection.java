@@ -4,10 +4,10 @@ import io.escrowmq.light.internal.CauseChain;
 import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.tables.PooledConnections;
 import io.escrowmq.tables.PooledConnections.Reset;
+import io.escrowmq.tables.PostgresDriverState;
 import io.escrowmq.tables.internal.ConfirmedCommit;
 import io.escrowmq.tables.internal.Dialect;
 import io.escrowmq.tables.internal.GuardedInsert;
-import io.escrowmq.tables.internal.PostgresDriver;
 import io.escrowmq.tables.internal.Sql;
 import io.escrowmq.tables.internal.WorkTransaction;
 import java.net.SocketTimeoutException;
@@ -120,7 +120,7 @@ public final class WatchedConnection {
   }
 
   private boolean canPipeline() throws SQLException {
-    return PostgresDriver.canPipeline(DataSourceUtils.getTargetConnection(target));
+    return PostgresDriverState.canPipeline(DataSourceUtils.getTargetConnection(target));
   }
 
   /** Lets a row wait for the commit, or for the first call that could end or undo a part. */
@@ -374,7 +374,7 @@ public final class WatchedConnection {
       commitWith(statements);
     } catch (SQLException e) {
       // After a failed insert, PostgreSQL skips the commit. Any other failure is the commit's.
-      if (statements.isEmpty() || !PostgresDriver.isAborted(target)) {
+      if (statements.isEmpty() || !PostgresDriverState.isAborted(target)) {
         throw e;
       }
       if (row != null) {

@@ -1,4 +1,4 @@
-package io.escrowmq.tables.internal;
+package io.escrowmq.tables;
 
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the state of a connection from PostgreSQL's driver, on which this library does not depend.
+ * EscrowMQ's libraries use this class; applications do not.
  *
  * @param physical the driver's own connection
  */
-public record PostgresDriver(Object physical) {
+public record PostgresDriverState(Object physical) {
 
   private static final String POOLED = "com.zaxxer.hikari.pool.HikariProxyConnection";
   private static final String PHYSICAL = "org.postgresql.jdbc.PgConnection";
@@ -38,14 +39,14 @@ public record PostgresDriver(Object physical) {
   }
 
   /** Returns empty for another driver, and if the driver's connection is not accessible. */
-  public static Optional<PostgresDriver> of(Connection connection) throws SQLException {
+  public static Optional<PostgresDriverState> of(Connection connection) throws SQLException {
     if (API == null || !connection.isWrapperFor(API.type())) {
       return Optional.empty();
     }
     // A monitoring proxy may wrap the unwrapped connection again.
     return Optional.<Object>of(connection.unwrap(API.type()))
         .filter(API.type()::isInstance)
-        .map(PostgresDriver::new);
+        .map(PostgresDriverState::new);
   }
 
   /**
@@ -56,7 +57,7 @@ public record PostgresDriver(Object physical) {
   public static boolean canPipeline(Connection pooled) throws SQLException {
     Connection inner =
         pooled.getClass().getName().equals(POOLED) ? pooled.unwrap(Connection.class) : pooled;
-    PostgresDriver driver = new PostgresDriver(inner);
+    PostgresDriverState driver = new PostgresDriverState(inner);
     return API != null
         && API.type().isInstance(inner)
         && inner.getClass().getName().equals(PHYSICAL)
@@ -75,7 +76,7 @@ public record PostgresDriver(Object physical) {
   }
 
   private static boolean hasState(Connection connection, String state) throws SQLException {
-    Optional<PostgresDriver> driver = of(connection);
+    Optional<PostgresDriverState> driver = of(connection);
     return driver.isPresent() && driver.get().state().equals(state);
   }
 
