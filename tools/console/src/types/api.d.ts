@@ -335,8 +335,33 @@ interface GroupAnswer extends Group {
   active?: boolean;
   pausedAt?: string;
   outage?: {since: string; exceptionClass: string; exceptionMessage: string};
+  waitingKeys?: WaitingKeyCounts;
   settings?: GroupSettings;
   missingBrokers?: string[];
+}
+
+interface WaitingKeyCounts {
+  keys: number;
+  blocked: number;
+  messages: number;
+  failures: number;
+}
+
+interface WaitingKey {
+  key?: string;
+  topic: string;
+  queue: number;
+  offset: number;
+  broker?: string;
+  cause: 'RUNNING' | 'FAILED' | 'RETURNED' | 'DEAD' | 'RESENT' | 'RESIZE' | 'READY';
+  blocked: boolean;
+  waiting: number;
+  failures: number;
+  ageMs?: number;
+  retryAt?: string;
+  exceptionClass?: string;
+  exceptionMessage?: string;
+  letter?: {queue: number; offset: number};
 }
 
 interface GroupSettings {

@@ -59,7 +59,7 @@ function commandOf(action, group, {messages = [], all}, options) {
  *
  * @param {{group: string, action: Action, selection: Selection, done: () => void, close: () => void}} props
  */
-function ChangeDialog({group, action, selection, done, close}) {
+export function ChangeDialog({group, action, selection, done, close}) {
   const [again, setAgain] = useState(false);
   const [superseded, setSuperseded] = useState(false);
   const [handled, setHandled] = useState(false);

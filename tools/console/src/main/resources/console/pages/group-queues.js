@@ -68,10 +68,10 @@ function ownerName(group, clientId) {
 }
 
 /**
- * @param {GroupQueue} it
+ * @param {{topic: string, queue: number, broker?: string}} it
  * @param {number} offset
  * @param {string} text
  */
-function messageLink(it, offset, text) {
+export function messageLink(it, offset, text) {
   return html`<a href=${href(['messages'], {topic: it.topic, queue: it.queue, queueOf: it.broker, offset})}>${text}</a>`;
 }

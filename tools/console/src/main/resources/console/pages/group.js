@@ -11,6 +11,7 @@ import {Why} from '../parts/lag.js';
 import {Empty, Problem} from '../parts/problem.js';
 import {table} from '../parts/table.js';
 import {DeleteGroup, EditSettings, MAX_RATE, PauseGroup, ResetOffsets, SkipMessage} from './group-changes.js';
+import {WaitingKeys} from './group-keys.js';
 import {GroupQueues, RETRIES_OF} from './group-queues.js';
 
 const LOOK_EVERY_MS = 3000;
@@ -69,6 +70,7 @@ export function GroupDetails({name, changed}) {
       <button type="button" onClick=${() => setDialog('reset')}>${t('group.reset')}…</button>
       <button type="button" onClick=${() => setDialog('delete')}>${t('group.delete')}…</button>
     </p>`}
+    ${data.waitingKeys && html`<${WaitingKeys} name=${name} counts=${data.waitingKeys} mayChange=${mayChange} changed=${reload} />`}
     <${GroupQueues} group=${data} onSkip=${mayChange ? setSkipped : undefined} />
     <${Members} group=${data} />
     <${HistoryCharts} group=${name} />

@@ -29,6 +29,7 @@ import io.escrowmq.spi.protocol.letters.ConsumerFailure;
 import io.escrowmq.spi.protocol.messages.MaskedCopy;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
 import io.escrowmq.spi.protocol.readers.PermitRequest;
+import io.escrowmq.spi.protocol.readers.ReaderOptions;
 import io.escrowmq.spi.protocol.security.Acl;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.BodyAccess;
@@ -249,6 +250,24 @@ final class BodyAccessTest {
                     groups.statusesIn("payments"))
                 .toString())
         .doesNotContain("DE89");
+  }
+
+  @Test
+  void aWaitingKeyIsShownLikeItsDeadLetter() {
+    fixture.send(Requests.to("payments").property(PropertyNames.ORDERING_KEY, "k").body(STORED));
+    PopFixture member = new PopFixture(fixture, "booking", "payments");
+    var request = member.request(1, 60_000, 0).with(ReaderOptions.BY_KEY);
+    var got = PopFixture.got(BrokerFixture.get(member.door().pop(request))).getFirst();
+    var failure = new ConsumerFailure("Bug", "bad IBAN DE89");
+    BrokerFixture.get(member.door().reportFailure("booking", got.delivery(), 60_000, failure));
+    createUser("clerk", Role.LOOK);
+    addEntry("clerk", "payments", Action.ALL, PolicyEntry.Decision.DENY);
+
+    var shown =
+        BrokerAdmin.of(as("admin")).groups().waitingKeys("booking", "", 1).keys().getFirst();
+    assertThat(shown.key()).isEqualTo("k");
+    assertThat(shown.failure()).isEqualTo(new ConsumerFailure("Bug", MaskedCopy.WITHHELD_TEXT));
+    assertThat(BrokerAdmin.of(as("clerk")).groups().waitingKeys("booking", "", 1).keys()).isEmpty();
   }
 
   @Test

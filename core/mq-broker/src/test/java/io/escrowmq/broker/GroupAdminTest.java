@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.escrowmq.broker.PopFixture.Got;
 import io.escrowmq.broker.admin.BrokerAdmin;
+import io.escrowmq.broker.offsets.WaitingKeySummary;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.operating.GroupStatus;
 import io.escrowmq.broker.operating.QueueStatus;
@@ -115,7 +116,8 @@ final class GroupAdminTest {
                 3,
                 0,
                 Optional.of("puller"),
-                Optional.of(new QueueStatus.Blocker(2, 0))));
+                Optional.of(new QueueStatus.Blocker(2, 0)),
+                WaitingKeySummary.NONE));
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.escrowmq.server.metrics;
 
+import io.escrowmq.broker.offsets.WaitingKeySummary;
+import io.escrowmq.broker.operating.QueueStatus;
 import io.escrowmq.server.overview.DeadLetterCount;
 import io.escrowmq.server.overview.GroupLags;
 import io.escrowmq.server.overview.GroupLags.GroupTopic;
@@ -47,6 +49,7 @@ final class ConsumerMetrics {
                   "escrowmq_consumer_dependency_down_ms",
                   Labels.of(GROUP, group),
                   Math.max(0, nowMs - it.since().toEpochMilli())));
+      lags.status(group).queues().forEach(it -> addKeys(broker, group, it, nowMs, gauges));
       int shared = broker.groups().sharedClientIds(group).size();
       if (shared > 0) {
         // Every broker of this server sees the same clients, so take the maximum, not the sum.
@@ -62,6 +65,19 @@ final class ConsumerMetrics {
                 count.lastDay()));
     gauges.max("escrowmq_consumer_lag_max_messages", gauges.maxValue(LAG_METRIC));
     gauges.copy(LAG_METRIC, "rocketmq_consumer_lag_messages");
+  }
+
+  private static void addKeys(
+      BrokerServices broker, String group, QueueStatus queue, long nowMs, GaugeCollector gauges) {
+    WaitingKeySummary keys = queue.keys();
+    if (keys.keys() > 0) {
+      Labels labels = labels(new GroupTopic(group, queue.queue().topic()));
+      long oldestMs = GroupLags.storedAtMs(broker, queue.queue(), keys.firstOffset()).orElse(nowMs);
+      gauges.add("escrowmq_consumer_waiting_keys", labels, keys.keys());
+      gauges.add("escrowmq_consumer_blocked_keys", labels, keys.blocked());
+      gauges.add("escrowmq_consumer_waiting_messages", labels, keys.messages());
+      gauges.max("escrowmq_consumer_oldest_waiting_key_ms", labels, Math.max(0, nowMs - oldestMs));
+    }
   }
 
   private static Labels labels(GroupTopic at) {

@@ -198,7 +198,9 @@ public record Finding(
     DESTINATIONS_FILE_UNUSABLE(Severity.LOOK, Scope.SHARED),
     /** Messages failed in a group and wait for a retry. */
     GROUP_FAILING(Severity.LOOK, Scope.SUMMED),
-    /** A group that consumes in order has stopped at a message. Urgent after five minutes. */
+    /**
+     * A queue or an ordering key of a group has stopped at a message. Urgent after five minutes.
+     */
     GROUP_BLOCKED(Severity.ACT, Scope.SUMMED),
     /** An operator has paused a group. */
     GROUP_PAUSED(Severity.LOOK, Scope.SUMMED),

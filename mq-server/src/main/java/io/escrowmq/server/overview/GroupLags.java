@@ -108,7 +108,7 @@ public final class GroupLags {
     FAILING,
     /** The group has members, but they do not keep up. */
     SLOW,
-    /** Ordered consumption has stopped at a message. */
+    /** A queue or an ordering key has stopped at a message. */
     BLOCKED,
     /** An operator has paused the group. */
     PAUSED,
@@ -179,7 +179,7 @@ public final class GroupLags {
     if (!status.active()) {
       return Cause.NO_MEMBER;
     }
-    if (lagging(group).anyMatch(it -> it.blocker().isPresent())) {
+    if (lagging(group).anyMatch(it -> it.blocker().isPresent() || it.keys().blocked() > 0)) {
       return Cause.BLOCKED;
     }
     if (status.retrying() > 0) {
@@ -188,8 +188,15 @@ public final class GroupLags {
     boolean old =
         lagging(group)
             .filter(it -> isSubscribed(group, it.queue().topic()))
-            .anyMatch(it -> nowMs - oldestMs(it).orElse(nowMs) > SLOW_AFTER_MS);
+            .anyMatch(it -> nowMs - oldestAvailableMs(it).orElse(nowMs) > SLOW_AFTER_MS);
     return old ? Cause.SLOW : Cause.NONE;
+  }
+
+  /** More consumers would not help a message that waits for a delay or a dead letter. */
+  private OptionalLong oldestAvailableMs(QueueStatus queue) {
+    return queue.keys().keys() == 0
+        ? oldestMs(queue)
+        : storedAtMs(broker, queue.queue(), queue.keys().firstAvailable());
   }
 
   /**

@@ -71,6 +71,8 @@ final class DeniedTopic {
           "{\"topic\":\"%RETRY%ledger\",\"to\":\"LATEST\"}",
           "POST /api/v1/groups/{name}/skips",
           "{\"topic\":\"%RETRY%ledger\",\"queue\":0,\"offset\":0}",
+          "POST /api/v1/groups/{name}/retries",
+          "{\"topic\":\"%RETRY%ledger\",\"queue\":0,\"offset\":0}",
           "POST /api/v1/transactions/{handle}/decision",
           "{\"decision\":\"commit\",\"reason\":\"x\"}",
           "PUT /api/v1/topics/{name}",

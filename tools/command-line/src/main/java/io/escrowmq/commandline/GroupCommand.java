@@ -7,6 +7,7 @@ import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.GroupReport;
 import io.escrowmq.commandline.text.RestFields;
+import io.escrowmq.commandline.text.WaitingKeyReport;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,8 @@ import tools.jackson.databind.JsonNode;
 
 @Command(name = "group", description = "Manages consumer groups.")
 final class GroupCommand extends ParentCommand {
+
+  private static final int KEYS_IN_DETAILS = 5;
 
   private static final String CLIENT_PRECEDENCE =
       "A limit or delay that a client sends takes precedence. RocketMQ's remoting push consumers send their own.";
@@ -49,7 +52,45 @@ final class GroupCommand extends ParentCommand {
   int describe(@Mixin AdminApiClient api, @Parameters(paramLabel = "GROUP") String group) {
     api.missingBrokers.tolerate();
     JsonNode answer = api.get(path(group));
-    return api.print(answer, out -> GroupReport.printDetails(answer, out));
+    return api.print(
+        answer,
+        out ->
+            GroupReport.printDetails(
+                answer,
+                answer.has("waitingKeys")
+                    ? keys(api, group, KEYS_IN_DETAILS, null)
+                    : answer.path("keys"),
+                out));
+  }
+
+  @Command(
+      name = "keys",
+      description = "Lists the ordering keys whose messages wait, the blocked keys first.")
+  int listKeys(
+      @Mixin AdminApiClient api,
+      @Parameters(paramLabel = "GROUP") String group,
+      @Option(
+              names = "--limit",
+              defaultValue = "50",
+              paramLabel = "N",
+              description = "The most keys to list, up to 500")
+          int limit,
+      @Option(names = "--cursor", paramLabel = "CURSOR", description = "Continue an earlier list")
+          @Nullable String cursor) {
+    api.missingBrokers.tolerate();
+    JsonNode answer = keys(api, group, limit, cursor);
+    return api.print(
+        answer,
+        out -> {
+          WaitingKeyReport.print(group, answer, out);
+          GroupReport.printMissingBrokers(answer, out);
+        });
+  }
+
+  private static JsonNode keys(
+      AdminApiClient api, String group, int limit, @Nullable String cursor) {
+    Map<String, Object> query = RestFields.of("limit", limit, "cursor", cursor);
+    return api.get(path(group) + "/waiting-keys" + AdminApiClient.queryString(query));
   }
 
   static final class Settings {
@@ -307,42 +348,64 @@ final class GroupCommand extends ParentCommand {
         (resetTarget.deleteOffsets ? "deleted " : verb) + subject);
   }
 
+  /** The position of a message in a topic that a group reads. */
+  static final class MessagePosition {
+    @Parameters(index = "0", paramLabel = "GROUP")
+    String group = "";
+
+    @Parameters(index = "1", paramLabel = "TOPIC")
+    String topic = "";
+
+    @Option(
+        names = "--queue",
+        required = true,
+        paramLabel = "N",
+        description = "The message's queue")
+    int queue;
+
+    @Option(
+        names = "--offset",
+        required = true,
+        paramLabel = "N",
+        description = "The message's offset")
+    long offset;
+
+    JsonNode post(AdminApiClient api, String route, boolean preview, @Nullable String reason) {
+      Map<String, Object> body = RestFields.of("topic", topic, "queue", queue, "offset", offset);
+      body.putAll(RestFields.of("preview", preview, "reason", reason));
+      return api.send("POST", path(group) + route, body);
+    }
+
+    String text() {
+      return "offset %s of queue %s in %s".formatted(offset, queue, topic);
+    }
+  }
+
   @Command(
       name = "skip",
       description = {
-        "Moves the message that blocks a queue to the group's dead letters.",
-        "Exit code 4 if the message is not the group's first unfinished one in the queue."
+        "Moves the message that blocks a queue or a key to the group's dead letters, unless it is there, and lets the later messages continue.",
+        "Exit code 4 if the message is not the first unfinished one of its queue or key."
       })
-  int skip(
-      @Mixin AdminApiClient api,
-      @Mixin ChangeOptions changeOptions,
-      @Parameters(index = "0", paramLabel = "GROUP") String group,
-      @Parameters(index = "1", paramLabel = "TOPIC") String topic,
-      @Option(
-              names = "--queue",
-              required = true,
-              paramLabel = "N",
-              description = "The message's queue")
-          int queue,
-      @Option(
-              names = "--offset",
-              required = true,
-              paramLabel = "N",
-              description = "The message's offset")
-          long offset) {
-    Map<String, Object> body = RestFields.of("topic", topic, "queue", queue, "offset", offset);
-    body.putAll(RestFields.of("preview", changeOptions.preview, "reason", changeOptions.reason));
-    String message = "offset %s of queue %s in %s".formatted(offset, queue, topic);
-    String change = message + " to the dead letters of " + group;
-    if (!changeOptions.preview && changeOptions.confirmation.prompts()) {
-      changeOptions.confirmation.require("move " + change + "?", "the message was not skipped");
+  int skip(@Mixin AdminApiClient api, @Mixin ChangeOptions options, @Mixin MessagePosition at) {
+    String change = at.text() + " to the dead letters of " + at.group;
+    if (!options.preview && options.confirmation.prompts()) {
+      options.confirmation.require("move " + change + "?", "the message was not skipped");
     }
-    JsonNode answer = api.send("POST", path(group) + "/skips", body);
+    JsonNode answer = at.post(api, "/skips", options.preview, options.reason);
     return api.print(
         answer,
         answer.path("blocking").asBoolean()
-            ? (changeOptions.preview ? "would move " : "moved ") + change
-            : message + " does not block " + group);
+            ? (options.preview ? "would move " : "moved ") + change
+            : at.text() + " does not block " + at.group);
+  }
+
+  @Command(
+      name = "retry",
+      description =
+          "Redelivers a waiting key's first message now; exit code 4 unless it awaits a retry.")
+  int retry(@Mixin AdminApiClient api, @Mixin Reason reason, @Mixin MessagePosition at) {
+    return api.print(at.post(api, "/retries", false, reason.text), "retrying " + at.text());
   }
 
   private static String resetEffect(JsonNode reset) {

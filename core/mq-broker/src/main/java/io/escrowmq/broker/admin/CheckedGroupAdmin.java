@@ -2,6 +2,7 @@ package io.escrowmq.broker.admin;
 
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.operating.GroupStatus;
+import io.escrowmq.broker.operating.WaitingKeyPage;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.access.PermissionChecker;
 import io.escrowmq.spi.protocol.letters.ConsumerFailure;
@@ -10,6 +11,7 @@ import io.escrowmq.spi.protocol.security.Resource;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Checks one caller's permissions on the status and the pauses of groups. */
 final class CheckedGroupAdmin implements GroupAdmin {
@@ -70,6 +72,39 @@ final class CheckedGroupAdmin implements GroupAdmin {
 
   @Override
   public boolean skip(String group, QueueId queue, long offset, boolean preview) {
+    requireToChange(group, queue, offset);
+    return permissionChecker.asAuthor(() -> admin.skip(group, queue, offset, preview));
+  }
+
+  @Override
+  public boolean retry(String group, QueueId queue, long offset, boolean preview) {
+    requireToChange(group, queue, offset);
+    return permissionChecker.asAuthor(() -> admin.retry(group, queue, offset, preview));
+  }
+
+  @Override
+  public WaitingKeyPage waitingKeys(String group, String after, int limit) {
+    permissionChecker.requireDescribe(Resource.group(group));
+    WaitingKeyPage page = admin.waitingKeys(group, after, limit);
+    List<WaitingKeyPage.Entry> allowed =
+        permissionChecker.filterAllowed(
+            page.keys(),
+            it ->
+                permissionChecker.messageDenial(
+                    it.queue().topic(), it.origins(), PermissionChecker.READ));
+    return new WaitingKeyPage(
+        allowed.stream().map(it -> shown(group, it)).toList(), page.total(), page.next());
+  }
+
+  private WaitingKeyPage.Entry shown(String group, WaitingKeyPage.Entry entry) {
+    String topic = entry.queue().topic();
+    List<String> topics = Stream.concat(Stream.of(topic), entry.origins().stream()).toList();
+    return entry.withTexts(
+        permissionChecker.mayRead(topic, entry.origins()) ? entry.key() : "",
+        permissionChecker.showFailure(group, topics, entry.failure()));
+  }
+
+  private void requireToChange(String group, QueueId queue, long offset) {
     permissionChecker.requireGroup(group, PermissionChecker.UPDATE);
     permissionChecker.requireTopic(queue.topic(), PermissionChecker.UPDATE);
     if (MessageOrigin.isRetryOrDeadLetter(queue.topic())) {
@@ -78,7 +113,6 @@ final class CheckedGroupAdmin implements GroupAdmin {
           .look(queue, offset, 1)
           .forEach(it -> permissionChecker.requireMessage(it, PermissionChecker.UPDATE));
     }
-    return permissionChecker.asAuthor(() -> admin.skip(group, queue, offset, preview));
   }
 
   @Override

@@ -333,8 +333,10 @@ final class MessageTracer {
         PopDeliveryStatus.of(storage, time, group, message.queueId(), message.queueOffset());
     if (popped.isPresent()) {
       int failures = popped.get().failures();
-      return popped.get().inFlight()
-          ? new Course(group, failures > 0 ? State.RETRYING : State.IN_FLIGHT, failures, List.of())
+      State state =
+          failures > 0 ? State.RETRYING : popped.get().waits() ? State.WAITING : State.IN_FLIGHT;
+      return popped.get().inFlight() || popped.get().waits()
+          ? new Course(group, state, failures, List.of())
           : byEvidence(group, message, State.CONSUMED);
     }
     boolean pulled =

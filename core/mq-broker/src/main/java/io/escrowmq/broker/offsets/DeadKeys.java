@@ -4,13 +4,9 @@ import io.escrowmq.broker.messages.OriginalReference;
 import io.escrowmq.spi.protocol.readers.KeyOrder;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.QueueId;
-import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.Tables;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -36,23 +32,15 @@ public final class DeadKeys {
   }
 
   private void load(Bytes prefix, BiConsumer<String, OriginalReference> action) {
-    for (List<TableRow> next = firstAfter(prefix, Optional.empty()); !next.isEmpty(); ) {
-      String[] parts = next.getFirst().key().asUtf8().split("@", -1);
-      String group = parts[0];
-      QueueId queue = new QueueId(parts[1], Integer.parseInt(parts[2]));
-      new KeyRows(group, queue)
-          .keys(tables).stream()
-              .flatMap(it -> it.dead().stream())
-              .forEach(it -> {
-                onBlocking(group, it);
-                action.accept(group, new OriginalReference(queue, it.offset(), it.storeTimeMs()));
-              });
-      next = firstAfter(prefix, Optional.of(Bytes.utf8(PopRows.keyOf(group, queue) + "@~")));
+    for (OffsetKey owner : KeyRows.owners(tables, prefix)) {
+      for (KeyRows.KeyRow row : new KeyRows(owner.group(), owner.queue()).keys(tables)) {
+        for (KeyBacklog.DeadMessage it : row.dead()) {
+          onBlocking(owner.group(), it);
+          action.accept(
+              owner.group(), new OriginalReference(owner.queue(), it.offset(), it.storeTimeMs()));
+        }
+      }
     }
-  }
-
-  private List<TableRow> firstAfter(Bytes prefix, Optional<Bytes> key) {
-    return tables.scan(KeyRows.TABLE, prefix, key, 1);
   }
 
   /** Must be called before the message's dead letter is written. */

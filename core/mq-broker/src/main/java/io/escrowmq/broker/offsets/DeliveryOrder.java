@@ -215,16 +215,26 @@ public record DeliveryOrder(PopQueueState state, long nowMs) {
     return waits;
   }
 
-  /** Returns the keys that have failed, or have waiting messages, oldest first. */
+  /** Returns the keys that have failed, or wait for more than a consumer, oldest first. */
   public List<WaitingKey> waitingKeys() {
     return keys().all().stream()
         .map(this::describe)
         .filter(it ->
-            it.waiting() > 0
-                || it.failures() > 0
-                || (it.cause() != Cause.RUNNING && it.cause() != Cause.READY))
+            it.failures() > 0
+                || (it.cause() != Cause.READY && (it.cause() != Cause.RUNNING || it.waiting() > 0)))
         .sorted(Comparator.comparingLong(WaitingKey::offset))
         .toList();
+  }
+
+  /** Returns the key whose first message is at the offset, if that message is leased or dead. */
+  public Optional<WaitingKey> keyStartingAt(long offset) {
+    MessageLease lease = state.leaseOf(offset);
+    // A lease beyond the position is all that keeps a new reader from the message.
+    KeyBacklog backlog =
+        lease != null && offset < state.cursor()
+            ? keys().find(lease.traitsOf(offset).key())
+            : keys().findByDead(offset);
+    return Optional.ofNullable(backlog).filter(it -> it.first() == offset).map(this::describe);
   }
 
   private WaitingKey describe(KeyBacklog backlog) {
@@ -235,11 +245,20 @@ public record DeliveryOrder(PopQueueState state, long nowMs) {
     long waiting = backlog.waiting.size();
     if (dead != null) {
       return new WaitingKey(
-          offset, Cause.DEAD, dead.attempts(), waiting, 0, failure, Optional.of(dead));
+          backlog.key,
+          offset,
+          Cause.DEAD,
+          dead.attempts(),
+          waiting,
+          0,
+          0,
+          failure,
+          Optional.of(dead));
     }
     if (lease == null) {
       Cause cause = keys().isFirst(offset, backlog.key) ? Cause.READY : Cause.RESIZE;
-      return new WaitingKey(offset, cause, 0, waiting - 1, 0, failure, Optional.empty());
+      return new WaitingKey(
+          backlog.key, offset, cause, 0, waiting - 1, 0, 0, failure, Optional.empty());
     }
     Cause cause =
         switch (lease.state()) {
@@ -248,10 +267,12 @@ public record DeliveryOrder(PopQueueState state, long nowMs) {
           case SUSPENDED -> Cause.RETURNED;
         };
     return new WaitingKey(
+        backlog.key,
         offset,
         cause,
         lease.failures(offset, nowMs),
         waiting,
+        lease.id().popTimeMs(),
         lease.visibleAtMs(),
         failure,
         Optional.empty());

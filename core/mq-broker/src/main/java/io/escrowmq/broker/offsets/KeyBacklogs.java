@@ -85,6 +85,10 @@ public final class KeyBacklogs {
     return byKey.get(key);
   }
 
+  @Nullable KeyBacklog findByDead(long offset) {
+    return byDeadOffset.get(offset);
+  }
+
   Collection<KeyBacklog> all() {
     return byKey.values();
   }

@@ -13,7 +13,7 @@ public final class KeyHashes {
   /** The hash of a message that keeps no order. */
   public static final long NONE = 0;
 
-  private static final long OF_QUEUE = 1;
+  static final long OF_QUEUE = 1;
   private static final long FNV_OFFSET_BASIS = 0xcbf29ce484222325L;
   private static final long FNV_PRIME = 0x100000001b3L;
 

@@ -47,11 +47,22 @@ final class KeyRows {
   }
 
   boolean exist(Tables tables) {
-    return exist(tables, Bytes.utf8(prefix));
+    return !tables.scan(TABLE, Bytes.utf8(prefix), Optional.empty(), 1).isEmpty();
   }
 
-  static boolean exist(Tables tables, Bytes prefix) {
-    return !tables.scan(TABLE, prefix, Optional.empty(), 1).isEmpty();
+  /** Returns the groups and queues that have rows with the prefix, with one lookup for each. */
+  static List<OffsetKey> owners(Tables tables, Bytes prefix) {
+    List<OffsetKey> owners = new ArrayList<>();
+    List<TableRow> next = tables.scan(TABLE, prefix, Optional.empty(), 1);
+    while (!next.isEmpty()) {
+      String[] parts = next.getFirst().key().asUtf8().split("@", -1);
+      QueueId queue = new QueueId(parts[1], Integer.parseInt(parts[2]));
+      owners.add(new OffsetKey(parts[0], queue));
+      // A tilde sorts after the rest of every key.
+      Bytes after = Bytes.utf8(PopRows.keyOf(parts[0], queue) + "@~");
+      next = tables.scan(TABLE, prefix, Optional.of(after), 1);
+    }
+    return owners;
   }
 
   Optional<KeyRow> find(Tables tables, long key) {
@@ -87,6 +98,16 @@ final class KeyRows {
       row.dead().forEach(it -> into.addDead(it, row.key()));
       row.failure().ifPresent(it -> into.setFailure(it.offset(), row.key(), it.exception()));
       into.onRestored(row.key(), row.firstWaiting());
+    }
+  }
+
+  /** Like {@link #restore}, with only the first waiting message of each key, and no exceptions. */
+  void restoreFirstMessages(Tables tables, KeyBacklogs into, long cursor, boolean waits) {
+    for (KeyRow row : keys(tables)) {
+      row.dead().forEach(it -> into.addDead(it, row.key()));
+      if (waits && row.firstWaiting() != KeyBacklog.NONE) {
+        into.addWaiting(row.firstWaiting(), row.key(), cursor);
+      }
     }
   }
 

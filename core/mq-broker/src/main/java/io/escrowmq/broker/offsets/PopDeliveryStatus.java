@@ -1,5 +1,6 @@
 package io.escrowmq.broker.offsets;
 
+import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.TimeSource;
@@ -12,11 +13,12 @@ import java.util.function.LongPredicate;
 /**
  * The stored delivery status of one message for a group with a POP state.
  *
- * @param inFlight whether the message has a lease
+ * @param inFlight whether a consumer has the message, or has failed at it
  * @param failures the number of deliveries that have failed or timed out
- * @param waitsForKey whether the message waits for an earlier message of its ordering key
+ * @param waits whether the message waits for an earlier message of its ordering key, or was given
+ *     back without a failure
  */
-public record PopDeliveryStatus(boolean inFlight, int failures, boolean waitsForKey) {
+public record PopDeliveryStatus(boolean inFlight, int failures, boolean waits) {
 
   /**
    * Returns the status, or empty if the group has no POP state in the queue, or has not reached the
@@ -28,8 +30,9 @@ public record PopDeliveryStatus(boolean inFlight, int failures, boolean waitsFor
         .flatMap(state -> {
           MessageLease lease = state.leaseOf(offset);
           if (lease != null) {
-            return Optional.of(
-                new PopDeliveryStatus(true, lease.failures(offset, time.steadyMs()), false));
+            int failures = lease.failures(offset, time.steadyMs());
+            boolean returned = failures == 0 && !lease.isProcessing(time.steadyMs());
+            return Optional.of(new PopDeliveryStatus(!returned, failures, returned));
           }
           boolean waits = state.keys().keyOfWaiting(offset) != KeyHashes.NONE;
           return Optional.of(new PopDeliveryStatus(false, 0, waits))
@@ -59,6 +62,40 @@ public record PopDeliveryStatus(boolean inFlight, int failures, boolean waitsFor
     long cursor = state.map(PopQueueState::cursor).orElse(0L);
     long[] recorded = state.map(PopQueueState::unfinishedOffsets).orElse(new long[0]);
     return offset -> offset >= cursor || Arrays.binarySearch(recorded, offset) >= 0;
+  }
+
+  /**
+   * Returns the number of a range's offsets that a group has not finished. Reads the store.
+   *
+   * @param committed the group's offset
+   */
+  public static long countUnfinished(
+      Storage storage,
+      TimeSource time,
+      String group,
+      QueueId queue,
+      long committed,
+      QueueBounds range) {
+    long from = Math.max(range.min(), committed);
+    long to = range.max();
+    return from >= to
+        ? 0
+        : read(storage, time, group, queue)
+            .filter(it -> it.committed() == committed)
+            .map(state ->
+                Math.max(0, to - Math.max(from, state.cursor()))
+                    + Arrays.stream(state.unfinishedOffsets())
+                        .filter(it -> it >= from && it < Math.min(to, state.cursor()))
+                        .count())
+            .orElse(to - from);
+  }
+
+  /** Whether a reader that pulls has a POP state in the queue. Reads the store. */
+  public static boolean isPulled(Storage storage, String group, QueueId queue) {
+    return new PopRows(group, queue)
+        .cursor(storage.tables())
+        .filter(PopRows.CursorRow::pulled)
+        .isPresent();
   }
 
   /** Returns the group's cursor, or empty unless POP consumers have moved it. Reads the store. */

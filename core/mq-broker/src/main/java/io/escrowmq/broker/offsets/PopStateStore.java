@@ -191,6 +191,11 @@ public final class PopStateStore {
     deadLetterBytes += append.message().size();
   }
 
+  /** Adds the audit record of an operator's change in this batch. */
+  public void addAuditRecord(Mutation record) {
+    deadLetters.add(record);
+  }
+
   /** Announces a dead letter of this batch that blocks its key. */
   public void onBlocking(KeyBacklog.DeadMessage message) {
     shard.deadKeys().onBlocking(owner.group(), message);

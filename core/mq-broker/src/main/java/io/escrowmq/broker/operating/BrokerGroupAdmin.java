@@ -7,8 +7,8 @@ import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.BrokerOffsetService;
 import io.escrowmq.broker.offsets.GroupCursor;
 import io.escrowmq.broker.offsets.GroupCursors;
+import io.escrowmq.broker.offsets.PopDeliveryStatus;
 import io.escrowmq.broker.offsets.PopSnapshot;
-import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.broker.offsets.SkipRequest;
 import io.escrowmq.broker.pop.ConsumeModeResolver;
 import io.escrowmq.broker.runtime.BrokerExceptions;
@@ -17,9 +17,7 @@ import io.escrowmq.broker.sending.RedeliveryService;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.GroupStartPosition;
 import io.escrowmq.broker.topics.TopicManager;
-import io.escrowmq.spi.protocol.audit.Author;
 import io.escrowmq.spi.storage.Message;
-import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
@@ -50,7 +48,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
   private final FailedMessages failed;
   private final BrokerGroupDirectory.StoredProgress progress;
   private final GroupCursors cursors;
-  private final RedeliveryService redelivery;
+  private final WaitingKeyAdmin keys;
   private final Consumer<String> requireChangeable;
 
   BrokerGroupAdmin(
@@ -72,7 +70,7 @@ final class BrokerGroupAdmin implements GroupAdmin {
     this.failed = failed;
     this.progress = progress;
     this.cursors = cursors;
-    this.redelivery = redelivery;
+    this.keys = new WaitingKeyAdmin(storage, time, cursors, pulls.recorded(), failed, redelivery);
     this.requireChangeable = requireChangeable;
   }
 
@@ -139,7 +137,22 @@ final class BrokerGroupAdmin implements GroupAdmin {
   public boolean skip(String group, QueueId queue, long offset, boolean preview) {
     requireChangeable.accept(group);
     BrokerOffsetService.check(topicManager, group, queue, offset);
-    return BrokerExceptions.translate(() -> skipIfFirst(group, queue, offset, preview));
+    return BrokerExceptions.translate(() ->
+        keys.skip(group, queue, offset, preview)
+            .orElseGet(() -> skipIfFirst(group, queue, offset, preview)));
+  }
+
+  @Override
+  public boolean retry(String group, QueueId queue, long offset, boolean preview) {
+    requireChangeable.accept(group);
+    BrokerOffsetService.check(topicManager, group, queue, offset);
+    return BrokerExceptions.translate(() -> keys.retry(group, queue, offset, preview));
+  }
+
+  @Override
+  public WaitingKeyPage waitingKeys(String group, String after, int limit) {
+    return BrokerExceptions.translate(
+        () -> keys.page(group, progress.of(group).keySet(), after, Math.max(1, limit)));
   }
 
   /** The dead letter, the offset, the history and the audit record are one batch. */
@@ -151,30 +164,12 @@ final class BrokerGroupAdmin implements GroupAdmin {
     if (first.isEmpty() || preview) {
       return first.isPresent();
     }
-    Message message = first.get();
-    Map<String, Object> details =
-        new TreeMap<>(
-            Map.of(
-                "topic",
-                queue.topic(),
-                "queue",
-                queue.queue(),
-                "offset",
-                offset,
-                "id",
-                message.uniqueKey().orElse("")));
-    List<Mutation> rows =
-        List.of(
-            redelivery.skippedLetterOf(group, message),
-            cursors.audit().record("group.skip", group, Map.of(), details));
-    if (isPopped(group, queue, committed)) {
-      RangeEvidence.Skipped skip = RangeEvidence.Skipped.by(Author.current(), time.nowMs());
-      return pulls
-          .popping()
-          .skip(group, queue, new SkipRequest(committed, backlog.cursor(), offset, rows, skip));
+    SkipRequest request = keys.skipOf(group, first.get(), committed, backlog.cursor());
+    if (PopDeliveryStatus.isPulled(storage, group, queue) || isPopped(group, queue, committed)) {
+      return pulls.popping().skip(group, queue, request);
     }
     Map<QueueId, Long> next = Map.of(queue, offset + 1);
-    boolean skipped = cursors.skip(group, queue, committed, offset, rows);
+    boolean skipped = cursors.skip(group, queue, committed, offset, request.rows());
     if (skipped) {
       pulls.afterReset(group, next);
       progress.announce(group, queue.topic(), next);

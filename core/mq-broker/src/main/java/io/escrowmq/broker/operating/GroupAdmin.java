@@ -34,12 +34,28 @@ public interface GroupAdmin {
 
   /**
    * Moves the group's first unfinished message of a queue to the group's dead letters, and lets the
-   * queue's consumer continue behind the message.
+   * queue's consumer continue behind the message. Does the same with the first message of a waiting
+   * key; if that message is dead, its key continues and its letter stays open.
    *
    * @param preview true to check the request without changing anything
-   * @return false, without a change, if the message at the offset is not the first unfinished one
+   * @return false, without a change, if the message at the offset is neither of these
    */
   boolean skip(String group, QueueId queue, long offset, boolean preview);
+
+  /**
+   * Ends the delay before the redelivery of a waiting key's first message.
+   *
+   * @param preview true to check the request without changing anything
+   * @return false, without a change, if the message at the offset awaits no such redelivery
+   */
+  boolean retry(String group, QueueId queue, long offset, boolean preview);
+
+  /**
+   * Returns up to {@code limit} of a group's waiting keys.
+   *
+   * @param after {@link WaitingKeyPage#next} of the previous page, or empty for the first page
+   */
+  WaitingKeyPage waitingKeys(String group, String after, int limit);
 
   /**
    * Deletes a group's offsets and leases in a topic, so that the group neither lags nor keeps

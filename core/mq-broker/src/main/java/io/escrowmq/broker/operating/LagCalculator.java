@@ -1,5 +1,7 @@
 package io.escrowmq.broker.operating;
 
+import static io.escrowmq.broker.offsets.WaitingKey.BLOCKED_AFTER_MS;
+
 import io.escrowmq.broker.blocks.BlockStorage;
 import io.escrowmq.broker.consuming.QueueLocks;
 import io.escrowmq.broker.letters.FailedMessages;
@@ -9,6 +11,7 @@ import io.escrowmq.broker.offsets.GroupCursors;
 import io.escrowmq.broker.offsets.PopSnapshot;
 import io.escrowmq.broker.offsets.PopSnapshot.Backlog;
 import io.escrowmq.broker.offsets.PopSnapshot.Unacknowledged;
+import io.escrowmq.broker.offsets.WaitingKeySummary;
 import io.escrowmq.broker.operating.QueueStatus.Blocker;
 import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.broker.topics.TopicManager;
@@ -38,11 +41,6 @@ import java.util.stream.Collectors;
  * bounds of each queue once. Blocks; not thread-safe.
  */
 final class LagCalculator {
-
-  /**
-   * An ordered queue counts as blocked after this time at one message. Clients commit every 5 s.
-   */
-  private static final long BLOCKED_AFTER_MS = 30_000;
 
   /** A client that is not a member owns a queue for this long after its last pull. */
   private static final long OWNER_TIMEOUT_MS = 60_000;
@@ -160,7 +158,8 @@ final class LagCalculator {
         0,
         isRetryQueue(group, queue) ? lag : 0,
         locks.holder(group, queue),
-        Optional.empty());
+        Optional.empty(),
+        pops.keysOf(group, queue));
   }
 
   private static boolean isRetryQueue(String group, QueueId queue) {
@@ -175,40 +174,55 @@ final class LagCalculator {
       Map<String, String> clientIds) {
     Backlog backlog = backlog(group, queue, offset);
     long lag = lagFrom(group, queue, backlog, offset);
-    if (!backlog.unacknowledged().isEmpty()) {
-      Collection<Unacknowledged> leased = backlog.unacknowledged().values();
+    Collection<Unacknowledged> leased = backlog.unacknowledged().values();
+    long inFlight = leased.stream().filter(Unacknowledged::inFlight).count();
+    long failing = leased.stream().filter(it -> it.failures() > 0).count();
+    WaitingKeySummary keys = pops.keysOf(group, queue);
+    Optional<Blocker> ofKeys =
+        Optional.ofNullable(backlog.unacknowledged().get(keys.firstOffset()))
+            .filter(_ -> keys.stopsQueue())
+            .map(it -> new Blocker(keys.firstOffset(), it.failures()));
+    if (!leased.isEmpty() && !backlog.pulled()) {
       return new QueueStatus(
           queue,
           bounds(queue),
           offset,
           lag,
-          leased.stream().filter(Unacknowledged::inFlight).count(),
-          leased.stream().filter(it -> it.failures() > 0).count(),
+          inFlight,
+          failing,
           read.map(it -> nameOf(it, clientIds)),
-          read.filter(LastRead::orderedPop).flatMap(it -> popBlocker(backlog, it)));
+          read.filter(LastRead::orderedPop).flatMap(it -> popBlocker(backlog, it)).or(() -> ofKeys),
+          keys);
     }
-    long nowMs = time.steadyMs();
-    Optional<LastRead> pull =
-        read.filter(it ->
-                !consumers.modes().lastPopped(group, queue.topic())
-                    || (it.pulledUntil() > offset && clientIds.containsKey(it.connectionId())))
-            .filter(it ->
-                clientIds.containsKey(it.connectionId())
-                    || (clientIds.isEmpty() && nowMs - it.readMs() < OWNER_TIMEOUT_MS));
-    long inFlight =
-        pull.map(it -> lag - lagFrom(group, queue, backlog, it.pulledUntil())).orElse(0L);
+    Optional<LastRead> pull = read.filter(it -> isCurrentPull(group, queue, offset, it, clientIds));
+    long position = backlog.cursor();
+    long pulled =
+        pull.map(it ->
+                lagFrom(group, queue, backlog, position)
+                    - lagFrom(group, queue, backlog, Math.max(position, it.pulledUntil())))
+            .orElse(0L);
     Optional<String> holder = locks.holder(group, queue);
     return new QueueStatus(
         queue,
         bounds(queue),
         offset,
         lag,
-        inFlight,
-        isRetryQueue(group, queue) ? lag : 0,
+        inFlight + pulled,
+        isRetryQueue(group, queue) ? lag : failing,
         holder.or(() -> pull.map(it -> nameOf(it, clientIds))),
-        pull.filter(it ->
-                holder.isPresent() && inFlight > 0 && nowMs - it.progressMs() > BLOCKED_AFTER_MS)
-            .map(_ -> new Blocker(offset, 0)));
+        pull.filter(_ -> leased.isEmpty() && holder.isPresent() && pulled > 0)
+            .filter(it -> time.steadyMs() - it.progressMs() > BLOCKED_AFTER_MS)
+            .map(_ -> new Blocker(offset, 0))
+            .or(() -> ofKeys),
+        keys);
+  }
+
+  private boolean isCurrentPull(
+      String group, QueueId queue, long offset, LastRead read, Map<String, String> clientIds) {
+    boolean member = clientIds.containsKey(read.connectionId());
+    return (!consumers.modes().lastPopped(group, queue.topic())
+            || (read.pulledUntil() > offset && member))
+        && (member || (clientIds.isEmpty() && time.steadyMs() - read.readMs() < OWNER_TIMEOUT_MS));
   }
 
   private Optional<Blocker> popBlocker(Backlog backlog, LastRead read) {
@@ -221,20 +235,21 @@ final class LagCalculator {
 
   /**
    * Returns the group's unconsumed offsets. POP rows that disagree with the committed offset are
-   * obsolete, unless the group is popping and has written them between the two reads.
+   * obsolete, unless a reader or a popping group has written them between the two reads.
    */
   private Backlog backlog(String group, QueueId queue, long offset) {
     long first = Math.max(offset, bounds(queue).min());
     return pops.of(group, queue)
         .filter(it ->
             it.unacknowledged().firstKey() == offset
+                || it.pulled()
                 || consumers.modes().lastPopped(group, queue.topic()))
         .map(it -> {
           NavigableMap<Long, Unacknowledged> stored =
               new TreeMap<>(it.unacknowledged().tailMap(first));
           storage.removeCompacted(queue, stored.navigableKeySet());
           stored.keySet().removeIf(failed.cancelledIn(group, queue)::contains);
-          return new Backlog(Math.max(first, it.cursor()), stored, it.waiting());
+          return new Backlog(Math.max(first, it.cursor()), stored, it.waiting(), it.pulled());
         })
         .orElseGet(() -> new Backlog(first, Collections.emptyNavigableMap()));
   }

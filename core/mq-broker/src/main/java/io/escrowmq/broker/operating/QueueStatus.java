@@ -1,5 +1,6 @@
 package io.escrowmq.broker.operating;
 
+import io.escrowmq.broker.offsets.WaitingKeySummary;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import java.util.Optional;
@@ -23,12 +24,13 @@ public record QueueStatus(
     long inFlight,
     long retrying,
     Optional<String> owner,
-    Optional<Blocker> blocker) {
+    Optional<Blocker> blocker,
+    WaitingKeySummary keys) {
 
   /**
    * The message at which ordered consumption has stopped.
    *
-   * @param failures the number of failed attempts; 0 for a pulling client, which retries locally
+   * @param failures the number of failed attempts; 0 for a client that retries locally
    */
   public record Blocker(long offset, int failures) {}
 }

@@ -283,10 +283,15 @@ final class PopQueue implements GroupCursor.PopRounds {
 
     boolean skip(SkipRequest request) {
       PopQueueState state = loaded(false);
+      boolean unrecorded =
+          request.offset() >= state.cursor() && !state.isInFlight(request.offset());
       if (state.committed() < request.committed()
           || state.cursor() < request.cursor()
           || !state.skip(request.offset())) {
         return false;
+      }
+      if (unrecorded && state.isPulled()) {
+        cursor.tenure().revoke(); // The reader may have the message, and has no lease to lose.
       }
       if (lastPopOrdered) {
         state.revokeLeases(runtime.time().nowMs(), runtime.time().steadyMs());

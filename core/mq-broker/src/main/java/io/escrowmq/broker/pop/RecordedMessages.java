@@ -10,6 +10,7 @@ import io.escrowmq.broker.offsets.KeyHashes;
 import io.escrowmq.broker.offsets.LeaseId;
 import io.escrowmq.broker.offsets.MessageLease;
 import io.escrowmq.broker.offsets.PopQueueState;
+import io.escrowmq.broker.offsets.SkipRequest;
 import io.escrowmq.broker.offsets.WaitingKey;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.topics.ReadChecks;
@@ -17,6 +18,7 @@ import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.PullRequest;
 import io.escrowmq.spi.protocol.readers.ReaderOptions;
 import io.escrowmq.spi.storage.Message;
+import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TimeSource;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 
 /**
@@ -163,20 +166,58 @@ public final class RecordedMessages {
     return admission == Admission.DELIVER;
   }
 
-  /** Returns the keys that have failed, or have waiting messages, oldest first. */
+  /** Returns the keys that have failed, or wait for more than a consumer, oldest first. */
   public List<WaitingKey> waitingKeys(String group, QueueId queue) {
     return inRound(group, queue, (_, order) -> order.waitingKeys()).orElse(List.of());
   }
 
+  /** See {@link DeliveryOrder#keyStartingAt}. */
+  public Optional<WaitingKey> keyStartingAt(String group, QueueId queue, long offset) {
+    return inRound(group, queue, (_, order) -> order.keyStartingAt(offset)).flatMap(it -> it);
+  }
+
   /** Ends the backoff of a failed or returned message. Returns false if the message has none. */
-  public boolean retryNow(String group, QueueId queue, long offset) {
+  public boolean retryNow(String group, QueueId queue, long offset, Mutation auditRecord) {
+    PopLease lease = pops.newLease(0);
+    return change(
+        group, queue, auditRecord, it -> it.retryNow(offset, idOf(lease), lease.popTimeMs()));
+  }
+
+  /** Lets the key of a dead message continue. Returns false if the message blocks no key. */
+  public boolean release(String group, QueueId queue, long offset, Mutation auditRecord) {
+    return change(group, queue, auditRecord, it -> it.state().keys().removeDead(offset));
+  }
+
+  private boolean change(
+      String group, QueueId queue, Mutation auditRecord, Predicate<DeliveryOrder> change) {
     return inRound(
             group,
             queue,
             (round, order) -> {
-              PopLease lease = pops.newLease(0);
-              round.wake();
-              return order.retryNow(offset, idOf(lease), lease.popTimeMs());
+              boolean changed = change.test(order);
+              if (changed) {
+                round.store().addAuditRecord(auditRecord);
+                round.wake();
+              }
+              return changed;
+            })
+        .orElse(false);
+  }
+
+  /**
+   * Finishes a leased message that is the first of its key, or returns false. The key's later
+   * messages are taken from their consumer, whose call may never return.
+   */
+  public boolean skipLeased(String group, QueueId queue, SkipRequest request) {
+    long offset = request.offset();
+    return inRound(
+            group,
+            queue,
+            (round, order) -> {
+              Optional<WaitingKey> key =
+                  order.keyStartingAt(offset).filter(it -> it.dead().isEmpty());
+              key.ifPresent(it -> order.recallSuccessors(offset, it.key()));
+              return key.isPresent() && round.skip(request);
             })
         .orElse(false);
   }

@@ -6,6 +6,7 @@ import io.escrowmq.broker.letters.FailedMessages;
 import io.escrowmq.broker.members.MembershipService;
 import io.escrowmq.broker.offsets.ClusterReaders;
 import io.escrowmq.broker.offsets.GroupCursors;
+import io.escrowmq.broker.offsets.PopDeliveryStatus;
 import io.escrowmq.broker.runtime.BrokerCounters;
 import io.escrowmq.broker.runtime.BrokerExceptions;
 import io.escrowmq.broker.runtime.BrokerFeature;
@@ -221,14 +222,14 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
       String topic = queue.topic();
       Map<String, Map<QueueId, Long>> groups = readers.of(topic);
       groups.forEach((group, offsets) ->
-          lost.add(lost(group, queue, deleted, offsets.getOrDefault(queue, 0L))));
+          lost.add(new Unread(group, topic, unread(group, queue, offsets, deleted), time.nowMs())));
       if (groups.isEmpty()
           && !readers.isBroadcast(topic)
           && !isInternal(topic)
           && !ofDevices.contains(queue)) {
         String owner = TopicNames.isDeadLetter(topic) ? TopicNames.groupOf(topic) : "";
         long closed = failed.closedIn(queue, deleted).size();
-        lost.add(lost(owner, queue, deleted, deleted.min() + closed));
+        lost.add(new Unread(owner, topic, deleted.size() - closed, time.nowMs()));
       }
     });
     lost.removeIf(unread -> unread.messages() <= 0);
@@ -248,9 +249,9 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     return topics.isSystemName(topic) || topic.equals(TopicNames.TRACE);
   }
 
-  private Unread lost(String group, QueueId queue, QueueBounds deleted, long readUntil) {
-    long messages = deleted.max() - Math.max(deleted.min(), readUntil);
-    return new Unread(group, queue.topic(), messages, time.nowMs());
+  private long unread(String group, QueueId queue, Map<QueueId, Long> offsets, QueueBounds range) {
+    long offset = offsets.getOrDefault(queue, 0L);
+    return PopDeliveryStatus.countUnfinished(storage, time, group, queue, offset, range);
   }
 
   private List<Mutation> lossRows(List<Unread> lost) {
@@ -348,9 +349,12 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
               boolean keeps = registry.table().retentionPolicy(group).keepsUnfinished();
               ToLongFunction<TopicConfig> byLimitsOf =
                   it ->
-                      endangered(topic, offsets, riskThreshold(it, keeps, storeTooLarge, cutoffs));
+                      endangered(
+                          group, topic, offsets, threshold(it, keeps, storeTooLarge, cutoffs));
               long messages = byLimitsOf.applyAsLong(topic);
-              if (messages > 0 && followsOriginals(topic)) {
+              if (messages > 0
+                  && TopicNames.isRetry(topic.name())
+                  && !CleanupPolicy.of(topic).isCustom()) {
                 var origins = readers.topicsOf(group).map(byName::get);
                 messages = Math.min(messages, origins.mapToLong(byLimitsOf).max().orElse(messages));
               }
@@ -363,10 +367,6 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
     });
   }
 
-  private static boolean followsOriginals(TopicConfig topic) {
-    return TopicNames.isRetry(topic.name()) && !CleanupPolicy.of(topic).isCustom();
-  }
-
   /**
    * The criteria by which unread messages are at risk of deletion.
    *
@@ -375,7 +375,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
    */
   private record RiskThreshold(boolean tooLarge, long beforeMs) {}
 
-  private RiskThreshold riskThreshold(
+  private RiskThreshold threshold(
       TopicConfig topic, boolean kept, boolean storeTooLarge, Map<Duration, Long> cutoffs) {
     CleanupPolicy policy = CleanupPolicy.of(topic);
     RetentionPolicy store = defaultPolicy(topic.name());
@@ -394,7 +394,7 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
   }
 
   private long endangered(
-      TopicConfig topic, Map<QueueId, Long> offsets, RiskThreshold riskThreshold) {
+      String group, TopicConfig topic, Map<QueueId, Long> offsets, RiskThreshold riskThreshold) {
     long messages = 0;
     for (int number = 0; number < topic.readQueues(); number++) {
       QueueId queue = new QueueId(topic.name(), number);
@@ -403,7 +403,8 @@ public final class UnreadMessageTracker implements QueueReaders, RetentionReport
       if (from < bounds.max()) {
         long old = firstOffsetSince(queue, riskThreshold.beforeMs());
         long oldest = bounds.min() + bounds.size() * (100 - AT_RISK_PERCENT) / 100;
-        messages += Math.max(0, (riskThreshold.tooLarge() ? Math.max(old, oldest) : old) - from);
+        long end = Math.max(from, riskThreshold.tooLarge() ? Math.max(old, oldest) : old);
+        messages += unread(group, queue, offsets, new QueueBounds(from, end));
       }
     }
     return messages;

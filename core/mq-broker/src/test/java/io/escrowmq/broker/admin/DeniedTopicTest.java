@@ -137,6 +137,7 @@ final class DeniedTopicTest {
           "GroupAdmin.status",
           "GroupAdmin.statuses",
           "GroupAdmin.statusesOf",
+          "GroupAdmin.waitingKeys",
           "GroupProgress.all",
           "GroupProgress.backlogOf",
           "GroupProgress.backlogs",

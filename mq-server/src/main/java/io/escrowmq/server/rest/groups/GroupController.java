@@ -192,6 +192,7 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
    * @param active whether the group has members or has requested messages recently
    * @param pausedAt the start of the group's pause; absent if the group is not paused
    * @param outage absent unless the consumers wait for a dependency
+   * @param waitingKeys absent unless ordering keys wait
    * @param resizeWaits the resized topics whose newer messages an ordered group does not receive
    *     yet; absent if there are none
    * @param missingBrokers the brokers that did not respond, if the response combines several
@@ -211,6 +212,7 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
       boolean active,
       @Nullable Instant pausedAt,
       @Nullable DependencyOutage outage,
+      @Nullable WaitingKeyCounts waitingKeys,
       @Nullable List<ResizeWait> resizeWaits,
       @Nullable GroupSettingsView settings,
       @Nullable List<String> missingBrokers) {}
@@ -356,6 +358,12 @@ record GroupController(BrokerResolver brokers, ScopeResolver scopes, TimeSource 
         status.active(),
         status.pausedAt().orElse(null),
         status.outage().map(DependencyOutage::of).orElse(null),
+        status.queues().stream()
+            .map(QueueStatus::keys)
+            .filter(it -> it.keys() > 0)
+            .map(WaitingKeyCounts::of)
+            .reduce(WaitingKeyCounts::plus)
+            .orElse(null),
         status.resizeWaits().isEmpty() ? null : status.resizeWaits(),
         directory().find(name).map(GroupSettingsView::of).orElse(null),
         null);

@@ -174,6 +174,11 @@ final class GroupMerges {
               .filter(Objects::nonNull)
               .min(Comparator.comparing(DependencyOutage::since))
               .orElse(null),
+          parts.stream()
+              .map(GroupDetails::waitingKeys)
+              .filter(Objects::nonNull)
+              .reduce(WaitingKeyCounts::plus)
+              .orElse(null),
           resizeWaits(parts),
           parts.getFirst().settings(),
           missing(responses));
@@ -282,7 +287,7 @@ final class GroupMerges {
     }
   }
 
-  /** Skips a message on the only broker that has its queue. */
+  /** Skips or retries a message on the only broker that has its queue. */
   static final class SkipMerge implements MergeFunction {
     @Override
     public BrokerResponse merge(ScatterGather request) {

@@ -208,9 +208,9 @@ record GroupWriteController(
   }
 
   /**
-   * A request to skip the message that blocks a queue.
+   * A request to skip or retry the message that blocks a queue or a key.
    *
-   * @param offset the message's offset, as in {@code blockedBy} of the group's queue
+   * @param offset the message's offset, as in {@code blockedBy} of a queue, or in a waiting key
    * @param preview true to check the request without changing anything
    * @param reason the reason, which is kept in the audit log and the message's history
    */
@@ -222,46 +222,62 @@ record GroupWriteController(
       @Nullable String reason) {}
 
   /**
-   * The result of a skip.
+   * The result of a skip or a retry.
    *
    * @param applied false for a preview
-   * @param blocking whether the message was the group's first unfinished message in its queue
+   * @param blocking whether the request applies to the message
    */
   record MessageSkipResult(boolean applied, boolean blocking) {}
 
   /**
-   * Moves the group's first unfinished message of a queue to the dead letters. Responds with 409
-   * for any other message.
+   * Moves the first unfinished message of a queue or of a waiting key to the dead letters. A key
+   * whose first message is dead continues. Responds with 409 for any other message.
    */
   @PostMapping("/skips")
   @MergedBy(GroupMerges.SkipMerge.class)
   MessageSkipResult skip(@PathVariable String name, @RequestBody MessageSkip request) {
+    return change(name, request, false);
+  }
+
+  /** Redelivers a waiting key's first message now. Responds with 409 unless it awaits a retry. */
+  @PostMapping("/retries")
+  @MergedBy(GroupMerges.SkipMerge.class)
+  MessageSkipResult retry(@PathVariable String name, @RequestBody MessageSkip request) {
+    return change(name, request, true);
+  }
+
+  private MessageSkipResult change(String name, MessageSkip request, boolean retries) {
     String topic = request.topic();
     Integer queue = request.queue();
     Long offset = request.offset();
     if (topic == null || queue == null || offset == null || offset < 0) {
       throw ApiException.invalid(
-          "A skip needs 'topic', 'queue', and an 'offset' of at least 0",
+          "The request needs 'topic', 'queue', and an 'offset' of at least 0",
           "For example {\"topic\":\"orders\",\"queue\":2,\"offset\":1500}.");
     }
     requireGroup(name, new GroupCreation(false));
     requireQueue(topic, queue, brokers.topic(topic).readQueues());
     boolean preview = Boolean.TRUE.equals(request.preview());
     caller.recordReason(request.reason());
+    GroupAdmin admin = BrokerAdmin.of(brokers.current()).groups();
+    QueueId id = new QueueId(topic, queue);
     boolean blocking =
-        BrokerAdmin.of(brokers.current())
-            .groups()
-            .skip(name, new QueueId(topic, queue), offset, preview);
+        retries ? admin.retry(name, id, offset, preview) : admin.skip(name, id, offset, preview);
     if (!blocking && !preview) {
-      throw ApiException.conflict(
-          "NOT_BLOCKING",
-          "Nothing was changed: offset %s is not the first unfinished message of group %s in queue %s of %s"
-              .formatted(offset, name, queue, topic),
-          "The consumer may have recovered. './mq group show "
-              + name
-              + "' shows the current state.");
+      throw notBlocking(name, id, offset, retries);
     }
     return new MessageSkipResult(!preview, blocking);
+  }
+
+  private static ApiException notBlocking(String group, QueueId at, long offset, boolean retries) {
+    String state = retries ? "a key's message that awaits a retry" : "the first unfinished message";
+    return ApiException.conflict(
+        "NOT_BLOCKING",
+        "Nothing was changed: offset %s is not %s of group %s in queue %s of %s"
+            .formatted(offset, state, group, at.queue(), at.topic()),
+        "The consumer may have recovered. './mq group show "
+            + group
+            + "' shows the current state.");
   }
 
   private static void requireQueue(String topic, @Nullable Integer queue, int count) {

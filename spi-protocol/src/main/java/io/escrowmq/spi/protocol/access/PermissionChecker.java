@@ -400,6 +400,13 @@ public record PermissionChecker(Authority authority, Caller caller, Resource clu
     }
   }
 
+  /** Whether the caller may read the keys and properties of such messages. Reports an omission. */
+  public boolean mayRead(String topic, List<String> origins) {
+    Optional<String> refusal = messages(READ).refusal(topic, origins);
+    refusal.ifPresent(this::reportOmission);
+    return refusal.isEmpty();
+  }
+
   /** Returns the reason if an ACL entry denies the messages with this topic and these origins. */
   public Optional<String> messageDenial(String topic, List<String> origins, Set<Action> anyOf) {
     return messages(anyOf).denial(topic, origins);

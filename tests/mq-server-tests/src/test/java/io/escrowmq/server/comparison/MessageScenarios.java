@@ -128,6 +128,8 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
             + first.path("queue");
     site.rest(skip + ",'offset':0,'preview':true}");
     site.rest("POST groups/workers/skips {'topic':'none','queue':0,'offset':0}").refused();
+    site.rest(skip.replace("skips", "retries") + ",'offset':0,'preview':true}");
+    site.rest("GET groups/workers/waiting-keys");
     site.rest("GET topics/work");
     site.pages("groups?sort=lag&search=work", "groups", 1);
     site.mq("message consume work --group workers --limit " + size).unordered();

@@ -28,7 +28,8 @@ public final class GroupReport {
     printMissingBrokers(list, out);
   }
 
-  public static void printDetails(JsonNode group, PrintWriter out) {
+  /** Prints a group with the first page of its waiting keys, which may be missing. */
+  public static void printDetails(JsonNode group, JsonNode keys, PrintWriter out) {
     String name = group.path("name").asString();
     out.println(
         "%s: %s members, %s messages behind"
@@ -37,7 +38,8 @@ public final class GroupReport {
     if (waiting > 0) {
       out.println("  " + waiting + " of these failed and are waiting for a retry");
     }
-    cause(group).ifPresent(cause -> out.println(OwnCommand.in("  cause: " + cause)));
+    cause(group, keys.at("/keys/0"))
+        .ifPresent(cause -> out.println(OwnCommand.in("  cause: " + cause)));
     if (group.path("lagMs").asLong(0) > 0) {
       out.println("  age of the oldest unconsumed message: " + JsonText.age(group.path("lagMs")));
     }
@@ -76,6 +78,12 @@ public final class GroupReport {
         .valueStream()
         .filter(it -> it.has("blockedBy"))
         .forEach(it -> printBlocker(name, it, out));
+    if (!keys.path("keys").isEmpty()) {
+      out.println(
+          "waiting keys: %s, with %s waiting messages"
+              .formatted(keys.path("total"), group.at("/waitingKeys/messages")));
+      WaitingKeyReport.print(name, keys, out);
+    }
     group.path("resizeWaits").forEach(it -> out.println(OwnCommand.in(resizeWait(it))));
     printMissingBrokers(group, out);
   }
@@ -121,7 +129,10 @@ public final class GroupReport {
         : ms + "ms";
   }
 
-  private static Optional<String> cause(JsonNode group) {
+  private static Optional<String> cause(JsonNode group, JsonNode firstKey) {
+    String exception = WaitingKeyReport.exception(firstKey);
+    String detail = exception.isEmpty() ? "" : ": " + exception;
+    long blocked = group.at("/waitingKeys/blocked").asLong(0);
     return Optional.ofNullable(
         switch (group.path("cause").asString("")) {
           case "PAUSED" ->
@@ -129,8 +140,17 @@ public final class GroupReport {
                   .formatted(group.path("pausedAt").asString(), group.path("name").asString());
           case "DEPENDENCY_DOWN" -> outage(group.path("outage"));
           case "NO_MEMBER" -> "no consumers";
-          case "BLOCKED" -> "blocked; ordered consumption has stopped at a message";
-          case "FAILING" -> "failing; messages are being retried";
+          case "BLOCKED" ->
+              (blocked == 0
+                      ? "blocked; ordered consumption has stopped at a message"
+                      : "blocked; messages wait behind "
+                          + blocked
+                          + (blocked == 1 ? " blocked key" : " blocked keys"))
+                  + detail;
+          case "FAILING" ->
+              firstKey.path("failures").asInt(0) == 0
+                  ? "failing; messages are being retried"
+                  : "failing; keys wait for their retries" + detail;
           case "SLOW" -> "slow; the consumers do not keep up";
           default -> null;
         });
@@ -183,7 +203,7 @@ public final class GroupReport {
             "  to skip it: ./mq group skip %s %s --offset %s".formatted(group, where, offset)));
   }
 
-  private static void printMissingBrokers(JsonNode answer, PrintWriter out) {
+  public static void printMissingBrokers(JsonNode answer, PrintWriter out) {
     answer
         .path("missingBrokers")
         .forEach(it -> out.println("incomplete: broker " + it.asString() + " did not respond"));
