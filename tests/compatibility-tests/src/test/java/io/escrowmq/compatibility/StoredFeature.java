@@ -98,6 +98,7 @@ interface StoredFeature {
               new StoredQuotas(clients),
               new StoredCancelledRetries(clients),
               new StoredHandledLetters(clients),
+              new StoredWaitingKeys(server, clients),
               new StoredOffsetHistory(clients),
               new StoredQueueOrigins(clients),
               new StoredMessageEvents(clients),

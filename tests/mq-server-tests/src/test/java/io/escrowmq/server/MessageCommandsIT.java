@@ -196,6 +196,37 @@ final class MessageCommandsIT {
   }
 
   @Test
+  void anOperatorSeesAWaitingKeyAndSkipsItsMessage() throws Exception {
+    topic("cards", 1);
+    String lines = "{\"orderingKey\":\"card-7\",\"body\":\"%s\"}\n".repeat(3);
+    succeed(lines.formatted("a", "b", "c"), "message send cards --format jsonl");
+    succeed("", "group create card-view --max-retries 0");
+    String receive = "{\"topic\":\"cards\",\"leaseMs\":%s}";
+    server.request("POST", "/api/v1/groups/card-view/receive", receive.formatted(1));
+    await().until(() -> server.get("/api/v1/dead-letters/card-view").body().contains("diedAt"));
+    assertThat(
+            server
+                .request("POST", "/api/v1/groups/card-view/receive", receive.formatted(60_000))
+                .body())
+        .contains("\"receipts\":[]");
+
+    assertThat(succeed("", "group show card-view"))
+        .contains("cause: blocked; messages wait behind 1 blocked key", "card-7", "dead, blocked")
+        .contains("dead-letter resend card-view 0-0");
+    assertThat(succeed("", "group keys card-view")).contains("card-7");
+    assertThat(server.get("/actuator/prometheus").body())
+        .containsPattern("escrowmq_consumer_waiting_messages\\{.*card-view.*} 2");
+    String first = "{\"topic\":\"cards\",\"queue\":0,\"offset\":0}";
+    assertThat(server.request("POST", "/api/v1/groups/card-view/retries", first).statusCode())
+        .isEqualTo(409);
+
+    succeed("", "group skip card-view cards --queue 0 --offset 0 --yes");
+
+    assertThat(succeed("", "message consume cards --group card-view -e --format body").lines())
+        .containsExactly("b", "c");
+  }
+
+  @Test
   void anOrderedGroupGetsNothingBehindAnUnsettledMessage() throws Exception {
     topic("fifo", 1);
     succeed("a\nb\n", "message send fifo");

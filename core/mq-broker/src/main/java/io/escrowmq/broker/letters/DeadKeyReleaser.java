@@ -200,6 +200,7 @@ public final class DeadKeyReleaser implements BrokerFeature {
       }
       readCopies();
       forgetFinishedCopies(free);
+      awaitLetters(free);
       // A copy that fails or moves is finished only after its successor has been written.
       readCopies();
       free.removeIf(it -> !it.copies.isEmpty() || it.letterReadInPass == pass);
@@ -259,6 +260,15 @@ public final class DeadKeyReleaser implements BrokerFeature {
                         .anyMatch(HandlerRecord::isDone));
           })
           .toList();
+    }
+
+    /** A key's row may be readable before the letter of its batch; a round waits for both. */
+    private void awaitLetters(Set<DeadMessage> messages) {
+      messages.stream()
+          .filter(it -> it.letter == null)
+          .map(it -> it.original.queue())
+          .distinct()
+          .forEach(queue -> recorded.deadAmong(group, queue, List.of()));
     }
 
     private void forgetFinishedCopies(Set<DeadMessage> messages) {

@@ -60,7 +60,10 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
    * @param leaseMs the time until unacknowledged messages are delivered again, up to 12 hours; one
    *     minute by default
    * @param ordered true to receive a queue's next messages only after all earlier ones are
-   *     acknowledged; by default the group's setting
+   *     acknowledged, and false for no order. By default, a key's next message comes after the
+   *     previous one is finished, and an ordered group keeps each queue's order
+   * @param maxPerKey the most messages of one key in a response, which the consumer must process in
+   *     order, 1 to 256; 1 by default
    * @param join true to receive although the group has connected members
    */
   record ReceiveRequest(
@@ -69,6 +72,7 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
       @Nullable Long waitMs,
       @Nullable Long leaseMs,
       @Nullable Boolean ordered,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long maxPerKey,
       @Nullable Boolean join) {
     int checkedMax() {
       return (int) number("max", max, DEFAULT_MESSAGES, 1, MAX_MESSAGES);
@@ -130,7 +134,9 @@ record ConsumeController(BrokerResolver brokers, RestCaller caller) {
             Optional.empty(),
             ReceiveOrder.isOrdered(brokers.current(), group, input.ordered()),
             "",
-            PopRequest.Batching.WHOLE);
+            PopRequest.Batching.WHOLE,
+            ReceiveOrder.byKey(
+                input.ordered(), (int) number("maxPerKey", input.maxPerKey(), 1, 1, MAX_MESSAGES)));
     BrokerServices broker = brokers.current();
     BodyAccess bodies = broker.authority().bodies();
     requireStoredBodies(bodies, request.topic());

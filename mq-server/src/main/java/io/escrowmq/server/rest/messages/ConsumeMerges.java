@@ -82,7 +82,13 @@ final class ConsumeMerges {
       String broker = request.brokers().get(shard);
       var call =
           new ReceiveRequest(
-              input.topic(), input.max(), waitMs, input.leaseMs(), input.ordered(), input.join());
+              input.topic(),
+              input.max(),
+              waitMs,
+              input.leaseMs(),
+              input.ordered(),
+              input.maxPerKey(),
+              input.join());
       BrokerResponse response = request.withBody(call).send(broker);
       boolean refused =
           response.status() == HttpStatus.BAD_REQUEST.value()

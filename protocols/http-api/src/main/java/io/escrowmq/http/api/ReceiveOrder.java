@@ -2,6 +2,8 @@ package io.escrowmq.http.api;
 
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.readers.KeyOrder;
+import io.escrowmq.spi.protocol.readers.ReaderOptions;
 import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Need;
 import io.escrowmq.spi.protocol.security.Resource;
@@ -11,7 +13,17 @@ import org.jspecify.annotations.Nullable;
 public final class ReceiveOrder {
   private ReceiveOrder() {}
 
-  /** Returns the consumer's choice, or the group's setting if the consumer states none. */
+  /**
+   * Returns the options of a request that is not {@linkplain #isOrdered ordered by queue}. Only a
+   * consumer that states {@code false} gives up the order by key.
+   *
+   * @param maxPerKey the most messages of one key in a response
+   */
+  public static ReaderOptions byKey(@Nullable Boolean stated, int maxPerKey) {
+    return stated == null ? new ReaderOptions(KeyOrder.KEY, maxPerKey, "", 0) : ReaderOptions.NONE;
+  }
+
+  /** Whether to keep each queue's order: the consumer's choice, or else the group's setting. */
   public static boolean isOrdered(BrokerServices services, String group, @Nullable Boolean stated) {
     if (stated != null) {
       return stated;

@@ -161,7 +161,12 @@ final class ClusterPortTest {
     await()
         .atMost(AWAIT_TIMEOUT)
         .until(() -> {
-          receive(first, "keys", 32).forEach(received::add);
+          JsonNode messages = receive(first, "keys", 32);
+          assertThat(all(messages, "orderingKey")).doesNotHaveDuplicates();
+          messages.forEach(received::add);
+          if (!messages.isEmpty()) {
+            first.done("groups/g/ack", Map.of("receipts", all(messages, "receipt")));
+          }
           return received.size() == 24;
         });
 

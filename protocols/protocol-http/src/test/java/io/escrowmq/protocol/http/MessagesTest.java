@@ -117,6 +117,31 @@ final class MessagesTest {
   }
 
   @Test
+  void aKeyWaitsForItsFailingMessageUnlessTheConsumerOptsOut() throws Exception {
+    for (String body : List.of("a1", "a2", "b1")) {
+      client.done(
+          "messages", Map.of("topic", "keyed", "orderingKey", body.substring(0, 1), "body", body));
+    }
+    assertThat(receive("any", "keyed", ",\"ordered\":false").findValuesAsString("body"))
+        .containsExactlyInAnyOrder("a1", "a2", "b1");
+
+    JsonNode first = receive("g", "keyed", "");
+    assertThat(first.findValuesAsString("body")).containsExactlyInAnyOrder("a1", "b1");
+    JsonNode failing =
+        first
+            .valueStream()
+            .filter(it -> it.path("body").asString().equals("a1"))
+            .toList()
+            .getFirst();
+    assertThat(word("g", "retry", failing, ",\"delayMs\":0").status()).isEqualTo(200);
+    JsonNode again = receive("g", "keyed", ",\"waitMs\":10000");
+    assertThat(again.findValuesAsString("body")).containsExactly("a1");
+
+    assertThat(word("g", "dead", again.path(0), "").status()).isEqualTo(200);
+    assertThat(receive("g", "keyed", "").findValuesAsString("body")).containsExactly("a2");
+  }
+
+  @Test
   void aRetryWithoutADelayIsNotImmediate() throws Exception {
     assertThat(client.raw("messages?topic=outage", new byte[] {1}).status()).isEqualTo(201);
     assertThat(word("g", "retry", receive("g", "outage", "").path(0), "").status()).isEqualTo(200);

@@ -34,6 +34,24 @@ final class ServerSentEventsTest {
     fixture.close();
   }
 
+  @Test
+  void aKeysNextEventFollowsTheAcknowledgementOfThePreviousOne() throws Exception {
+    for (String body : List.of("a1", "a2")) {
+      client.done("messages", Map.of("topic", "keyed", "orderingKey", "a", "body", body));
+    }
+    try (Listener listener = new Listener(fixture, "groups/keyed/events?topic=keyed&credits=9")) {
+      await().atMost(AWAIT_TIMEOUT).until(() -> !listener.messages.isEmpty());
+      client.done("messages", Map.of("topic", "keyed", "orderingKey", "b", "body", "marker"));
+      await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages.size() >= 2);
+      String receipt = listener.messages.getFirst().path("receipt").asString();
+      client.done("groups/keyed/ack", Map.of("receipts", List.of(receipt)));
+      await().atMost(AWAIT_TIMEOUT).until(() -> listener.messages.size() == 3);
+      assertThat(listener.messages)
+          .map(it -> it.path("body").asString())
+          .containsExactly("a1", "marker", "a2");
+    }
+  }
+
   /** A consumer that records the events until it is closed. */
   static final class Listener implements AutoCloseable {
 

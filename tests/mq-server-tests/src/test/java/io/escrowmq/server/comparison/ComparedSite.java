@@ -148,7 +148,7 @@ final class ComparedSite {
               call(
                   port,
                   route
-                      + " {'topic':'%s','max':%s,'waitMs':500,'leaseMs':3600000}"
+                      + " {'topic':'%s','max':%s,'waitMs':500,'leaseMs':3600000,'ordered':false}"
                           .formatted(topic, max),
                   login(user));
           assertThat(part.status()).as("%s", part).isEqualTo(200);

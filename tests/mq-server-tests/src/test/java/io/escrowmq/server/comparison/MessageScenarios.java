@@ -142,10 +142,11 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
     fill("pushed");
     Stream.of("by-events", "by-socket", "by-next", "by-sdk")
         .forEach(it -> site.rest("POST groups {'name':'" + it + "'}"));
-    site.events("HTTP", "GET groups/by-events/events?topic=pushed&credits=" + size, size)
+    site.events(
+            "HTTP", "GET groups/by-events/events?topic=pushed&ordered=false&credits=" + size, size)
         .unordered();
     List<String> frames = new CopyOnWriteArrayList<>();
-    String path = "groups/by-socket/socket?topic=pushed&credits=" + size;
+    String path = "groups/by-socket/socket?topic=pushed&ordered=false&credits=" + size;
     WebSocket socket =
         site.client()
             .newWebSocketBuilder()

@@ -99,6 +99,8 @@ public final class ConsumeCommand implements Callable<Integer> {
             Duration.parse(lease).toMillis(),
             "ordered",
             ordered ? true : null,
+            "maxPerKey",
+            MAX_BATCH_SIZE,
             "join",
             join);
     JsonNode received = post("receive", request);

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A consumer's request for messages from any queue; see {@link PopRequest}.
  *
- * @param ordered whether the consumer asks for order; null for the group's setting
+ * @param ordered true for the order by queue, false for no order, and null for the order by key
+ *     unless the group is ordered by queue
  * @param batching each prefetched message costs a credit of a push consumer
  */
 public record ReceiveCall(
@@ -78,6 +79,7 @@ public record ReceiveCall(
         filter,
         inOrder,
         attemptId,
-        batching);
+        batching,
+        ReceiveOrder.byKey(ordered, 1));
   }
 }

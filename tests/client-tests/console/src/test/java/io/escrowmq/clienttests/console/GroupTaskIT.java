@@ -36,13 +36,15 @@ final class GroupTaskIT {
       }
       failOnPoison(client, booked);
       browser.open("groups/posting-ledger");
-      browser.sees("Lag: 3", "is blocked at offset 0", "1 failed attempt", "Owner: ", "In flight");
+      browser.sees("Lag: 3", "Waiting keys", "1 failed attempt", "unknown currency", "Owner: ");
       browser.screenshot("group-blocked");
-      browser.click("View message");
+      browser.click("Retry now…");
+      confirm(browser, "2 failed attempts");
+      browser.click("account-7");
       browser.sees("poison");
       browser.back();
-      browser.click("Skip message…");
-      browser.sees("becomes a dead letter of posting-ledger");
+      browser.click("Skip…");
+      browser.sees("becomes a dead letter");
       browser.screenshot("group-skip");
       browser.click(By.cssSelector("dialog button.danger"));
       await()
