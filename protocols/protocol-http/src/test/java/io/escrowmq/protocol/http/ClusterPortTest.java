@@ -393,7 +393,8 @@ final class ClusterPortTest {
     assertThatThrownBy(() -> second.done(path + "/messages", message("resized", "g", 2)))
         .hasMessageContaining("OTHER_BROKER");
     second.done(path + "/commit", Map.of("group", "resized", "messages", List.of(0, 1)));
-    assertThat(all(receive(first, "resized", 32), "body")).containsExactly("ü0", "ü1");
+    JsonNode stored = first.done("groups/g/receive", Map.of("topic", "resized", "ordered", false));
+assertThat(all(stored.path("messages"), "body")).containsExactly("ü0", "ü1");
   }
 
   @Test

@@ -120,12 +120,12 @@ final class MessagesTest {
   void aKeyWaitsForItsFailingMessageUnlessTheConsumerOptsOut() throws Exception {
     for (String body : List.of("a1", "a2", "b1")) {
       client.done(
-          "messages", Map.of("topic", "keyed", "orderingKey", body.substring(0, 1), "body", body));
+          "messages", Map.of("topic", "cards", "orderingKey", body.substring(0, 1), "body", body));
     }
-    assertThat(receive("any", "keyed", ",\"ordered\":false").findValuesAsString("body"))
+    assertThat(receive("any", "cards", ",\"ordered\":false").findValuesAsString("body"))
         .containsExactlyInAnyOrder("a1", "a2", "b1");
 
-    JsonNode first = receive("g", "keyed", "");
+    JsonNode first = receive("g", "cards", "");
     assertThat(first.findValuesAsString("body")).containsExactlyInAnyOrder("a1", "b1");
     JsonNode failing =
         first
@@ -134,11 +134,11 @@ final class MessagesTest {
             .toList()
             .getFirst();
     assertThat(word("g", "retry", failing, ",\"delayMs\":0").status()).isEqualTo(200);
-    JsonNode again = receive("g", "keyed", ",\"waitMs\":10000");
+    JsonNode again = receive("g", "cards", ",\"waitMs\":10000");
     assertThat(again.findValuesAsString("body")).containsExactly("a1");
 
     assertThat(word("g", "dead", again.path(0), "").status()).isEqualTo(200);
-    assertThat(receive("g", "keyed", "").findValuesAsString("body")).containsExactly("a2");
+    assertThat(receive("g", "cards", "").findValuesAsString("body")).containsExactly("a2");
   }
 
   @Test
