@@ -63,7 +63,7 @@ final class QuarantineTest extends QuarantineFixture {
       assertThat(event(kind).loss()).isEqualTo(Loss.MESSAGES);
       assertThat(event(kind).state()).isEqualTo(State.NEEDS_ATTENTION);
       assertThatThrownBy(() -> events().close(event(kind).id()))
-          .hasMessageContaining("2 held messages");
+          .hasMessageContaining("2 quarantined messages");
     }
   }
 

@@ -41,7 +41,7 @@ public record StoreFeatures(Map<String, String> descriptions) {
               MovedTransactionRows.TABLE,
               "transactions that were routed or moved between shards",
               QuarantineDecisionTable.TABLE,
-              "messages that were held after a restore",
+              "messages that were quarantined after a restore",
               "topic-layouts",
               "the queue ends of resized topics"));
 

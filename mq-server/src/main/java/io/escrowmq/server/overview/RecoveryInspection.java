@@ -83,14 +83,14 @@ public final class RecoveryInspection {
   /** Returns the work that no automatic repair does. */
   public static String adviceFor(RecoveryEvent event) {
     if (event.held().containsKey(QuarantinedMessage.Reason.SENDER_UNKNOWN)) {
-      return "Start the senders: an intact one releases its held messages. For a sender that will not return, compare them with its records, and release or discard them";
+      return "Start the senders: an intact one releases its quarantined messages. For a sender that will not return, compare them with its records, and release or discard them";
     }
     if (event.kind() == RecoveryKind.SENDER_REWOUND
         && event.subject().equals(RecoveryReport.HOME_INTAKE)) {
-      return "If the restore included the application's tables, the listed messages have no debit: discard the held ones, and reconcile the delivered ones. If it included only the broker's schemas, the debits exist: release the held messages, and reverse nothing";
+      return "If the restore included the application's tables, the listed messages have no debit: discard the quarantined ones, and reconcile the delivered ones. If it included only the broker's schemas, the debits exist: release the quarantined messages, and reverse nothing";
     }
     if (event.heldMessages() > 0) {
-      return "The held messages have no debit. Discard them, or book their transactions again without sending and release them";
+      return "The quarantined messages have no debit. Discard them, or book their transactions again without sending and release them";
     }
     return switch (event.kind()) {
       case BROKER_REWOUND ->
@@ -119,7 +119,7 @@ public final class RecoveryInspection {
 
   private static String nextStepOf(RecoveryEvent event) {
     if (event.heldMessages() > 0) {
-      return "Groups hold " + countOf(event.heldMessages(), "message") + ". " + adviceFor(event);
+      return "Groups have quarantined " + countOf(event.heldMessages(), "message") + ". " + adviceFor(event);
     }
     String unchecked =
         event.uncheckedMessages() == 0

@@ -30,7 +30,7 @@ final class QuarantineDecisionOptions {
   @Option(
       names = "--only",
       paramLabel = "CAUSE",
-      description = "Only the messages held for no-transaction, or for sender-unknown")
+      description = "Only the messages quarantined for no-transaction, or for sender-unknown")
   private @Nullable String only;
 
   @Option(names = "--group", paramLabel = "GROUP", description = "Only the messages of this group")
@@ -61,10 +61,10 @@ final class QuarantineDecisionOptions {
     if (count == 0 && messageIds == null) {
       throw new CliException(
           ExitCode.FAILED,
-          "no held message of the event matches",
-          "See the event's held messages with './mq recovery held'.");
+          "no quarantined message of the event matches",
+          "See the event's quarantined messages with './mq recovery held'.");
     }
-    String messages = count + (count == 1 ? " held message" : " held messages") + causes(preview);
+    String messages = count + (count == 1 ? " quarantined message" : " quarantined messages") + causes(preview);
     confirmation.require(
         "This will %s %s. %s Continue?".formatted(verb, messages, effect),
         "nothing was %s; the decision would apply to %s".formatted(pastTense, messages));

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 /** {@code mq recovery}: stores that went back in time, and refused copies. */
 @Command(
     name = "recovery",
-    description = "Shows the losses and repairs after a restore, and decides on held messages.")
+    description = "Shows the losses and repairs after a restore, and decides on quarantined messages.")
 final class RecoveryCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/recovery-events";
@@ -108,7 +108,7 @@ final class RecoveryCommand extends ParentCommand {
     }
   }
 
-  @Command(name = "held", description = "Shows the first messages that an event holds.")
+  @Command(name = "held", description = "Shows the first quarantined messages of an event.")
   int held(
       @Mixin AdminApiClient api,
       @Parameters(paramLabel = "EVENT", description = EVENT_HELP) String id) {
@@ -122,14 +122,14 @@ final class RecoveryCommand extends ParentCommand {
         .print(out);
     out.println(
         OwnCommand.in(
-            "Held: %s. Export all with './mq recovery export %s --held', and decide with './mq recovery release' or './mq recovery discard'."
+            "Quarantined: %s. Export all with './mq recovery export %s --held', and decide with './mq recovery release' or './mq recovery discard'."
                 .formatted(page.path("total"), id)));
   }
 
   @Command(
       name = "release",
       description = {
-        "Delivers an event's held messages, although their debits are lost or unknown.",
+        "Delivers an event's quarantined messages, although their debits are lost or unknown.",
         "Shows their count, and asks for a confirmation."
       })
   int release(
@@ -143,7 +143,7 @@ final class RecoveryCommand extends ParentCommand {
   @Command(
       name = "discard",
       description = {
-        "Keeps an event's held messages from their groups for good.",
+        "Keeps an event's quarantined messages from their groups for good.",
         "Shows their count, and asks for a confirmation. The messages stay in their topics."
       })
   int discard(
@@ -162,7 +162,7 @@ final class RecoveryCommand extends ParentCommand {
               names = "--bom",
               description = "Start with a byte-order mark, so that Excel detects the encoding")
           boolean bom,
-      @Option(names = "--held", description = "Export the held messages instead") boolean held,
+      @Option(names = "--held", description = "Export the quarantined messages instead") boolean held,
       @Mixin OutputOption outputOption)
       throws IOException {
     var _ =
@@ -174,7 +174,7 @@ final class RecoveryCommand extends ParentCommand {
   @Command(
       name = "close",
       description = {
-        "Closes a reconciled event that holds no messages, which ends its finding.",
+        "Closes a reconciled event without quarantined messages, which ends its finding.",
         "The event and its list of messages are deleted 30 days later."
       })
   int close(

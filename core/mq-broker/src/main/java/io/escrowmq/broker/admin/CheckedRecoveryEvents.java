@@ -67,7 +67,7 @@ final class CheckedRecoveryEvents implements RecoveryEvents {
 
   @Override
   public long decide(String id, QuarantineDecision decision) {
-    permissionChecker.requireRole(Role.OPERATE, "decide on held messages");
+    permissionChecker.requireRole(Role.OPERATE, "decide on quarantined messages");
     requireAllMessages(id);
     return permissionChecker.asAuthor(() -> events.decide(id, decision));
   }

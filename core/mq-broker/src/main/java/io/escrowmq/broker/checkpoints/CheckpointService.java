@@ -94,7 +94,7 @@ public final class CheckpointService {
 
   /**
    * A disposable store remembers no checkpoint. No database is then behind or a copy, so a group
-   * never returns, and no message is held.
+   * never returns, and no message is quarantined.
    */
   private CheckpointResponse acceptUnchecked(CheckpointRequest request) {
     InboxCheckpoint last = request.checkpoint();
@@ -225,7 +225,7 @@ public final class CheckpointService {
     }
   }
 
-  /** Deletes the checkpoints, replays and holds of a group that has lost its offsets. Blocks. */
+  /** Deletes the checkpoints, replays and quarantine of a group that has lost its offsets. Blocks. */
   public void onOffsetsDeleted(String group) {
     Map<Bytes, CheckpointStateMachine> databases =
         groups.computeIfAbsent(group, _ -> new HashMap<>());

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The held messages and the unconfirmed senders of one group, and the returns of its offsets. Not
+ * The quarantined messages and the unconfirmed senders of one group, and the returns of its offsets. Not
  * thread-safe; blocks. After an exception the object must be replaced.
  */
 final class GroupQuarantine {
@@ -43,7 +43,7 @@ final class GroupQuarantine {
   private final Map<QueueId, QueueQuarantine> queues = new TreeMap<>();
   private @Nullable Facts considered;
 
-  /** Changes whenever a verdict on a held message can. */
+  /** Changes whenever a verdict on a quarantined message can. */
   private record Facts(
       SenderLosses losses, boolean recentChecks, long listRevision, long decisionRevision) {}
 
@@ -171,7 +171,7 @@ final class GroupQuarantine {
     return offsets.find(group, queue).orElse(0);
   }
 
-  /** Deletes the rows that no replay needs. A check stays while it can hold messages. */
+  /** Deletes the rows that no replay needs. A check stays while it can quarantine messages. */
   void deleteSettledBefore(long timeMs) {
     withRows().forEach(it -> it.deleteSettledBefore(timeMs));
     if (!replays.isReplaying(group)

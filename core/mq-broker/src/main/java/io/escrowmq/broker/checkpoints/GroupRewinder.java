@@ -79,7 +79,7 @@ public final class GroupRewinder {
     request.topics().stream()
         .flatMap(topic -> topics.readQueues(topic).stream())
         .forEach(queue -> committed.computeIfAbsent(queue, _ -> log.bounds(queue).min()));
-    // The records of held messages say which earlier messages a release pass has yet to deliver.
+    // The records of quarantined messages say which earlier messages a release pass has yet to deliver.
     holds
         .finishedBelow(request.group())
         .forEach((queue, finished) ->

@@ -32,7 +32,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the held messages of all groups with checkpoints, and serializes each group's reads with its
+ * Owns the quarantined messages of all groups with checkpoints, and serializes each group's reads with its
  * returns and releases. Thread-safe; blocks, except where {@link ReplayGate} says otherwise.
  */
 public final class QuarantineService implements ReplayGate, BrokerFeature {
@@ -180,7 +180,7 @@ public final class QuarantineService implements ReplayGate, BrokerFeature {
 
   @Override
   public void schedule(PeriodicTaskRunner tasks) {
-    tasks.every(UPDATE_INTERVAL_MS, "releasing held messages", this::update);
+    tasks.every(UPDATE_INTERVAL_MS, "releasing quarantined messages", this::update);
   }
 
   /** Releases the messages that need not wait any longer. One group's failure stops no other. */

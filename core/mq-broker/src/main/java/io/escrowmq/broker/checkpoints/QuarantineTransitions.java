@@ -42,7 +42,7 @@ final class QuarantineTransitions {
     this.recovery = recovery;
   }
 
-  /** Returns the record of a message that nothing holds so far. */
+  /** Returns the record of a message that is not quarantined so far. */
   QuarantineRow rowOf(String group, Message message, Optional<RecoveryId> replay) {
     String topic = OriginalReference.topicOf(message).orElse(message.topic());
     return new QuarantineRow(

@@ -35,7 +35,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The messages that one group holds in one queue. The group's offset passes a held message, so that
+ * The messages that one group has quarantined in one queue. The group's offset passes a quarantined message, so that
  * other messages continue. A release returns the group to the message, and the group then skips the
  * messages that it has finished. Not thread-safe; blocks. After an exception the object must be
  * replaced, because the store may differ from it.
@@ -43,9 +43,9 @@ import java.util.stream.Stream;
 final class QueueQuarantine {
 
   private static final String MESSAGE_DELETED =
-      "A held message was deleted from its topic before its release. Send it again from the sender's records.";
+      "A quarantined message was deleted from its topic before its release. Send it again from the sender's records.";
   private static final String GROUP_DELETED =
-      "The group was deleted while it held messages of this period. Compare them with its database.";
+      "The group was deleted while it had quarantined messages of this period. Compare them with its database.";
   private static final String DEBIT_RETURNED =
       "A message of this period was discarded, and its sender's database has the transaction again. Send it again from the sender's records.";
 
@@ -278,7 +278,7 @@ final class QueueQuarantine {
     }
   }
 
-  /** Retention keeps held messages, but not against a topic's own limits or its deletion. */
+  /** Retention keeps quarantined messages, but not against a topic's own limits or its deletion. */
   private List<Mutation> reportIfDeleted(QuarantineRow row) {
     return row.offset() < firstStoredOffset()
         ? recovery.unrepaired(row, MESSAGE_DELETED)

@@ -329,7 +329,7 @@ public final class ReplayTracker implements ReplayFilter.Source, GroupCursors.Re
             && !(offsets.evidenceAt(group, queue, offset) instanceof RangeEvidence.Read);
   }
 
-  /** The release of a held message overrides an earlier reset. */
+  /** The release of a quarantined message overrides an earlier reset. */
   private Predicate<Message> skippedBy(QueueResets resets, String group, QueueId queue) {
     boolean hasHolds =
         !resets.recent().isEmpty()

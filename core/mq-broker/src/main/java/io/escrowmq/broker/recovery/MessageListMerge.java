@@ -38,7 +38,7 @@ final class MessageListMerge {
   }
 
   /**
-   * Returns the held copies of each message of a group, such as an original and its retry.
+   * Returns the quarantined copies of each message of a group, such as an original and its retry.
    *
    * @param after a {@link RecoveryRows#heldMessageOf}; empty to begin with the first message
    */

@@ -5,10 +5,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * An operator's decision on the held messages of an event. It never applies to a message that only
+ * An operator's decision on the quarantined messages of an event. It never applies to a message that only
  * waits behind another one of its key.
  *
- * @param reason selects the messages that are held for this reason; empty for all
+ * @param reason selects the messages that are quarantined for this reason; empty for all
  * @param group selects the messages of this group; empty for all groups
  * @param messageIds selects these messages; empty for all
  * @param expectedMessages the count that the operator has confirmed
@@ -32,7 +32,7 @@ public record QuarantineDecision(
     messageIds = Set.copyOf(messageIds);
   }
 
-  /** Returns the decision on all held messages, whatever their count. */
+  /** Returns the decision on all quarantined messages, whatever their count. */
   public static QuarantineDecision all(Action action) {
     return new QuarantineDecision(
         action, Optional.empty(), Optional.empty(), Set.of(), OptionalLong.empty());

@@ -17,13 +17,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The operators' decisions on held messages, which shard 0 stores and all shards read. A decision
+ * The operators' decisions on quarantined messages, which shard 0 stores and all shards read. A decision
  * names a group, a message id and an outbox batch, so it covers the message's retries, but not a
  * message that the sender sends again. Thread-safe; blocks.
  */
 public final class QuarantineDecisionTable {
 
-  /** The table of the decisions, and of each shard's held messages. */
+  /** The table of the decisions, and of each shard's quarantined messages. */
   public static final String TABLE = "held-deliveries";
 
   private static final int FORMAT = 1;
@@ -73,7 +73,7 @@ public final class QuarantineDecisionTable {
 
   List<Mutation> rowsOf(List<Bytes> keys, QuarantineDecision.Action action, long nowMs) {
     if (peers.self() != 0) {
-      throw new IllegalStateException("only shard 0 stores decisions on held messages");
+      throw new IllegalStateException("only shard 0 stores decisions on quarantined messages");
     }
     Bytes value =
         Bytes.wrap(new ByteWriter().int8(FORMAT).text(action.name()).number(nowMs).toArray());
@@ -100,7 +100,7 @@ public final class QuarantineDecisionTable {
   }
 
   private static StoredDecision decode(TableRow row) {
-    ByteReader in = ByteReader.ofRow("a decision on a held message", row.value().toArray(), FORMAT);
+    ByteReader in = ByteReader.ofRow("a decision on a quarantined message", row.value().toArray(), FORMAT);
     return new StoredDecision(
         RecoveryRows.constant(in, QuarantineDecision.Action.class), in.number());
   }

@@ -11,14 +11,14 @@ import java.util.function.Function;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
-/** Reads the undecided held messages of one event from all shards. Blocks. */
+/** Reads the undecided quarantined messages of one event from all shards. Blocks. */
 final class QuarantineList {
 
   private final ReportIndex index;
   private final List<ReportIndex.Details> lists;
   private final QuarantineDecisionTable decisions;
 
-  /** The stored copies that a group holds of one message: at least one. */
+  /** The stored copies that a group has quarantined of one message: at least one. */
   record HeldCopies(List<ListedHold> all) {
 
     /** Returns the copy that operators see. */

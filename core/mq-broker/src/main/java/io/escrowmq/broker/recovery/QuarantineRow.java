@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The record of a message that a group has passed without receiving it.
  *
  * @param orderingHash of the message's topic and ordering key; {@link #UNORDERED} without a key
- * @param reports the reports that list the message while it is held, beginning with the cause
+ * @param reports the reports that list the message while it is quarantined, beginning with the cause
  */
 public record QuarantineRow(
     State state,
@@ -114,7 +114,7 @@ public record QuarantineRow(
   }
 
   static QuarantineRow decode(TableRow row) {
-    ByteReader in = ByteReader.ofRow("a held message", row.value().toArray(), FORMAT);
+    ByteReader in = ByteReader.ofRow("a quarantined message", row.value().toArray(), FORMAT);
     return new QuarantineRow(
         RecoveryRows.constant(in, State.class),
         QuarantinedMessage.read(in),

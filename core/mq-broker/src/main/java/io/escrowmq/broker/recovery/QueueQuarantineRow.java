@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 /**
  * The summary of one group's {@link QuarantineRow}s in one queue. The row exists while they do.
  *
- * @param firstHeld the lowest offset of a held message, or {@link #NONE}
+ * @param firstHeld the lowest offset of a quarantined message, or {@link #NONE}
  * @param firstBlocking the lowest offset of a message that blocks its key, or {@link #NONE}
  */
 public record QueueQuarantineRow(
@@ -81,7 +81,7 @@ public record QueueQuarantineRow(
    */
   public static Map<QueueId, Long> belowBlocking(
       Tables tables, String group, String topic, Supplier<Map<QueueId, Long>> committed) {
-    // A release lowers the offset before its row changes, and a hold writes its row first.
+    // A release lowers the offset before its row changes, and a quarantine writes its row first.
     String prefix = PREFIX + group + "@" + topic + "@";
     List<QueueQuarantineRow> rows = new ArrayList<>(scan(tables, prefix));
     Map<QueueId, Long> lowered = new HashMap<>(committed.get());
@@ -126,7 +126,7 @@ public record QueueQuarantineRow(
   }
 
   static QueueQuarantineRow decode(TableRow row) {
-    ByteReader in = ByteReader.ofRow("the held messages of a queue", row.value().toArray(), FORMAT);
+    ByteReader in = ByteReader.ofRow("the quarantined messages of a queue", row.value().toArray(), FORMAT);
     return new QueueQuarantineRow(
         in.text(),
         new QueueId(in.text(), in.count()),

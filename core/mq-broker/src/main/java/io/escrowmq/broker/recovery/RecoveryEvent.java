@@ -43,14 +43,14 @@ public record RecoveryEvent(
   public enum Loss {
     /** There is no difference. */
     NONE,
-    /** The difference is exactly the listed and the held messages. */
+    /** The difference is exactly the listed and the quarantined messages. */
     MESSAGES,
     /** Beyond any listed messages, the difference in the event's period is unknown. */
     UNKNOWN
   }
 
   /**
-   * The state of the groups that read messages again, or that hold messages.
+   * The state of the groups that read messages again, or that quarantine messages.
    *
    * @param decided the messages on which operators have decided in this event
    * @param unchecked the messages that were replayed or decided on without knowledge of their
@@ -116,7 +116,7 @@ public record RecoveryEvent(
     return replays.running();
   }
 
-  /** Returns the closure, unless further losses were reported after it, or messages are held. */
+  /** Returns the closure, unless further losses were reported after it, or messages are quarantined. */
   public Optional<Closure> closure() {
     return lastClosure.filter(it ->
         unrepairedPeriods <= it.periods()

@@ -16,11 +16,11 @@ public interface RecoveryEvents {
    */
   record MessagePage(List<ListedMessage> messages, Optional<String> next) {}
 
-  /** A held message, with the shard that holds it. */
+  /** A quarantined message, with the shard that stores it. */
   record ListedHold(int shard, QuarantinedMessage message) {}
 
   /**
-   * A page of held messages, in no meaningful order.
+   * A page of quarantined messages, in no meaningful order.
    *
    * @param next the cursor of the next page; empty on the last page
    */
@@ -49,24 +49,24 @@ public interface RecoveryEvents {
   void recordExport(String id);
 
   /**
-   * Returns the held messages, each once for a group; none for an unknown event.
+   * Returns the quarantined messages, each once for a group; none for an unknown event.
    *
    * @param cursor empty for the first page
    */
   HoldPage held(String id, String cursor, int limit);
 
   /**
-   * Decides on held messages in the name of the current author, and returns their number. Only
+   * Decides on quarantined messages in the name of the current author, and returns their number. Only
    * shard 0 stores decisions, and the shards apply them within seconds.
    *
-   * @throws io.escrowmq.spi.protocol.BrokerException if a named message is not held, or if the
+   * @throws io.escrowmq.spi.protocol.BrokerException if a named message is not quarantined, or if the
    *     number is not the expected one
    */
   long decide(String id, QuarantineDecision decision);
 
   /**
    * Closes an event in the name of the current author. Idempotent; returns empty for an unknown
-   * event. Fails while the event has held messages.
+   * event. Fails while the event has quarantined messages.
    */
   Optional<RecoveryEvent> close(String id);
 }

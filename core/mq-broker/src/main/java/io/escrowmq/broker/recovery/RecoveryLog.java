@@ -271,13 +271,13 @@ public final class RecoveryLog {
         : open(RecoveryKind.RECEIVER_REWOUND, group, id.text(), 0, time.nowMs());
   }
 
-  /** Returns the report of a hold's cause. A message that was never listed has none so far. */
+  /** Returns the report of a quarantine's cause. A message that was never listed has none so far. */
   public RecoveryId reportOf(QuarantineRow row) {
     return existing(
         row.reports().stream().findFirst().orElse(new RecoveryId("")), row.message().group());
   }
 
-  /** Adds the second in which a message was stored to the report of its hold. */
+  /** Adds the second in which a message was stored to the report of its quarantine. */
   public List<Mutation> unrepaired(QuarantineRow row, String reason) {
     String group = row.message().group();
     long fromMs = row.message().storedAtMs() / 1_000 * 1_000;

@@ -82,7 +82,7 @@ final class RecoveryRows {
     return key(id, type, digest(step));
   }
 
-  /** The copies that a group holds of one message have adjacent keys. */
+  /** The copies that a group has quarantined of one message have adjacent keys. */
   static Bytes heldKey(RecoveryId id, QuarantinedMessage it) {
     return key(id, HELD, heldMessageOf(it) + digest(it.queue() + "@" + it.offset()));
   }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * One shard's details about replays: their progress, and the messages that they hold. Like those of
+ * One shard's details about replays: their progress, and the messages that they quarantine. Like those of
  * {@link RecoveryLog}, the details are idempotent mutations. Thread-safe.
  */
 public final class ReplayLog {
@@ -70,12 +70,12 @@ public final class ReplayLog {
             RecoveryRows.revision(id));
   }
 
-  /** Lists a held message. The batch also needs {@link #revision}. */
+  /** Lists a quarantined message. The batch also needs {@link #revision}. */
   public Mutation held(RecoveryId id, QuarantinedMessage message) {
     return RecoveryRows.put(id, new RecoveryEvents.ListedHold(shard, message));
   }
 
-  /** Removes a message that is no longer held. The batch also needs {@link #revision}. */
+  /** Removes a message that is no longer quarantined. The batch also needs {@link #revision}. */
   public Mutation notHeld(RecoveryId id, QuarantinedMessage message) {
     return new Mutation.Delete(RecoveryRows.DETAILS_TABLE, RecoveryRows.heldKey(id, message));
   }

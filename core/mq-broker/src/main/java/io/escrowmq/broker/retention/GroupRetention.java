@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 
 /**
  * Finds the expiring messages that consumer groups still need: those that a {@link
- * GroupRetentionPolicy} keeps, those that a replay holds, and the unfinished retries and dead
+ * GroupRetentionPolicy} keeps, those that a replay quarantines, and the unfinished retries and dead
  * letters whose originals may still be stored or for which messages wait. Callers let a topic's own
  * limits take precedence. Thread-safe; blocks.
  */

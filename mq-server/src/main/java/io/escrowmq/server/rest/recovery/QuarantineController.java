@@ -32,7 +32,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Lists the messages that groups hold after a restore, and releases or discards them. */
+/** Lists the messages that groups quarantine after a restore, and releases or discards them. */
 @RestController
 @RequiresRole(Role.LOOK)
 @AnsweredBy(AnsweredBy.RouteTarget.FIRST_BROKER)
@@ -78,17 +78,17 @@ record QuarantineController(BrokerResolver brokers, RestCaller caller) {
     }
   }
 
-  /** A page of held messages, in no meaningful order. */
+  /** A page of quarantined messages, in no meaningful order. */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record HeldMessagePage(List<HeldMessageView> messages, long total, @Nullable String nextCursor) {}
 
   /**
-   * A decision on the event's held messages. It never applies to those that are held for KEY_ORDER.
+   * A decision on the event's quarantined messages. It never applies to those that are quarantined for KEY_ORDER.
    *
    * @param reason for the audit log; required except in a preview
    * @param expected the count of the preview; required except in a preview
    * @param preview true to count the messages, and change nothing
-   * @param only NO_TRANSACTION or SENDER_UNKNOWN, to decide only on the messages held for it
+   * @param only NO_TRANSACTION or SENDER_UNKNOWN, to decide only on the messages quarantined for it
    * @param group to decide only for this group
    * @param messageIds at most 1,000, to decide only on these messages
    */
@@ -103,12 +103,12 @@ record QuarantineController(BrokerResolver brokers, RestCaller caller) {
   /**
    * The messages of a decision.
    *
-   * @param byReason in a preview, the counts by the reason for holding
+   * @param byReason in a preview, the counts by the reason for the quarantine
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record HoldDecisionResult(long count, @Nullable Map<QuarantinedMessage.Reason, Long> byReason) {}
 
-  /** Lists the held messages of a recovery event. */
+  /** Lists the quarantined messages of a recovery event. */
   @GetMapping("/held")
   HeldMessagePage list(
       @PathVariable String id,
@@ -124,7 +124,7 @@ record QuarantineController(BrokerResolver brokers, RestCaller caller) {
   }
 
   /**
-   * Exports the held messages of a recovery event as CSV. If the store fails, the connection is
+   * Exports the quarantined messages of a recovery event as CSV. If the store fails, the connection is
    * closed.
    *
    * @param bom true to begin with a byte-order mark, from which Excel detects UTF-8
@@ -144,14 +144,14 @@ record QuarantineController(BrokerResolver brokers, RestCaller caller) {
             () -> all(id).map(it -> viewOf(it).cells()));
   }
 
-  /** Delivers held messages to their groups, although their debits are lost or unknown. */
+  /** Delivers quarantined messages to their groups, although their debits are lost or unknown. */
   @PostMapping("/release")
   @RequiresRole(Role.OPERATE)
   HoldDecisionResult release(@PathVariable String id, @RequestBody HoldDecisionRequest request) {
     return decide(id, QuarantineDecision.Action.RELEASE, request);
   }
 
-  /** Keeps held messages from their groups for good. The messages stay in their topics. */
+  /** Keeps quarantined messages from their groups for good. The messages stay in their topics. */
   @PostMapping("/discard")
   @RequiresRole(Role.OPERATE)
   HoldDecisionResult discard(@PathVariable String id, @RequestBody HoldDecisionRequest request) {
@@ -173,7 +173,7 @@ record QuarantineController(BrokerResolver brokers, RestCaller caller) {
     String reason = request.reason();
     if (reason == null || reason.isBlank() || request.expected() == null) {
       throw ApiException.invalid(
-          "'reason' and 'expected' are required to decide on held messages",
+          "'reason' and 'expected' are required to decide on quarantined messages",
           "Count the messages with 'preview', pass the count as 'expected', and say why you decide so (command line: --reason).");
     }
     caller.recordReason(reason);
@@ -193,8 +193,8 @@ record QuarantineController(BrokerResolver brokers, RestCaller caller) {
     }
     if (request.only() == QuarantinedMessage.Reason.KEY_ORDER) {
       throw ApiException.invalid(
-          "the messages that are held for KEY_ORDER need no decision",
-          "Start the silent sender, or decide on the messages that are held for SENDER_UNKNOWN.");
+          "the messages that are quarantined for KEY_ORDER need no decision",
+          "Start the silent sender, or decide on the messages that are quarantined for SENDER_UNKNOWN.");
     }
     Long expected = request.expected();
     return new QuarantineDecision(

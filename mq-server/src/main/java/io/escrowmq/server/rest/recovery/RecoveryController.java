@@ -125,7 +125,7 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
   }
 
   /**
-   * Closes a recovery event that holds no messages, which ends its finding. The event is deleted 30
+   * Closes a recovery event without quarantined messages, which ends its finding. The event is deleted 30
    * days later.
    */
   @PostMapping("/{id}/close")

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param unresolvedMessages the number of messages that a person must reconcile
  * @param loss NONE if that is proved, MESSAGES if the lists are the whole loss, or else UNKNOWN for
  *     the period
- * @param held the numbers of held messages by reason, unless 0
- * @param heldMessages the number of all held messages
+ * @param held the numbers of quarantined messages by reason, unless 0
+ * @param heldMessages the number of all quarantined messages
  * @param decided the numbers of messages that operators have released or discarded here, unless 0
  * @param uncheckedMessages the messages that were replayed or decided on without knowledge of their
  *     debits

@@ -110,7 +110,7 @@ record RecoveryScenarios(ComparedSite site, int size) {
     assertThat(
             site.mq("recovery release " + ID + " --only no-transaction --reason booked --yes")
                 .toString())
-        .contains("released 2 held messages");
+        .contains("released 2 quarantined messages");
     site.rest("POST " + EVENT + "/discard {'reason':'no debits','expected':" + (size - 2) + "}");
     assertThat(site.rest("GET " + EVENT + "/held").json().path("messages")).isEmpty();
   }

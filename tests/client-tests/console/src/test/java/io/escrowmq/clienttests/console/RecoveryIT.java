@@ -101,7 +101,7 @@ final class RecoveryIT {
       offset = pull(group, offset);
     }
 
-    browser.sees("Held messages (60)", "The held messages have no debit");
+    browser.sees("Quarantined messages (60)", "The quarantined messages have no debit");
     browser.screenshot("recovery-held");
     browser.click("Discard");
     browser.sees("This applies to 60 messages");
