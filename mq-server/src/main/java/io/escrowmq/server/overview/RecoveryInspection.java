@@ -119,7 +119,10 @@ public final class RecoveryInspection {
 
   private static String nextStepOf(RecoveryEvent event) {
     if (event.heldMessages() > 0) {
-      return "Groups have quarantined " + countOf(event.heldMessages(), "message") + ". " + adviceFor(event);
+      return "Groups have quarantined "
+          + countOf(event.heldMessages(), "message")
+          + ". "
+          + adviceFor(event);
     }
     String unchecked =
         event.uncheckedMessages() == 0

@@ -64,7 +64,8 @@ final class QuarantineDecisionOptions {
           "no quarantined message of the event matches",
           "See the event's quarantined messages with './mq recovery held'.");
     }
-    String messages = count + (count == 1 ? " quarantined message" : " quarantined messages") + causes(preview);
+    String messages =
+        count + (count == 1 ? " quarantined message" : " quarantined messages") + causes(preview);
     confirmation.require(
         "This will %s %s. %s Continue?".formatted(verb, messages, effect),
         "nothing was %s; the decision would apply to %s".formatted(pastTense, messages));

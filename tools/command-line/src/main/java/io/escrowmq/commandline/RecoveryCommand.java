@@ -21,7 +21,8 @@ import tools.jackson.databind.JsonNode;
 /** {@code mq recovery}: stores that went back in time, and refused copies. */
 @Command(
     name = "recovery",
-    description = "Shows the losses and repairs after a restore, and decides on quarantined messages.")
+    description =
+        "Shows the losses and repairs after a restore, and decides on quarantined messages.")
 final class RecoveryCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/recovery-events";
@@ -162,7 +163,8 @@ final class RecoveryCommand extends ParentCommand {
               names = "--bom",
               description = "Start with a byte-order mark, so that Excel detects the encoding")
           boolean bom,
-      @Option(names = "--held", description = "Export the quarantined messages instead") boolean held,
+      @Option(names = "--held", description = "Export the quarantined messages instead")
+          boolean held,
       @Mixin OutputOption outputOption)
       throws IOException {
     var _ =

@@ -225,7 +225,9 @@ public final class CheckpointService {
     }
   }
 
-  /** Deletes the checkpoints, replays and quarantine of a group that has lost its offsets. Blocks. */
+  /**
+   * Deletes the checkpoints, replays and quarantine of a group that has lost its offsets. Blocks.
+   */
   public void onOffsetsDeleted(String group) {
     Map<Bytes, CheckpointStateMachine> databases =
         groups.computeIfAbsent(group, _ -> new HashMap<>());

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The quarantined messages and the unconfirmed senders of one group, and the returns of its offsets. Not
- * thread-safe; blocks. After an exception the object must be replaced.
+ * The quarantined messages and the unconfirmed senders of one group, and the returns of its
+ * offsets. Not thread-safe; blocks. After an exception the object must be replaced.
  */
 final class GroupQuarantine {
 

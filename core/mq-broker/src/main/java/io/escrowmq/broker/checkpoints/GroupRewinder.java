@@ -79,7 +79,8 @@ public final class GroupRewinder {
     request.topics().stream()
         .flatMap(topic -> topics.readQueues(topic).stream())
         .forEach(queue -> committed.computeIfAbsent(queue, _ -> log.bounds(queue).min()));
-    // The records of quarantined messages say which earlier messages a release pass has yet to deliver.
+    // The records of quarantined messages say which earlier messages a release pass has yet to
+    // deliver.
     holds
         .finishedBelow(request.group())
         .forEach((queue, finished) ->

@@ -32,8 +32,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the quarantined messages of all groups with checkpoints, and serializes each group's reads with its
- * returns and releases. Thread-safe; blocks, except where {@link ReplayGate} says otherwise.
+ * Owns the quarantined messages of all groups with checkpoints, and serializes each group's reads
+ * with its returns and releases. Thread-safe; blocks, except where {@link ReplayGate} says
+ * otherwise.
  */
 public final class QuarantineService implements ReplayGate, BrokerFeature {
 

@@ -35,10 +35,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The messages that one group has quarantined in one queue. The group's offset passes a quarantined message, so that
- * other messages continue. A release returns the group to the message, and the group then skips the
- * messages that it has finished. Not thread-safe; blocks. After an exception the object must be
- * replaced, because the store may differ from it.
+ * The messages that one group has quarantined in one queue. The group's offset passes a quarantined
+ * message, so that other messages continue. A release returns the group to the message, and the
+ * group then skips the messages that it has finished. Not thread-safe; blocks. After an exception
+ * the object must be replaced, because the store may differ from it.
  */
 final class QueueQuarantine {
 

@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * An operator's decision on the quarantined messages of an event. It never applies to a message that only
- * waits behind another one of its key.
+ * An operator's decision on the quarantined messages of an event. It never applies to a message
+ * that only waits behind another one of its key.
  *
  * @param reason selects the messages that are quarantined for this reason; empty for all
  * @param group selects the messages of this group; empty for all groups

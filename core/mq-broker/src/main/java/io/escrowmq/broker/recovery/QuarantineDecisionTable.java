@@ -17,9 +17,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The operators' decisions on quarantined messages, which shard 0 stores and all shards read. A decision
- * names a group, a message id and an outbox batch, so it covers the message's retries, but not a
- * message that the sender sends again. Thread-safe; blocks.
+ * The operators' decisions on quarantined messages, which shard 0 stores and all shards read. A
+ * decision names a group, a message id and an outbox batch, so it covers the message's retries, but
+ * not a message that the sender sends again. Thread-safe; blocks.
  */
 public final class QuarantineDecisionTable {
 
@@ -100,7 +100,8 @@ public final class QuarantineDecisionTable {
   }
 
   private static StoredDecision decode(TableRow row) {
-    ByteReader in = ByteReader.ofRow("a decision on a quarantined message", row.value().toArray(), FORMAT);
+    ByteReader in =
+        ByteReader.ofRow("a decision on a quarantined message", row.value().toArray(), FORMAT);
     return new StoredDecision(
         RecoveryRows.constant(in, QuarantineDecision.Action.class), in.number());
   }

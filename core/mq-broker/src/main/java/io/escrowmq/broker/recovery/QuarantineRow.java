@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * The record of a message that a group has passed without receiving it.
  *
  * @param orderingHash of the message's topic and ordering key; {@link #UNORDERED} without a key
- * @param reports the reports that list the message while it is quarantined, beginning with the cause
+ * @param reports the reports that list the message while it is quarantined, beginning with the
+ *     cause
  */
 public record QuarantineRow(
     State state,

@@ -24,7 +24,10 @@ public record QuarantinedMessage(
 
   /** The reason why a message is quarantined. */
   public enum Reason {
-    /** An earlier message with the same ordering key is quarantined, and its sender's state is unknown. */
+    /**
+     * An earlier message with the same ordering key is quarantined, and its sender's state is
+     * unknown.
+     */
     KEY_ORDER,
     /** The sender's relay has not shown yet whether its database still has the transaction. */
     SENDER_UNKNOWN,

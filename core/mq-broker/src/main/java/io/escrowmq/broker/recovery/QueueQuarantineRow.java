@@ -126,7 +126,8 @@ public record QueueQuarantineRow(
   }
 
   static QueueQuarantineRow decode(TableRow row) {
-    ByteReader in = ByteReader.ofRow("the quarantined messages of a queue", row.value().toArray(), FORMAT);
+    ByteReader in =
+        ByteReader.ofRow("the quarantined messages of a queue", row.value().toArray(), FORMAT);
     return new QueueQuarantineRow(
         in.text(),
         new QueueId(in.text(), in.count()),

@@ -116,7 +116,9 @@ public record RecoveryEvent(
     return replays.running();
   }
 
-  /** Returns the closure, unless further losses were reported after it, or messages are quarantined. */
+  /**
+   * Returns the closure, unless further losses were reported after it, or messages are quarantined.
+   */
   public Optional<Closure> closure() {
     return lastClosure.filter(it ->
         unrepairedPeriods <= it.periods()

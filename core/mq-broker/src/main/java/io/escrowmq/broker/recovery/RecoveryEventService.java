@@ -161,7 +161,8 @@ public final class RecoveryEventService implements RecoveryEvents, BrokerFeature
   private void writeClosure(RecoveryEvent event) {
     if (event.heldMessages() > 0) {
       throw BrokerExceptions.illegalOperation(
-          "the recovery event %s has %s quarantined messages".formatted(event.id(), event.heldMessages()),
+          "the recovery event %s has %s quarantined messages"
+              .formatted(event.id(), event.heldMessages()),
           "Start their senders, or decide on them with './mq recovery release' or './mq recovery discard'.");
     }
     Author author = Author.current();

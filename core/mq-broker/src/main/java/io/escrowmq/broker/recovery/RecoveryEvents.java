@@ -56,11 +56,11 @@ public interface RecoveryEvents {
   HoldPage held(String id, String cursor, int limit);
 
   /**
-   * Decides on quarantined messages in the name of the current author, and returns their number. Only
-   * shard 0 stores decisions, and the shards apply them within seconds.
+   * Decides on quarantined messages in the name of the current author, and returns their number.
+   * Only shard 0 stores decisions, and the shards apply them within seconds.
    *
-   * @throws io.escrowmq.spi.protocol.BrokerException if a named message is not quarantined, or if the
-   *     number is not the expected one
+   * @throws io.escrowmq.spi.protocol.BrokerException if a named message is not quarantined, or if
+   *     the number is not the expected one
    */
   long decide(String id, QuarantineDecision decision);
 

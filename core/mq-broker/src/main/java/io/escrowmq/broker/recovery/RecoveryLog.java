@@ -271,7 +271,9 @@ public final class RecoveryLog {
         : open(RecoveryKind.RECEIVER_REWOUND, group, id.text(), 0, time.nowMs());
   }
 
-  /** Returns the report of a quarantine's cause. A message that was never listed has none so far. */
+  /**
+   * Returns the report of a quarantine's cause. A message that was never listed has none so far.
+   */
   public RecoveryId reportOf(QuarantineRow row) {
     return existing(
         row.reports().stream().findFirst().orElse(new RecoveryId("")), row.message().group());

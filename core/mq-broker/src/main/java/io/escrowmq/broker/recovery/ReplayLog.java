@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * One shard's details about replays: their progress, and the messages that they quarantine. Like those of
- * {@link RecoveryLog}, the details are idempotent mutations. Thread-safe.
+ * One shard's details about replays: their progress, and the messages that they quarantine. Like
+ * those of {@link RecoveryLog}, the details are idempotent mutations. Thread-safe.
  */
 public final class ReplayLog {
 

@@ -83,7 +83,8 @@ record QuarantineController(BrokerResolver brokers, RestCaller caller) {
   record HeldMessagePage(List<HeldMessageView> messages, long total, @Nullable String nextCursor) {}
 
   /**
-   * A decision on the event's quarantined messages. It never applies to those that are quarantined for KEY_ORDER.
+   * A decision on the event's quarantined messages. It never applies to those that are quarantined
+   * for KEY_ORDER.
    *
    * @param reason for the audit log; required except in a preview
    * @param expected the count of the preview; required except in a preview
@@ -124,8 +125,8 @@ record QuarantineController(BrokerResolver brokers, RestCaller caller) {
   }
 
   /**
-   * Exports the quarantined messages of a recovery event as CSV. If the store fails, the connection is
-   * closed.
+   * Exports the quarantined messages of a recovery event as CSV. If the store fails, the connection
+   * is closed.
    *
    * @param bom true to begin with a byte-order mark, from which Excel detects UTF-8
    */

@@ -125,8 +125,8 @@ record RecoveryController(BrokerResolver brokers, RestCaller caller) {
   }
 
   /**
-   * Closes a recovery event without quarantined messages, which ends its finding. The event is deleted 30
-   * days later.
+   * Closes a recovery event without quarantined messages, which ends its finding. The event is
+   * deleted 30 days later.
    */
   @PostMapping("/{id}/close")
   @RequiresRole(Role.OPERATE)

@@ -394,7 +394,7 @@ final class ClusterPortTest {
         .hasMessageContaining("OTHER_BROKER");
     second.done(path + "/commit", Map.of("group", "resized", "messages", List.of(0, 1)));
     JsonNode stored = first.done("groups/g/receive", Map.of("topic", "resized", "ordered", false));
-assertThat(all(stored.path("messages"), "body")).containsExactly("ü0", "ü1");
+    assertThat(all(stored.path("messages"), "body")).containsExactly("ü0", "ü1");
   }
 
   @Test
