@@ -75,7 +75,7 @@ public class StatementApplication {
       group = GROUP,
       attempts = 4,
       keyWaits = true,
-      backOff = "300ms",
+      backOff = "1s",
       timeout = "3s")
   public void add(Entry entry, IncomingMessage message) throws InterruptedException {
     Object[] values = {entry.account(), entry.number()};
