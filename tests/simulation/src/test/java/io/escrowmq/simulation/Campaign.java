@@ -81,7 +81,13 @@ final class Campaign {
             Stream.concat(
                 Stream.of(KeyOrderStep.Kind.values()).map(Enum::name),
                 Stream.of(
-                    "died-from-crashes", "no-lease", "skipped", "late", "resized", "taken-over"));
+                    "died-from-crashes",
+                    "no-lease",
+                    "skipped",
+                    "retried-now",
+                    "late",
+                    "resized",
+                    "taken-over"));
         case RESTORES ->
             Stream.concat(
                 Stream.of(RestoreStep.Kind.values()).map(Enum::name),

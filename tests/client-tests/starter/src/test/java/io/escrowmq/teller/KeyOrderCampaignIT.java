@@ -116,7 +116,11 @@ final class KeyOrderCampaignIT {
   /** Waits for further effects, although some keys wait behind their dead letters. */
   private void awaitProgress() {
     int target = effects() + EFFECTS_BETWEEN_FAULTS;
-    await("further effects").atMost(TIMEOUT).failFast("an application has ended", () -> !applications.stream().allMatch(Process::isAlive)).until(() -> effects() >= target);
+    await("further effects")
+        .atMost(TIMEOUT)
+        .failFast(
+            "an application has ended", () -> !applications.stream().allMatch(Process::isAlive))
+        .until(() -> effects() >= target);
     assertInOrder();
   }
 

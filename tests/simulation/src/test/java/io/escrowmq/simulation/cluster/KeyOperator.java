@@ -5,6 +5,7 @@ import static io.escrowmq.simulation.cluster.EffectLedger.GROUP;
 import io.escrowmq.broker.MessageBroker;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.letters.DeadLetterChange;
+import io.escrowmq.broker.operating.WaitingKeyPage;
 import io.escrowmq.simulation.cluster.EffectLedger.Letter;
 import io.escrowmq.simulation.cluster.EffectLedger.Place;
 import io.escrowmq.simulation.nodes.NodeSpec;
@@ -57,6 +58,15 @@ final class KeyOperator {
           ledger.onOverride();
           return BrokerAdmin.of(broker).groups().skip(GROUP, at.queue(), at.offset(), false);
         });
+  }
+
+  void retryNow(EffectLedger.Item item) {
+    Place at = item.place();
+    if (retry(
+        at.shard(),
+        it -> BrokerAdmin.of(it).groups().retry(GROUP, at.queue(), at.offset(), false))) {
+      cluster.record("retried-now", item);
+    }
   }
 
   void resend(Letter letter, boolean repaired) {
@@ -160,6 +170,14 @@ final class KeyOperator {
                 .stream()
                 .filter(it -> it.getValue().lag() > 0)
                 .map(it -> it + " at shard " + shard))
+        .toList();
+  }
+
+  List<WaitingKeyPage.Entry> waitingKeys() {
+    return IntStream.range(0, cluster.shards())
+        .mapToObj(
+            shard -> retry(shard, it -> BrokerAdmin.of(it).groups().waitingKeys(GROUP, "", 10)))
+        .flatMap(it -> it.keys().stream())
         .toList();
   }
 

@@ -129,6 +129,7 @@ public final class KeyOrderRun {
       case MOVE -> keyOperator.withAny(step, ledger::unresolved, keyOperator::move);
       case HANDLE -> keyOperator.withAny(step, ledger::unresolved, keyOperator::handle);
       case SKIP -> keyOperator.withAny(step, ledger::failing, keyOperator::skip);
+      case RETRY_NOW -> keyOperator.withAny(step, ledger::failing, keyOperator::retryNow);
       case RESET -> keyOperator.reset(step);
       case RESIZE -> operator.resize(step.subject(), (step.amount() + 1) / 2);
       case GROW -> effective = operator.grow();
@@ -160,6 +161,10 @@ public final class KeyOrderRun {
         ledger::delayed);
   }
 
+  private void resendAll() {
+    ledger.unresolved().forEach(it -> keyOperator.resend(it, true));
+  }
+
   /** First lets every faulty message die, and then repairs and resends the dead letters. */
   private void recover() {
     cluster.record("recovery", "begins");
@@ -170,15 +175,22 @@ public final class KeyOrderRun {
         Invariant.DELIVERY,
         "messages have no effect, or were not replayed: %s",
         () -> {
-          ledger.unresolved().forEach(it -> keyOperator.resend(it, true));
+          resendAll();
           return ledger.unfinished();
         });
     cluster.awaitNone(
         Invariant.LAG,
         "the group's offsets stay behind: %s",
         () -> {
-          ledger.unresolved().forEach(it -> keyOperator.resend(it, true));
+          resendAll();
           return keyOperator.lags();
+        });
+    cluster.awaitNone(
+        Invariant.KEY_ISOLATION,
+        "keys wait without a reason: %s",
+        () -> {
+          resendAll();
+          return keyOperator.waitingKeys();
         });
     sendToEachKey();
   }

@@ -33,6 +33,7 @@ public record KeyOrderStep(Kind kind, int subject, int amount, int thenWaitMs) {
     MOVE,
     HANDLE,
     SKIP,
+    RETRY_NOW,
     RESET,
     RESIZE,
     GROW,
