@@ -93,11 +93,12 @@ class ListeningIT {
     soon(() -> assertThat(kitchen.seen("thrown away")).containsExactly("bad"));
     assertThat(kitchen.seen("calls")).contains("4");
     assertThat(kitchen.seen("bad")).containsExactly("1 of 4", "1 of 1", "2 of 1");
-    assertThat(
-            application
-                .getBean(JdbcTemplate.class)
-                .queryForList("select json from texts", String.class))
-        .containsExactlyInAnyOrder("e1", "e2", "e3");
+    soon(() ->
+        assertThat(
+                application
+                    .getBean(JdbcTemplate.class)
+                    .queryForList("select json from texts", String.class))
+            .containsExactlyInAnyOrder("e1", "e2", "e3"));
     assertThatThrownBy(() -> endpoint.change("baskets", true))
         .isInstanceOf(InvalidEndpointRequestException.class)
         .hasMessageContainingAll("baskets", "drawer");
