@@ -1,5 +1,6 @@
 package io.escrowmq.light;
 
+import io.escrowmq.light.internal.CallAbortedException;
 import io.escrowmq.light.internal.ClientClock;
 import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.light.internal.permits.CallGate;
@@ -22,6 +23,9 @@ final class ListenerCall {
 
   /** A call that lasts this long is reported as running. */
   private static final long LONG_CALL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** From this age on, the broker shows a call's key as blocked, and offers to skip the message. */
+  private static final long HUNG_CALL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** How long an aborted call keeps its messages and its place in the pool. */
   private static final long ABORT_GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -114,7 +118,10 @@ final class ListenerCall {
     timed = true;
   }
 
-  /** Splits a range that lasts from one tick to the next, and aborts an overdue call. */
+  /**
+   * Splits a range that lasts from one tick to the next, and aborts a call that is overdue, or that
+   * hangs and has lost a message.
+   */
   void tick(DispatchQueue<InFlightMessage> queue, long nowNanos) {
     if (range != null && seenByTick) {
       queue.split(range);
@@ -126,6 +133,9 @@ final class ListenerCall {
     }
     if (isLong(nowNanos)) {
       messages().forEach(Delivery::keepRunning);
+    }
+    if (ageNanos(nowNanos) >= HUNG_CALL_NANOS && messages().stream().anyMatch(Delivery::isTaken)) {
+      running.abort(new CallAbortedException("the broker has taken the call's message", false));
     }
     if (abortedNanos.isEmpty() && running.abortReason().isPresent()) {
       abortedNanos = OptionalLong.of(nowNanos);

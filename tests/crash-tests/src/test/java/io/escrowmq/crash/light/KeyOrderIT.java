@@ -267,6 +267,32 @@ final class KeyOrderIT {
     assertThat(letter.exceptionMessage().orElseThrow()).contains("timeout of 100 ms");
   }
 
+  /** Waits for 30 s, after which a call counts as hung. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("campaign")
+  void aSkipAbortsAHungCallAndItsKeyContinues(boolean byQueue) throws Exception {
+    send(1, 0, 2);
+    client.listen(
+        byQueue ? listening(true) : listening(false).lease(Duration.ofSeconds(6)),
+        message -> {
+          inbox.add(message);
+          if (message.text().equals("0")) {
+            mayEnd.await();
+          }
+        });
+    Received hung = next();
+    String group = "/api/v1/groups/g-" + topic;
+    await(() -> server.get(group + "/waiting-keys").contains("\"blocked\":true"));
+
+    server.request(
+        "POST",
+        group + "/skips",
+        "{\"topic\":\"%s\",\"queue\":%s,\"offset\":0}".formatted(topic, hung.queue()));
+
+    assertThat(next().text()).isEqualTo("1");
+  }
+
   @Test
   void aQueuesNewOwnerRepeatsNeitherRunningNorFinishedCalls() throws Exception {
     send(20, 0, 5);

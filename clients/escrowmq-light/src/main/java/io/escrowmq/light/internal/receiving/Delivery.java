@@ -157,6 +157,12 @@ public abstract non-sealed class Delivery extends DispatchEntry {
     return lease;
   }
 
+  /** Whether a skip, a reset or another consumer has ended the message's lease. */
+  public final boolean isTaken() {
+    MessageLease held = lease;
+    return held != null && held.taken;
+  }
+
   public final boolean isReportable() {
     return reporter != null;
   }

@@ -18,6 +18,9 @@ public final class MessageLease {
   /** Whether the broker has reported that the reader does not hold the lease. */
   volatile boolean lost;
 
+  /** Whether the broker has refused the last renewal. */
+  volatile boolean taken;
+
   /** For POP, the receipt of the latest delivery. */
   @Nullable LeaseReceipt receipt;
 

@@ -53,6 +53,7 @@ final class ProgressLedger {
     leases.put(offset, lease);
     lease.receipt = receipt;
     lease.lost = false;
+    lease.taken = false;
     lease.expiryNanos = nowNanos + leaseNanos;
     lease.renewAtNanos = nowNanos + (lease.alone ? 0 : leaseNanos / RENEWALS_PER_LEASE);
     return known == null ? lease : null;
@@ -171,6 +172,7 @@ final class ProgressLedger {
       MessageLease lease = leases.get(entry.offset());
       if (lease != null && entry.outcome().isRenewal()) {
         lease.lost = stale.contains(entry.offset());
+        lease.taken = lease.lost;
         lease.expiryNanos = sentNanos + leaseNanos;
       } else if (lease != null && entry.outcome().kind() == ReportedOutcome.Kind.DONE) {
         forget(lease);
