@@ -30,7 +30,9 @@ record StoredOutbox(ServerClients clients) implements StoredFeature {
     String sequence = clients.call(CLAIM, lease(7, Map.of())).getExtFields().get("sequence");
     assertThat(append(7, sequence, "row-1")).isEqualTo("STORED");
     clients.call(
-        REPORT, lease(7, Map.of("waitingRows", "3", "oldestAgeMs", "40", "rejectedRows", "2")));
+        REPORT,
+        lease(7, Map.of("waitingRows", "3", "oldestAgeMs", "40", "rejectedRows", "2")),
+        new ByteWriter().int16(0).toArray());
     remembered.setProperty("outbox.sequence", sequence);
   }
 
