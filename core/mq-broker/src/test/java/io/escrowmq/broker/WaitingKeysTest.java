@@ -168,6 +168,20 @@ final class WaitingKeysTest {
   }
 
   @Test
+  void aLongCallIsListedAlthoughItsReaderKeepsTheLaterMessages() {
+    stop(RUNNING, "a1");
+    for (int i = 0; i < 4; i++) {
+      assertThat(status().keys().keys()).isZero();
+      site.pass(Duration.ofSeconds(10));
+      reader.report(RUNNING, "a1");
+    }
+
+    assertThat(groups().waitingKeys(GROUP, "", 1).keys())
+        .map(Entry::key, Entry::cause)
+        .containsExactly(tuple("a", Cause.RUNNING));
+  }
+
+  @Test
   void aResentLetterIsFinishedInTheRetryQueueBeforeItsKeyContinues() {
     QueueId retries = new QueueId("%RETRY%" + GROUP, 0);
     stop(DEAD, "a1", "a2");

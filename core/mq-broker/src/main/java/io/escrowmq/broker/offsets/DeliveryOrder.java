@@ -215,12 +215,16 @@ public record DeliveryOrder(PopQueueState state, long nowMs) {
     return waits;
   }
 
-  /** Returns the keys that have failed, or wait for more than a consumer, oldest first. */
-  public List<WaitingKey> waitingKeys() {
+  /**
+   * Returns the keys that have failed, or wait for more than a consumer, oldest first. Includes the
+   * long calls of a reader that pulls, because that reader may keep their keys' later messages.
+   */
+  public List<WaitingKey> waitingKeys(long wallClockMs) {
     return keys().all().stream()
         .map(this::describe)
         .filter(it ->
             it.failures() > 0
+                || (state.isPulled() && it.runsLong(wallClockMs))
                 || (it.cause() != Cause.READY && (it.cause() != Cause.RUNNING || it.waiting() > 0)))
         .sorted(Comparator.comparingLong(WaitingKey::offset))
         .toList();

@@ -34,9 +34,11 @@ public record WaitingKey(
   /** Whether messages wait for something other than an ordinary call or retry. */
   public boolean isBlocked(long wallClockMs) {
     return waiting > 0
-        && (cause == Cause.DEAD
-            || failures >= MAX_ORDINARY_FAILURES
-            || (cause == Cause.RUNNING && wallClockMs - leasedAtMs > BLOCKED_AFTER_MS));
+        && (cause == Cause.DEAD || failures >= MAX_ORDINARY_FAILURES || runsLong(wallClockMs));
+  }
+
+  boolean runsLong(long wallClockMs) {
+    return cause == Cause.RUNNING && wallClockMs - leasedAtMs > BLOCKED_AFTER_MS;
   }
 
   public boolean awaitsRetry() {

@@ -31,7 +31,7 @@ public record WaitingKeySummary(
    * @param messages the number of waiting messages
    */
   static WaitingKeySummary of(DeliveryOrder order, long messages, long wallClockMs) {
-    List<WaitingKey> keys = order.waitingKeys();
+    List<WaitingKey> keys = order.waitingKeys(wallClockMs);
     if (keys.isEmpty()) {
       return NONE;
     }

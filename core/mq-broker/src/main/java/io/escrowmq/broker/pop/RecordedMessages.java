@@ -168,7 +168,7 @@ public final class RecordedMessages {
 
   /** Returns the keys that have failed, or wait for more than a consumer, oldest first. */
   public List<WaitingKey> waitingKeys(String group, QueueId queue) {
-    return inRound(group, queue, (_, order) -> order.waitingKeys()).orElse(List.of());
+    return inRound(group, queue, (_, order) -> order.waitingKeys(time.nowMs())).orElse(List.of());
   }
 
   /** See {@link DeliveryOrder#keyStartingAt}. */

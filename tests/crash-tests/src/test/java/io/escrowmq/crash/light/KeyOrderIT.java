@@ -283,7 +283,7 @@ final class KeyOrderIT {
         });
     Received hung = next();
     String group = "/api/v1/groups/g-" + topic;
-    await(() -> server.get(group + "/waiting-keys").contains("\"blocked\":true"));
+    await(() -> server.get(group + "/waiting-keys").contains("RUNNING"));
 
     server.request(
         "POST",
