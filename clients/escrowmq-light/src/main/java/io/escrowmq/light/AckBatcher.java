@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ final class AckBatcher {
   private static final Logger log = LoggerFactory.getLogger(AckBatcher.class);
 
   private static final int MAX_BATCH_SIZE = 1_024;
+  private static final long RETRY_BACKOFF_MS = 200;
 
   private final ClientContext clientContext;
   private final Listening listening;
@@ -38,6 +40,7 @@ final class AckBatcher {
   private final ServerChannel channel;
   private final AtomicInteger unsettled;
   private final ProgressGate gate;
+  private final BooleanSupplier closing;
   private final Queue<LeaseReceipt> pendingAcks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean flushing = new AtomicBoolean();
 
@@ -52,13 +55,15 @@ final class AckBatcher {
       String topic,
       ServerChannel channel,
       AtomicInteger unsettled,
-      ProgressGate gate) {
+      ProgressGate gate,
+      BooleanSupplier closing) {
     this.clientContext = clientContext;
     this.listening = listening;
     this.topic = topic;
     this.channel = channel;
     this.unsettled = unsettled;
     this.gate = gate;
+    this.closing = closing;
   }
 
   ClientClock clock() {
@@ -107,14 +112,27 @@ final class AckBatcher {
       if (batch.isEmpty()) {
         flushing.set(false);
       } else {
-        OutboundRequest request =
-            LeaseReceipt.acknowledgement(
-                listening.consumerGroupSpec().name(), topic, channel.name(), batch);
-        ClientFutures.whenComplete(
-            clientContext.send(channel, request, "acknowledging " + batch.size() + " messages"),
-            (response, failure) -> onAckResponse(batch.size(), response, failure));
+        send(batch);
       }
     }
+  }
+
+  private void send(List<LeaseReceipt> batch) {
+    OutboundRequest request =
+        LeaseReceipt.acknowledgement(
+            listening.consumerGroupSpec().name(), topic, channel.name(), batch);
+    ClientFutures.whenComplete(
+        clientContext.send(channel, request, "acknowledging " + batch.size() + " messages"),
+        (response, failure) -> {
+          // If only a later batch arrived, these messages would run again after their successors.
+          if (failure != null
+              && failure.kind() != ClientException.Kind.REFUSED
+              && !closing.getAsBoolean()) {
+            clientContext.schedule(RETRY_BACKOFF_MS, () -> send(batch));
+          } else {
+            onAckResponse(batch.size(), response, failure);
+          }
+        });
   }
 
   private void onAckResponse(

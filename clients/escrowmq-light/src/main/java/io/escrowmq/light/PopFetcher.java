@@ -86,7 +86,8 @@ final class PopFetcher implements ProgressReporter.Channel {
             subscriptionFilter.topic(),
             serverChannel,
             listenerPool.requests(),
-            listenerPool.options().gate());
+            listenerPool.options().gate(),
+            listenerPool::isClosing);
   }
 
   /** Sets whether the topic's route lists this broker. */

@@ -82,6 +82,9 @@ final class QueueReader implements ProgressReporter.Channel {
   /** Confirms to the broker that the leased messages have arrived. */
   private final AtomicLong leasedResponses = new AtomicLong();
 
+  /** The end of the leased messages, which the tracker does not know. Guarded by the lock. */
+  private long leasedUntil;
+
   private volatile boolean ending;
 
   /** Whether the reader's offsets have lost their meaning, so that it reports none of them. */
@@ -241,7 +244,10 @@ final class QueueReader implements ProgressReporter.Channel {
     PulledBatch batch =
         new PulledBatch(
             this, listenerPool, messages, bytes, origin(Received.Origin.UNKNOWN_OFFSET), response);
-    lock.run(() -> batch.acceptLeased(reports, fits));
+    lock.run(() -> {
+      messages.forEach(it -> leasedUntil = Math.max(leasedUntil, it.offset() + 1));
+      batch.acceptLeased(reports, fits);
+    });
     leasedResponses.incrementAndGet();
   }
 
@@ -429,7 +435,7 @@ final class QueueReader implements ProgressReporter.Channel {
   /** Reports the running calls, and returns the unstarted messages below the last started one. */
   private void withdrawMessages() {
     listenerPool.withdraw(this, displaced ? _ -> {} : Delivery::keepRunning);
-    long until = displaced ? 0 : queueOffsetTracker.finishedUntil();
+    long until = displaced ? 0 : Math.max(leasedUntil, queueOffsetTracker.finishedUntil());
     unstarted.stream()
         .filter(message -> message.message().offset() < until)
         .forEach(message -> message.report(ReportedOutcome.RETURNED));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.escrowmq.light.ScriptedServer.ReceivedRequest;
 import io.escrowmq.light.internal.CallAbortedException;
+import io.escrowmq.light.internal.JsonElement;
 import io.escrowmq.light.internal.ListenerOptions;
 import io.escrowmq.light.internal.ProgressGate;
 import io.escrowmq.light.internal.ProtocolCodes;
@@ -30,7 +31,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class ReportingTest {
 
-  private static final Listening ORDERS = Listening.to("orders", "billing").byQueue();
+  private static final Listening POPPED = Listening.to("orders", "billing");
+  private static final Listening ORDERS = POPPED.byQueue();
+  private static final int STORE_TIME_AT = 56;
   private static final List<String> OUTCOMES =
       List.of("RUNNING", "ALONE", "DONE", "FAILED", "RETURNED", "DEAD");
 
@@ -97,16 +100,33 @@ final class ReportingTest {
   /** Responds to a pull with messages "KEY:TEXT" from an offset on, and with these flags. */
   private static void respond(
       ReceivedRequest pull, int from, List<String> messages, String... flags) {
+    long end = Math.max(pull.frame().number("queueOffset"), from + messages.size());
+    List<String> fields = new ArrayList<>(List.of("nextBeginOffset", "" + end));
+    Stream.of(flags).forEach(flag -> fields.addAll(List.of(flag, "true")));
+    pull.answer(ProtocolCodes.SUCCESS, encode(from, messages), fields.toArray(String[]::new));
+  }
+
+  private static byte[] encode(int from, List<String> messages) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (int i = 0; i < messages.size(); i++) {
       String[] parts = messages.get(i).split(":", -1);
       String key = parts[0].isEmpty() ? "" : "__SHARDINGKEY\1" + parts[0] + "\2";
-      all.writeBytes(ScriptedServer.message(from + i, parts[1], key.getBytes(UTF_8)));
+      byte[] message = ScriptedServer.message(from + i, parts[1], key.getBytes(UTF_8));
+      all.writeBytes(ByteBuffer.wrap(message).putLong(STORE_TIME_AT, parts[1].length()).array());
     }
-    long end = Math.max(pull.frame().number("queueOffset"), from + messages.size());
-    List<String> fields = new ArrayList<>(List.of("nextBeginOffset", "" + end));
-    Stream.of(flags).forEach(flag -> fields.addAll(List.of(flag, "true")));
-    pull.answer(ProtocolCodes.SUCCESS, all.toByteArray(), fields.toArray(String[]::new));
+    return all.toByteArray();
+  }
+
+  private void popped(int generation, int from, String... messages) throws InterruptedException {
+    String fields = "keyOrder true popTime 1000 invisibleTime 60000 reviveQid " + generation;
+    next(ProtocolCodes.POP)
+        .answer(ProtocolCodes.SUCCESS, encode(from, List.of(messages)), fields.split(" "));
+  }
+
+  /** Returns the lease generation and the first offset of an acknowledgement. */
+  private static String describeAck(ReceivedRequest request) {
+    JsonElement ack = request.frame().jsonElement().get("acks").items().getFirst();
+    return ack.get("rq").text() + " from " + ack.get("so").text();
   }
 
   private void pulled(int from, String... messages) throws InterruptedException {
@@ -166,6 +186,63 @@ final class ReportingTest {
     assertThat(acceptNext()).isEqualTo("LEASES -1, RUNNING 5, RUNNING 7");
     mayEnd.release();
     assertThat(acceptNext()).matches("LEASES -1, DONE [57]");
+  }
+
+  @Test
+  void aReleasePassesAWithheldMessageThatWasFinishedWithALease() throws Exception {
+    Subscription subscription = client.listen(ORDERS, this::work);
+    byte[] passed = encode(5, List.of("a:slow", "a:gap"));
+    next(ProtocolCodes.PULL)
+        .answer(ProtocolCodes.SUCCESS, passed, "nextBeginOffset", "8", "keyOrder", "true");
+    assertThat(begun.take()).isEqualTo("slow");
+    respond(next(ProtocolCodes.PULL), 7, List.of("b:waited"), "keyOrder", "leased");
+    assertThat(acceptNext()).isEqualTo("CONTINUE 5, DONE 7");
+
+    Wire.beginToClose(subscription);
+
+    assertThat(acceptNext()).isEqualTo("RELEASE 8, RUNNING 5, RETURNED 6");
+  }
+
+  @Test
+  void aReplayRepeatsARunningMessageAfterTheEarlierOnesOfItsKey() throws Exception {
+    client.listen(POPPED, this::work);
+    popped(1, 6, "a:slow");
+    assertThat(begun.take()).isEqualTo("slow");
+    popped(2, 5, "a:first", "a:slow", "b:other");
+    assertThat(begun.take()).isEqualTo("other");
+    next(ProtocolCodes.ACKNOWLEDGE).answer(ProtocolCodes.SUCCESS);
+
+    mayEnd.release();
+
+    assertThat(describeAck(next(ProtocolCodes.ACKNOWLEDGE))).isEqualTo("1 from 6");
+    assertThat(acceptNext()).isEqualTo("LEASES -1, RETURNED 5, RETURNED 6");
+  }
+
+  @Test
+  void aMessageOfARecreatedTopicIsNoDuplicateOfTheOneThatHadItsOffset() throws Exception {
+    client.listen(POPPED, this::work);
+    popped(1, 0, "a:slow");
+    assertThat(begun.take()).isEqualTo("slow");
+    popped(2, 0, "b:new");
+    next(ProtocolCodes.POP);
+
+    mayEnd.release();
+
+    next(ProtocolCodes.ACKNOWLEDGE);
+    Awaitility.await().untilAsserted(() -> assertThat(begun).containsExactly("new"));
+  }
+
+  @Test
+  void anAcknowledgementOutlastsAnOutageSoThatNoLaterOneOvertakesIt() throws Exception {
+    client.listen(POPPED, this::work);
+    popped(1, 5, "a:first", "a:slow");
+    ReceivedRequest lost = next(ProtocolCodes.ACKNOWLEDGE);
+    mayEnd.release();
+
+    clock.advance(Duration.ofSeconds(16));
+    lost.hangUp();
+
+    assertThat(next(ProtocolCodes.ACKNOWLEDGE).text()).isEqualTo(lost.text());
   }
 
   @Test

@@ -10,5 +10,10 @@ public enum KeyOrder {
   KEY,
 
   /** Also the messages of each queue that have no ordering key. */
-  KEY_OR_QUEUE
+  KEY_OR_QUEUE;
+
+  /** Whether a message with this ordering key, which is empty for none, keeps an order. */
+  public boolean appliesTo(String key) {
+    return this == KEY_OR_QUEUE || (this == KEY && !key.isEmpty());
+  }
 }

@@ -104,7 +104,10 @@ public abstract non-sealed class Delivery extends DispatchEntry {
 
   /** Settles the message with a report. */
   public final void report(ReportedOutcome outcome) {
-    Objects.requireNonNull(reporter).settle(message.offset(), key(), scope != null, outcome);
+    MessageLease held = lease;
+    if (held == null || !held.replaced) {
+      Objects.requireNonNull(reporter).settle(message.offset(), key(), scope != null, outcome);
+    }
     onReported();
   }
 

@@ -21,6 +21,12 @@ public final class MessageLease {
   /** Whether the broker has refused the last renewal. */
   volatile boolean taken;
 
+  /** For POP, the time at which the message was stored, because an offset can be reused. */
+  long storeMs;
+
+  /** Whether another delivery has taken the offset, so that this one reports nothing. */
+  boolean replaced;
+
   /** For POP, the receipt of the latest delivery. */
   @Nullable LeaseReceipt receipt;
 

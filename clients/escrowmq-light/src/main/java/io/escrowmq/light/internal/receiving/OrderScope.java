@@ -16,14 +16,10 @@ public record OrderScope(Object origin, String key) {
   /** Returns the scope of a message, or null if the message may run beside any other. */
   public static @Nullable OrderScope of(
       KeyOrder order, String topic, String broker, MessageView message, String key) {
-    if (order == KeyOrder.NONE) {
+    if (!order.appliesTo(key)) {
       return null;
     }
-    if (!key.isEmpty()) {
-      return new OrderScope(topic, key);
-    }
-    return order == KeyOrder.KEY
-        ? null
-        : new OrderScope(new QueueName(message.topic(), broker, message.queue()), "");
+    return new OrderScope(
+        key.isEmpty() ? new QueueName(message.topic(), broker, message.queue()) : topic, key);
   }
 }

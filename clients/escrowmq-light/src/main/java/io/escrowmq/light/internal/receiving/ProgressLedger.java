@@ -4,8 +4,10 @@ import io.escrowmq.light.internal.LeaseReceipt;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +24,8 @@ final class ProgressLedger {
 
   private final long leaseNanos;
 
-  /** The leases by offset. A finished message keeps its lease until the broker has its DONE. */
-  private final Map<Long, MessageLease> leases = new HashMap<>();
+  /** The leases by offset, oldest first. A finished message keeps its lease until its DONE. */
+  private final SequencedMap<Long, MessageLease> leases = new LinkedHashMap<>();
 
   private final TreeMap<Long, ProgressReport.Entry> unsent = new TreeMap<>();
 
@@ -44,7 +46,7 @@ final class ProgressLedger {
    * Records a leased delivery. Returns null if the reader still has the message, or its outcome.
    */
   @Nullable MessageLease onLeased(
-      long offset, String key, @Nullable LeaseReceipt receipt, long nowNanos) {
+      long offset, String key, long storeMs, @Nullable LeaseReceipt receipt, long nowNanos) {
     MessageLease known = leases.get(offset);
     if (known == null && unsent.containsKey(offset)) {
       return null;
@@ -52,11 +54,31 @@ final class ProgressLedger {
     MessageLease lease = known == null ? new MessageLease(offset, key) : known;
     leases.put(offset, lease);
     lease.receipt = receipt;
+    lease.storeMs = storeMs;
     lease.lost = false;
     lease.taken = false;
     lease.expiryNanos = nowNanos + leaseNanos;
     lease.renewAtNanos = nowNanos + (lease.alone ? 0 : leaseNanos / RENEWALS_PER_LEASE);
     return known == null ? lease : null;
+  }
+
+  /**
+   * Forgets the lease at the offset of a popped message, unless the message is its duplicate. It is
+   * none if the offset has been reused, or if a replay has delivered an earlier message of its key.
+   */
+  void forgetOutdated(long offset, long storeMs, boolean ordered) {
+    MessageLease known = leases.get(offset);
+    if (known != null && (known.storeMs != storeMs || (ordered && hasNewerPredecessor(known)))) {
+      known.lost = true;
+      known.replaced = true;
+      forget(known);
+    }
+  }
+
+  private boolean hasNewerPredecessor(MessageLease lease) {
+    return leases.sequencedValues().reversed().stream()
+        .takeWhile(it -> !it.equals(lease))
+        .anyMatch(it -> it.offset < lease.offset && it.key.equals(lease.key));
   }
 
   MessageLease createLease(long offset, String key, long nowNanos) {
@@ -102,6 +124,9 @@ final class ProgressLedger {
 
   /** Records a DONE. Until its checkpoint, the lease is renewed, but no longer as ALONE. */
   void finish(MessageLease lease, boolean needsCheckpoint, long nowNanos) {
+    if (lease.replaced) {
+      return;
+    }
     var done = new ProgressReport.Entry(lease.offset, lease.key, ReportedOutcome.DONE, false);
     if (!needsCheckpoint) {
       put(done);

@@ -159,7 +159,12 @@ public final class ProgressReporter {
   /** Records a leased delivery. Returns null if the reader must ignore it as a duplicate. */
   public @Nullable MessageLease onLeased(
       MessageView message, @Nullable LeaseReceipt receipt, long nowNanos) {
-    return ledger.onLeased(message.offset(), message.orderingKey(), receipt, nowNanos);
+    String key = message.orderingKey();
+    long storeMs = receipt == null ? 0 : message.stored().storeMs();
+    if (receipt != null) { // a reset or a deletion revokes only a reader that pulls
+      ledger.forgetOutdated(message.offset(), storeMs, reader.order().appliesTo(key));
+    }
+    return ledger.onLeased(message.offset(), key, storeMs, receipt, nowNanos);
   }
 
   MessageLease createLease(long offset, String key) {
