@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.runtime.TableScan;
 import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.PopRequest;
 import io.escrowmq.spi.protocol.ProgressReport;
 import io.escrowmq.spi.protocol.ProgressReport.FailureRules;
 import io.escrowmq.spi.protocol.ProgressReport.Status;
@@ -23,6 +24,7 @@ import io.escrowmq.spi.protocol.ProgressReport.Step;
 import io.escrowmq.spi.protocol.PullAnswer;
 import io.escrowmq.spi.protocol.PullAnswer.Flag;
 import io.escrowmq.spi.protocol.messages.PropertyNames;
+import io.escrowmq.spi.protocol.readers.KeyOrder;
 import io.escrowmq.spi.protocol.readers.ReaderOptions;
 import io.escrowmq.spi.storage.Bytes;
 import io.escrowmq.spi.storage.Mutation;
@@ -30,11 +32,13 @@ import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.TableRow;
 import io.escrowmq.spi.storage.WriteBatch;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -156,6 +160,54 @@ final class KeyOrderTest {
     send("a3");
 
     assertThat(reader.pull()).containsExactly("a3");
+    assertThat(popper.deadLetters()).hasSize(1);
+  }
+
+  @Test
+  void aFullStorePostponesALetterAndStopsOnlyItsKey() {
+    send("a1", "b1");
+    ReaderFixture reader = start();
+    reader.rules = new FailureRules(1, true);
+    reader.pull();
+    send("a2", "b2");
+    site.storage.setFull(true);
+
+    reader.report(FAILED, "a1");
+
+    assertThat(reader.pull()).containsExactly("b2");
+    site.storage.setFull(false);
+    site.pass(Duration.ofMillis(BACKOFF_MS));
+    assertThat(reader.pull()).containsExactly("a1");
+    reader.report(FAILED, "a1");
+    assertThat(popper.deadLetters()).hasSize(1);
+  }
+
+  @Test
+  void aReportThatIsRepeatedWhileTheStoreIsSlowWritesOneLetter() throws Exception {
+    site.topic("%DLQ%" + GROUP, 1);
+    ReaderFixture reader = failAtFirstOf("a1");
+    send("b1", "c1");
+    reader.pull();
+    reader.rules = new FailureRules(0, false);
+    ProgressReport report = reader.report(Step.CONTINUE, 1, reader.entries(DEAD, "c1"));
+    site.storage.hold();
+    // An earlier round waits for the store, so both requests would join the next one.
+    List<Thread> requests = new ArrayList<>();
+    for (Runnable request :
+        List.<Runnable>of(
+            () -> BrokerAdmin.of(site.broker).groups().retry(GROUP, QUEUE, 0, false),
+            () -> reader.send(report),
+            () -> reader.send(report))) {
+      Thread thread = Thread.ofPlatform().start(request);
+      requests.add(thread);
+      Awaitility.await().until(() -> thread.getState() != Thread.State.RUNNABLE);
+    }
+
+    site.storage.goOn();
+
+    for (Thread request : requests) {
+      request.join();
+    }
     assertThat(popper.deadLetters()).hasSize(1);
   }
 
@@ -324,6 +376,33 @@ final class KeyOrderTest {
 
     assertThat(PopFixture.bodies(popper.ordered("").pop(10, LEASE_MS)))
         .containsExactly("a2", "b2", "a3");
+  }
+
+  @Test
+  void anOrderedListenerWaitsForTheLeasesOfAnEarlierReleaseWhichNameNoKey() {
+    PopRequest byKey =
+        popper
+            .request(10, LEASE_MS, 60_000)
+            .with(new ReaderOptions(KeyOrder.KEY_OR_QUEUE, 10, "new", LEASE_MS));
+    send("a1", "a2");
+    popper.ordered("").pop(1, LEASE_MS);
+
+    CompletionStage<List<PopFixture.Got>> next =
+        popper.door().pop(byKey).thenApply(PopFixture::got);
+    assertThat(next).isNotDone();
+    site.pass(Duration.ofMillis(LEASE_MS));
+    assertThat(PopFixture.bodies(get(next))).containsExactly("a1", "a2");
+    popper.ackAll(get(next));
+
+    send("b1");
+    List<PopFixture.Got> running = PopFixture.got(get(popper.door().pop(byKey)));
+    send("b2", "c1");
+    assertThat(PopFixture.bodies(PopFixture.got(get(popper.door().pop(byKey)))))
+        .containsExactly("c1");
+    next = popper.door().pop(byKey).thenApply(PopFixture::got);
+    popper.ackAll(running);
+    assertThat(next).isDone();
+    assertThat(PopFixture.bodies(get(next))).containsExactly("b2");
   }
 
   private List<PopFixture.Got> popByKey() {

@@ -6,12 +6,14 @@ import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.storage.Capability;
 import io.escrowmq.spi.storage.Durability;
 import io.escrowmq.spi.storage.Escrow;
+import io.escrowmq.spi.storage.Maintenance;
 import io.escrowmq.spi.storage.MessageLog;
 import io.escrowmq.spi.storage.Mutation;
 import io.escrowmq.spi.storage.QueueBounds;
 import io.escrowmq.spi.storage.QueueId;
 import io.escrowmq.spi.storage.Storage;
 import io.escrowmq.spi.storage.StorageException;
+import io.escrowmq.spi.storage.StorageHealth;
 import io.escrowmq.spi.storage.WriteBatch;
 import io.escrowmq.spi.storage.WriteReceipt;
 import io.escrowmq.spi.storage.batch.RecordBatch;
@@ -36,6 +38,7 @@ public final class SwitchableStorage extends SparseStorage {
   private volatile QueueId unreadable;
   private volatile CachedState stale;
   private volatile boolean slow;
+  private volatile boolean full;
   private volatile boolean missesDeadline;
   private volatile Runnable meanwhile = () -> {};
   private volatile Optional<Durability> lastDurability = Optional.empty();
@@ -84,6 +87,26 @@ public final class SwitchableStorage extends SparseStorage {
                   }
                   return method.invoke(log, arguments);
                 });
+  }
+
+  /** Sets whether the store's health reports that the store is full. */
+  void setFull(boolean isFull) {
+    full = isFull;
+  }
+
+  @Override
+  public Maintenance maintenance() {
+    Maintenance real = super.maintenance();
+    return !full
+        ? real
+        : (Maintenance)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Maintenance.class},
+                (_, method, arguments) ->
+                    method.getName().equals("health")
+                        ? new StorageHealth(StorageHealth.State.FULL, "no space", "Free some.")
+                        : method.invoke(real, arguments));
   }
 
   @Override

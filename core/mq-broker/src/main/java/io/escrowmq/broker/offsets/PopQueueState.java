@@ -43,6 +43,7 @@ public final class PopQueueState {
   private final KeyBacklogs keys = new KeyBacklogs();
   private final Set<LeaseId> confirmed = new HashSet<>();
   private boolean pulled;
+  private int leasedWithoutKey;
 
   /** Starts at the given offset with no messages in flight. */
   public PopQueueState(long cursor) {
@@ -76,6 +77,10 @@ public final class PopQueueState {
   /** Whether any message is leased, waits, or blocks its key. */
   public boolean hasRecords() {
     return size() > 0 || !keys.isEmpty();
+  }
+
+  public boolean hasLeaseWithoutKey() {
+    return leasedWithoutKey > 0;
   }
 
   /** Returns the first offset that has never been examined. */
@@ -312,6 +317,7 @@ public final class PopQueueState {
       return;
     }
     lease.attempts().remove(offset);
+    leasedWithoutKey -= lease.traitsOf(offset).key() == KeyHashes.NONE ? 1 : 0;
     changed.add(lease.id());
     if (lease.attempts().isEmpty()) {
       byExpiry.remove(lease);
@@ -395,8 +401,10 @@ public final class PopQueueState {
     byId.put(lease.id(), lease);
     byExpiry.add(lease);
     for (long offset : lease.attempts().keySet()) {
+      long key = lease.traitsOf(offset).key();
       byOffset.put(offset, lease);
-      keys.onLeased(offset, lease.traitsOf(offset).key());
+      keys.onLeased(offset, key);
+      leasedWithoutKey += key == KeyHashes.NONE ? 1 : 0;
     }
   }
 

@@ -175,8 +175,9 @@ final class PopQueue implements GroupCursor.PopRounds {
       this.store = store;
     }
 
-    QueuePopResult pop(QueuePopRequest request) {
-      PopQueueState state = loaded(request.fromEnd());
+    QueuePopResult pop(QueuePopRequest asked) {
+      PopQueueState state = loaded(asked.fromEnd());
+      QueuePopRequest request = asked.in(state);
       long now = runtime.time().steadyMs();
       ordered |= request.ordered();
       lastPopOrdered = request.ordered();
@@ -248,8 +249,9 @@ final class PopQueue implements GroupCursor.PopRounds {
      * Checks whether a pop would find messages. If so, the result's {@code remaining} is positive;
      * the result contains no messages.
      */
-    QueuePopResult checkAvailable(QueuePopRequest request) {
-      PopQueueState state = loaded(request.fromEnd());
+    QueuePopResult checkAvailable(QueuePopRequest asked) {
+      PopQueueState state = loaded(asked.fromEnd());
+      QueuePopRequest request = asked.in(state);
       long now = runtime.time().steadyMs();
       if (!tryBeginRead(state, request, now)) {
         return QueuePopResult.EMPTY;
@@ -365,9 +367,8 @@ final class PopQueue implements GroupCursor.PopRounds {
       long now = runtime.time().steadyMs();
       wakeWaiters |=
           any
-              && (ordered
-                  ? !state.blocks("", now)
-                  : state.keys().size() > 0 && state.dueCount(now) > 0);
+              && ((ordered && !state.blocks("", now))
+                  || (state.keys().size() > 0 && state.dueCount(now) > 0));
     }
 
     void wake() {

@@ -2,6 +2,7 @@ package io.escrowmq.broker.pop;
 
 import io.escrowmq.broker.filter.MessageFilter;
 import io.escrowmq.broker.offsets.LeaseId;
+import io.escrowmq.broker.offsets.PopQueueState;
 import io.escrowmq.broker.offsets.RangeEvidence;
 import io.escrowmq.spi.protocol.readers.KeyOrder;
 import io.escrowmq.spi.protocol.readers.ReaderOptions;
@@ -31,5 +32,16 @@ record QueuePopRequest(
   /** Whether a message waits for the earlier messages of its key, instead of its queue. */
   boolean byKey() {
     return !ordered && reader.order() != KeyOrder.NONE;
+  }
+
+  /**
+   * Returns the request that applies to a state. An ordered listener reads the queue in order while
+   * a lease names no key, as those of release 1.2.0 and of ordered requests do.
+   */
+  QueuePopRequest in(PopQueueState state) {
+    return reader.order() == KeyOrder.KEY_OR_QUEUE && state.hasLeaseWithoutKey()
+        ? new QueuePopRequest(
+            max, usedBytes, lease, visibleAtMs, filter, evidence, fromEnd, true, "", reader)
+        : this;
   }
 }

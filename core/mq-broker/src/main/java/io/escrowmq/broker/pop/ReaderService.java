@@ -127,8 +127,15 @@ public final class ReaderService {
     return new Result(Status.ACCEPTED, position, List.of());
   }
 
+  /** A repetition waits for the request that a slow store delays, and then finds it applied. */
   private Result advance(ProgressReport report) {
     PopQueue queue = pops.queueOf(report.consumerGroup(), report.queue());
+    synchronized (queue) {
+      return advance(report, queue);
+    }
+  }
+
+  private Result advance(ProgressReport report, PopQueue queue) {
     GroupCursor cursor = queue.cursor();
     String reader = report.reader().id();
     boolean hasState = cursor.hasPopState();

@@ -9,6 +9,8 @@ import io.escrowmq.broker.offsets.MessageLease.State;
 import io.escrowmq.broker.offsets.MessageLease.Traits;
 import io.escrowmq.broker.offsets.PopQueueState;
 import io.escrowmq.broker.offsets.RedeliveryCandidate;
+import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.PopLease;
 import io.escrowmq.spi.protocol.ProgressReport;
 import io.escrowmq.spi.protocol.ProgressReport.Entry;
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * need. Used by one thread at a time.
  */
 final class ReportApplier {
+
+  /** The time until the last attempt is repeated, if the store has no room for its dead letter. */
+  private static final long POSTPONED_LETTER_MS = 10_000;
 
   /** The offsets whose entries had no effect, because the reader does not hold them. */
   final List<Long> stale = new ArrayList<>();
@@ -128,7 +133,7 @@ final class ReportApplier {
         order.recallSuccessors(offset, traits.key());
         round.wake();
       }
-      case FAILED, DEAD -> fail(round, order, entry, traits.key());
+      case FAILED, DEAD -> fail(round, order, entry, traits);
     }
   }
 
@@ -146,9 +151,10 @@ final class ReportApplier {
     state.confirm(Objects.requireNonNull(state.leaseOf(entry.offset())).id());
   }
 
-  private void fail(PopQueue.Round round, DeliveryOrder order, Entry entry, long key) {
+  private void fail(PopQueue.Round round, DeliveryOrder order, Entry entry, Traits before) {
     PopQueueState state = order.state();
     long offset = entry.offset();
+    long key = before.key();
     // The call has returned, so the message has not caused the earlier crashes.
     Traits traits = new Traits(key, 0);
     int earlier = redeliveries.failuresOf(state, offset);
@@ -156,14 +162,21 @@ final class ReportApplier {
     if (entry.outcome() == Outcome.DEAD || earlier >= maxRetries) {
       // A message that has used up its attempts in crashes is reported without a further one.
       int attempts = state.attemptOf(offset) + (earlier > maxRetries ? 0 : 1);
-      round.apply(
-          state,
-          redeliveries.deadLetter(
-              state,
-              new RedeliveryCandidate(offset, attempts, traits),
-              entry.failure(),
-              maxRetries,
-              report.rules().keyWaits()));
+      RedeliveryCandidate last = new RedeliveryCandidate(offset, attempts, traits);
+      boolean keyWaits = report.rules().keyWaits();
+      try {
+        round.apply(
+            state, redeliveries.deadLetter(state, last, entry.failure(), maxRetries, keyWaits));
+      } catch (BrokerException e) {
+        // A reader that has continued with the key must not get the message again.
+        boolean continued = entry.outcome() == Outcome.DEAD && !keyWaits && key != KeyHashes.NONE;
+        if (e.code() != ErrorCode.STORE_FULL || continued) {
+          throw e;
+        }
+        lease(state, offset, State.SUSPENDED, POSTPONED_LETTER_MS, before);
+        order.onFailure(offset, key, entry.failure());
+        order.recallSuccessors(offset, key);
+      }
       return;
     }
     long delayMs = entry.delayMs() < 0 ? redeliveries.backoffMs(earlier, true) : entry.delayMs();
