@@ -332,6 +332,24 @@ final class KeyOrderTest {
   }
 
   @Test
+  void aConsumerWithoutReportsNeitherRepeatsNorOvertakesARunningCall() {
+    send("a1", "a2");
+    ReaderFixture reader = start();
+    reader.pull();
+    reader.send(reader.report(Step.RELEASE, 1, reader.entries(RUNNING, "a1")));
+    FakeConnection official = new FakeConnection("official");
+    site.broker.groups().heartbeat(official, BrokerFixture.consumer("", GROUP, TOPIC, "*"));
+
+    CompletionStage<PullAnswer> pull = site.pull(BrokerFixture.pull(official, QUEUE, 0, 20_000));
+    assertThat(pull).isNotDone();
+    reader.send(reader.report(Step.LEASES, ProgressReport.NO_POSITION, reader.entries(DONE, "a1")));
+
+    assertThat(get(pull).nextOffset()).isEqualTo(1);
+    assertThat(BrokerFixture.bodies(get(site.pull(BrokerFixture.pull(official, QUEUE, 1, 0)))))
+        .containsExactly("a2");
+  }
+
+  @Test
   void aCursorThatAnEarlierReleaseHasWrittenLosesNoWaitingMessage() {
     failAtFirstOf("a1", "b1", "a2");
     TableRow cursor = rows("pop-cursors").getFirst();

@@ -185,6 +185,9 @@ public final class GroupCursor {
     /** The target of an offset change that the POP state does not reflect yet. */
     private long movingTo = NONE;
 
+    /** Whether the leases belong to readers that pull. */
+    private boolean pulled;
+
     private boolean reading;
     private boolean waiting;
   }
@@ -959,9 +962,11 @@ public final class GroupCursor {
 
   private boolean isHeldByPop() {
     long nowMs = nowMs();
+    // A consumer without reports would repeat a former reader's running calls, and overtake them.
+    boolean awaitsCalls = pop.pulled ? !isPulledByReader() : hasPoppedWithin(SILENCE_TIMEOUT_MS);
     return pop.reading
         || (nowMs < pop.leasedUntilMs && !isPulledByReader() && hasPoppedWithin(POP_TIMEOUT_MS))
-        || (nowMs < pop.processingUntilMs && hasPoppedWithin(SILENCE_TIMEOUT_MS));
+        || (nowMs < pop.processingUntilMs && awaitsCalls);
   }
 
   private boolean hasPoppedWithin(long durationMs) {
@@ -1041,7 +1046,8 @@ public final class GroupCursor {
     pop.reading = false;
     if (state != null) {
       pop.loaded = true;
-      pop.leasedUntilMs = state.lastExpiry(_ -> true);
+      pop.pulled = state.isPulled();
+      pop.leasedUntilMs = pop.pulled ? Long.MIN_VALUE : state.lastExpiry(_ -> true);
       pop.processingUntilMs = state.lastExpiry(MessageLease.State::isRunning);
       if (pop.movingTo == NONE) {
         pop.progress = new PopProgress(state.committed(), state.cursor());

@@ -166,15 +166,11 @@ public final class PopQueueState {
     return !byExpiry.isEmpty() && !byExpiry.last().isExpired(nowMs);
   }
 
-  /**
-   * Returns the latest expiry of POP consumers' leases in some states, or {@link Long#MIN_VALUE}.
-   */
+  /** Returns the latest expiry of the leases in some states, or {@link Long#MIN_VALUE}. */
   long lastExpiry(Predicate<MessageLease.State> states) {
-    if (!pulled) {
-      for (MessageLease lease : byExpiry.descendingSet()) {
-        if (states.test(lease.state())) {
-          return lease.endsAtMs();
-        }
+    for (MessageLease lease : byExpiry.descendingSet()) {
+      if (states.test(lease.state())) {
+        return lease.endsAtMs();
       }
     }
     return Long.MIN_VALUE;
