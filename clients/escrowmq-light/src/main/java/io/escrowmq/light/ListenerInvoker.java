@@ -44,6 +44,12 @@ final class ListenerInvoker {
   /** The limit of a group whose broker does not state one. */
   private static final int DEFAULT_ATTEMPTS = 17;
 
+  /** The attempts that the first crash of a call that runs alone costs. */
+  private static final int ATTEMPTS_OF_CRASH = 3;
+
+  static final String CRASHED =
+      "the consumer's process ended during the call, and the message has used up its attempts";
+
   private final ClientContext clientContext;
   private final Listener<List<Received>> listener;
   private volatile Listening listening;
@@ -137,23 +143,34 @@ final class ListenerInvoker {
 
   /** Whether crashes during the message's calls have used up its attempts. */
   boolean hasNoAttemptLeft(InFlightMessage message) {
+    return exceedsLimit(message, 0);
+  }
+
+  /**
+   * Whether the message becomes a dead letter without a call. A crash can follow a commit, so a
+   * listener with an inbox first looks the message up, unless that crashes too.
+   */
+  boolean isDeadAfterCrashes(InFlightMessage message, boolean checksInbox) {
+    return exceedsLimit(message, checksInbox ? ATTEMPTS_OF_CRASH : 0);
+  }
+
+  private boolean exceedsLimit(InFlightMessage message, int margin) {
     if (!message.isAlone()) {
       return false;
     }
     OptionalInt ofGroup = group.attempts();
+    int attempt = message.attempt() - margin;
     boolean groupBinds = listening.isPop() && !listening.isOrdered();
-    return message.attempt() > attemptLimit(ofGroup)
-        || (groupBinds && message.attempt() > ofGroup.orElse(Integer.MAX_VALUE));
+    return attempt > attemptLimit(ofGroup)
+        || (groupBinds && attempt > ofGroup.orElse(Integer.MAX_VALUE));
   }
 
   ReportedOutcome deadAfterCrashes(InFlightMessage message) {
-    String text =
-        "the consumer's process ended during the call, and the message has used up its attempts";
-    log.warn("{} makes {} a dead letter: {}", this, received(message), text);
+    log.warn("{} makes {} a dead letter: {}", this, received(message), CRASHED);
     return new ReportedOutcome(
         ReportedOutcome.Kind.DEAD,
         0,
-        new FailureSummary(CallAbortedException.class.getName(), text),
+        new FailureSummary(CallAbortedException.class.getName(), CRASHED),
         listening.blocksKey(!message.hasKey()));
   }
 

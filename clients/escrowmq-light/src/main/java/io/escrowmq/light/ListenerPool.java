@@ -264,7 +264,7 @@ final class ListenerPool {
     InFlightMessage first = messages.getFirst();
     if (!first.isValid(nowNanos)) {
       buffer.giveBack(first);
-    } else if (invoker.hasNoAttemptLeft(first)) {
+    } else if (invoker.isDeadAfterCrashes(first, options.checksInbox())) {
       buffer.report(first, invoker.deadAfterCrashes(first));
     } else if (first.isAlone() && !clientContext.aloneCalls().tryAcquire()) {
       buffer.backOff(first, nowNanos);
@@ -300,6 +300,9 @@ final class ListenerPool {
     Throwable failure;
     if (range == null) {
       List<Received> messages = call.messages().stream().map(invoker::received).toList();
+      if (invoker.hasNoAttemptLeft(call.messages().getFirst())) {
+        call.running().denyAttempt(ListenerInvoker.CRASHED);
+      }
       call.startTimeout(listening().callTimeout());
       failure = call.running().run(() -> invoker.call(messages));
     } else {

@@ -11,13 +11,16 @@ import java.util.concurrent.ThreadFactory;
  * @param separatesRequests whether each request gets a call of its own, because the result of a
  *     call is one reply
  * @param threads creates unstarted threads, which may be virtual
+ * @param checksInbox whether the listener skips processed messages, and calls {@link
+ *     RunningCall#requireAttempt} for the others
  */
 public record ListenerOptions(
     int batchSize,
     boolean mergesFetches,
     boolean separatesRequests,
     ThreadFactory threads,
-    ProgressGate gate) {
+    ProgressGate gate,
+    boolean checksInbox) {
 
   /** Creates threads that keep the JVM running. */
   public static final ThreadFactory PLATFORM_THREADS =
@@ -31,8 +34,22 @@ public record ListenerOptions(
     this(batchSize, mergesFetches, false, threads, ProgressGate.NONE);
   }
 
+  public ListenerOptions(
+      int batchSize,
+      boolean mergesFetches,
+      boolean separatesRequests,
+      ThreadFactory threads,
+      ProgressGate gate) {
+    this(batchSize, mergesFetches, separatesRequests, threads, gate, false);
+  }
+
+  public ListenerOptions withInbox(boolean checks) {
+    return new ListenerOptions(batchSize, mergesFetches, separatesRequests, threads, gate, checks);
+  }
+
   public ListenerOptions withGate(ProgressGate changed) {
-    return new ListenerOptions(batchSize, mergesFetches, separatesRequests, threads, changed);
+    return new ListenerOptions(
+        batchSize, mergesFetches, separatesRequests, threads, changed, checksInbox);
   }
 
   public boolean needsOwnCall(MessageView message) {

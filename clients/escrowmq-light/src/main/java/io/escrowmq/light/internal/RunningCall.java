@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,8 @@ public final class RunningCall {
   private long deadlineNanos;
   private @Nullable Thread thread;
   private boolean returned;
+  private boolean keepsFailure;
+  private volatile @Nullable String withoutAttempt;
   private int commits;
   private @Nullable Object attachment;
   private List<AbortHook> hooks = List.of();
@@ -90,7 +93,41 @@ public final class RunningCall {
       returned = true;
     }
     Thread.interrupted();
-    return aborted != null ? aborted : failure;
+    return aborted == null || (keepsFailure && failure != null) ? failure : aborted;
+  }
+
+  /**
+   * Runs a check on the call's thread, unaffected by an abort. If the check returns true, {@link
+   * #run} prefers the body's failure to the abort's reason.
+   */
+  public boolean keepFailureIf(BooleanSupplier check) {
+    setThread(null);
+    Thread.interrupted();
+    CURRENT.set(null);
+    try {
+      keepsFailure = check.getAsBoolean();
+      return keepsFailure;
+    } finally {
+      CURRENT.set(this);
+      setThread(Thread.currentThread());
+    }
+  }
+
+  private synchronized void setThread(@Nullable Thread toInterrupt) {
+    thread = toInterrupt;
+  }
+
+  /** Limits the call to finding its message in the inbox; see {@link #requireAttempt}. */
+  public void denyAttempt(String why) {
+    withoutAttempt = why;
+  }
+
+  /** Throws if the message has no attempt left for the application's method. */
+  public void requireAttempt() {
+    String why = withoutAttempt;
+    if (why != null) {
+      throw new CallAbortedException(why, false);
+    }
   }
 
   /**

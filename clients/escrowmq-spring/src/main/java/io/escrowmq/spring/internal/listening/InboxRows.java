@@ -101,10 +101,13 @@ final class InboxRows {
     return deferred != null && deferred.missedTable;
   }
 
+  Set<String> writtenIds() {
+    return written == null ? Set.of() : written.newKeys();
+  }
+
   /** Returns whether the transaction has ended, and may have been committed before its end. */
   boolean mayBeCommitted() {
-    return written != null
-        && !written.newKeys().isEmpty()
+    return !writtenIds().isEmpty()
         && watched != null
         && watched.isOpaque()
         && !TransactionSynchronizationManager.isActualTransactionActive();

@@ -214,14 +214,21 @@ public final class InboxTransactions {
       if (e instanceof SQLException || e instanceof RuntimeException) {
         attempt.onTransactionFailure((Exception) e);
       }
-      if (!attempt.hasReachedCommit() && rows.mayBeCommitted() && hasOwnRows(rows)) {
-        throw new PartialCommitException(e);
+      if (!attempt.hasReachedCommit() && rows.mayBeCommitted() && isPartlyCommitted(rows)) {
+        throw new PartialCommitException(e, rows.writtenIds());
       }
       if (attempt.isInDoubt() && !rows.isUnwritten() && areProcessed(rows, e)) {
         attempt.markCommitted();
       }
       throw e;
     }
+  }
+
+  /** The redelivery after a timeout or a shutdown would skip the rest of the work, too. */
+  private boolean isPartlyCommitted(InboxRows rows) {
+    return RunningCall.current()
+        .map(call -> call.keepFailureIf(() -> hasOwnRows(rows)))
+        .orElseGet(() -> hasOwnRows(rows));
   }
 
   /** Returns whether the rows of a transaction that was rolled back exist after all. */

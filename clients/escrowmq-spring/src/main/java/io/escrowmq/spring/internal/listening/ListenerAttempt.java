@@ -1,6 +1,7 @@
 package io.escrowmq.spring.internal.listening;
 
 import io.escrowmq.light.internal.CauseChain;
+import io.escrowmq.light.internal.RunningCall;
 import io.escrowmq.spring.IncomingMessage;
 import io.escrowmq.spring.internal.checkpoints.GroupSession;
 import io.escrowmq.spring.internal.transactions.PartialCommitException;
@@ -71,6 +72,7 @@ final class ListenerAttempt implements TransactionSynchronization {
   /** Calls the method within its transaction. Calls that share a transaction have no result. */
   @Nullable Object call(ListenerMethod method, List<IncomingMessage> messages) throws Exception {
     called = true;
+    RunningCall.current().ifPresent(RunningCall::requireAttempt);
     if (sharedCalls == null) {
       return method.call(messages);
     }

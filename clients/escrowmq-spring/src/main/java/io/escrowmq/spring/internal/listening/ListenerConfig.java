@@ -80,7 +80,9 @@ public record ListenerConfig(
       return () -> limit.ifPresent(it -> RunningCall.current().ifPresent(call -> call.limitTo(it)));
     }
 
-    /** Consecutive calls can share a {@link RunningCall}, which has the last method's timeout. */
+    /**
+     * Ends a method's timeout, because the next message's call can share the {@link RunningCall}.
+     */
     void resetTimeout() {
       RunningCall.current().ifPresent(call -> call.limitTo(outerTimeout()));
     }

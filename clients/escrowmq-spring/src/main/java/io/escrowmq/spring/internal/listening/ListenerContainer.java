@@ -100,6 +100,7 @@ public final class ListenerContainer implements CheckpointSupervisor.Subscriber 
                   listening,
                   listenerConfig()
                       .options()
+                      .withInbox(usesInbox)
                       .withGate(current == null ? ProgressGate.NONE : current),
                   messages -> call(messages, current));
     }

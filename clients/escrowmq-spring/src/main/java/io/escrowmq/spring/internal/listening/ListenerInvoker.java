@@ -18,11 +18,14 @@ import io.escrowmq.spring.internal.client.ListenerRetryPolicy;
 import io.escrowmq.spring.internal.messages.MessageObservations;
 import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.ReceivedMessage;
+import io.escrowmq.spring.internal.transactions.PartialCommitException;
 import io.escrowmq.spring.internal.transactions.PoolConsumer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +47,9 @@ final class ListenerInvoker {
   private final Collaborators collaborators;
   private final @Nullable TransactionSharing sharing;
   private final PoolConsumer poolConsumer;
+
+  /** By message id, because the inbox would skip a retry, or the repetition of a batch. */
+  private final Map<String, PartialCommitException> partialCommits = new ConcurrentHashMap<>();
 
   /** Calls the method, and returns its result once its transaction, if any, has committed. */
   @FunctionalInterface
@@ -99,17 +105,20 @@ final class ListenerInvoker {
    * @param session null without checkpoints
    */
   void call(List<Received> received, @Nullable GroupSession session) throws Exception {
-    listenerConfig.limits().resetTimeout();
-    poolConsumer.call(() -> {
-      if (session != null && session.sendsFromBatch()) {
-        for (Received message : received) {
-          callTogether(List.of(message), session);
+    try {
+      poolConsumer.call(() -> {
+        if (session != null && session.sendsFromBatch()) {
+          for (Received message : received) {
+            callTogether(List.of(message), session);
+          }
+        } else {
+          callTogether(received, session);
         }
-      } else {
-        callTogether(received, session);
-      }
-      return received;
-    });
+        return received;
+      });
+    } finally {
+      listenerConfig.limits().resetTimeout();
+    }
   }
 
   private void callTogether(List<Received> received, @Nullable GroupSession session)
@@ -191,7 +200,7 @@ final class ListenerInvoker {
   private @Nullable Object invokeChain(
       List<IncomingMessage> messages, ListenerAttempt attempt, int next) throws Exception {
     if (next == collaborators.interceptors().size()) {
-      return attempt.run(() -> transactionalCall.with(messages, attempt));
+      return attempt.run(() -> callInTransaction(messages, attempt));
     }
     ReceiveInterceptor interceptor = collaborators.interceptors().get(next);
     return attempt.run(() ->
@@ -199,6 +208,22 @@ final class ListenerInvoker {
             listenerConfig.declaredGroup(),
             messages,
             () -> invokeChain(messages, attempt, next + 1)));
+  }
+
+  private @Nullable Object callInTransaction(
+      List<IncomingMessage> messages, ListenerAttempt attempt) throws Exception {
+    for (IncomingMessage message : messages) {
+      PartialCommitException earlier = partialCommits.get(message.id());
+      if (earlier != null) {
+        throw earlier;
+      }
+    }
+    try {
+      return transactionalCall.with(messages, attempt);
+    } catch (PartialCommitException e) {
+      e.messageIds().forEach(id -> partialCommits.put(id, e));
+      throw e;
+    }
   }
 
   /** Returns the verdict for a message on which {@link #call} has failed. */
@@ -241,6 +266,9 @@ final class ListenerInvoker {
             : ListenerReplies.notifyRequester(message, failure);
     NextStep step = done ? NextStep.DONE : wanted;
     logFailure(message, failure, committed, step);
+    if (step != NextStep.RETRY) {
+      partialCommits.remove(message.id());
+    }
     return switch (step) {
       case DONE -> Verdict.done();
       case DEAD_LETTER -> Verdict.deadLetter().keyWaits(keyWaits(failure, last));

@@ -9,6 +9,7 @@ import io.escrowmq.spring.internal.messages.MessageDraft;
 import io.escrowmq.spring.internal.messages.PayloadConverter;
 import io.escrowmq.spring.internal.messages.SentPayload;
 import io.escrowmq.spring.internal.sending.FailureNotices;
+import io.escrowmq.spring.internal.transactions.PartialCommitException;
 import java.sql.SQLException;
 import java.time.Instant;
 import org.slf4j.Logger;
@@ -72,6 +73,9 @@ final class ListenerReplies {
   private static boolean isOutcomeUnknown(Throwable cause) {
     if (cause instanceof TransactionException) {
       return !(cause instanceof UnexpectedRollbackException);
+    }
+    if (cause instanceof PartialCommitException) {
+      return true;
     }
     // SQLSTATE class 08 is a connection error; 57P is a PostgreSQL shutdown.
     return cause instanceof SQLException error

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -248,11 +249,50 @@ class ListenerInvokerTest {
     assertTimesOutWith(Verdict.done(), 1);
   }
 
+  /** The abort would carry the committed attempt, and so acknowledge the next message. */
+  @Test
+  void theTimeoutOfAFinishedMethodDoesNotAbortTheNextMessage() {
+    RunningCall shared = new RunningCall(ClientClock.SYSTEM, Duration.ofDays(1));
+    inMethod = () -> shared.limitTo(Duration.ZERO);
+
+    Throwable thrown =
+        shared.run(() -> {
+          invoker().call(List.of(Received.of(Outgoing.to("transfers", "1"), 1)), null);
+          shared.abortIfOverdue(ClientClock.SYSTEM.nanos());
+        });
+
+    assertThat(thrown).isNull();
+  }
+
   @Test
   void aPartialCommitHidesItsCauseFromTheClientsRetries() {
-    Exception partial = new PartialCommitException(new RetryAfter(Duration.ZERO));
+    Exception partial = new PartialCommitException(new RetryAfter(Duration.ZERO), Set.of());
 
     assertThat(new ListenerAttempt.Failure(new ListenerAttempt(null, null), partial)).hasNoCause();
+  }
+
+  @Test
+  void anErrorHandlersRetryDoesNotHideAPartialCommit() {
+    Received message = Received.of(Outgoing.to("transfers", "1"), 1);
+    RuntimeException partial = new PartialCommitException(new SQLException(), Set.of(message.id()));
+    inMethod =
+        () -> {
+          throw partial;
+        };
+    errors = _ -> NextStep.RETRY;
+    ListenerInvoker invoker = invoker("sharingCredit");
+    invoker.onFailure(message, catchThrowable(() -> invoker.call(List.of(message), null)));
+    inMethod = () -> {};
+
+    assertThat(catchThrowable(() -> invoker.call(List.of(message), null)))
+        .hasMessage(partial.toString());
+  }
+
+  @Test
+  void aRequesterIsNotToldThatAPartialCommitWasRolledBack() {
+    assertThat(
+            ListenerReplies.isRolledBack(new PartialCommitException(new SQLException(), Set.of())))
+        .isFalse();
   }
 
   @Test
