@@ -197,7 +197,7 @@ final class ListenerInvoker {
     if (dependencyDown) {
       return message -> {
         // The failed message and its successors must leave room for another key's probe.
-        buffer.makeRoom(List.of(message), true, clientContext.clock().nanos());
+        buffer.makeRoom(List.of(message), 0, true, clientContext.clock().nanos());
         retryLocally(Duration.ZERO, false, buffer).accept(message);
       };
     }

@@ -394,7 +394,8 @@ final class ListenerPool {
       buffer.resumeDue(nowNanos);
       callGate.tick(calls.size() < listening().threads() && queue.hasReady());
       boolean idle = calls.size() < listening().threads() && !queue.hasReady();
-      calls.forEach(call -> buffer.makeRoom(call.messages(), idle, nowNanos));
+      calls.forEach(
+          call -> buffer.makeRoom(call.messages(), call.ageNanos(nowNanos), idle, nowNanos));
       reporters.removeIf(ProgressReporter::isFinished);
       reporters.forEach(reporter -> reporter.tick(nowNanos));
       wake();

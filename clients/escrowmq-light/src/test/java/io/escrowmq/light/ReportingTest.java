@@ -189,6 +189,17 @@ final class ReportingTest {
   }
 
   @Test
+  void theMessagesBehindAHungCallWaitOnTheBroker() throws Exception {
+    client.listen(ORDERS, this::work);
+    pulled(5, "a:slow", "a:next");
+    assertThat(begun.take()).isEqualTo("slow");
+
+    clock.advance(Duration.ofSeconds(10));
+
+    assertThat(acceptNext()).isEqualTo("CONTINUE 7, RUNNING 5, RETURNED 6");
+  }
+
+  @Test
   void aReleasePassesAWithheldMessageThatWasFinishedWithALease() throws Exception {
     Subscription subscription = client.listen(ORDERS, this::work);
     byte[] passed = encode(5, List.of("a:slow", "a:gap"));

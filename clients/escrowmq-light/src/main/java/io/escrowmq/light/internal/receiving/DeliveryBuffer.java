@@ -20,6 +20,9 @@ public final class DeliveryBuffer<M extends Delivery> {
   /** How long messages wait behind their key before they make room for other keys. */
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** Behind a call of this age, messages wait on the broker, where operators see them. */
+  private static final long HUNG_CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final DispatchQueue<M> queue;
   private final PrefetchLimiter limiter;
 
@@ -176,14 +179,14 @@ public final class DeliveryBuffer<M extends Delivery> {
    *
    * @param idle whether a thread has nothing to run
    */
-  public void makeRoom(List<M> call, boolean idle, long nowNanos) {
+  public void makeRoom(List<M> call, long ageNanos, boolean idle, long nowNanos) {
     for (M running : call) {
       Collection<M> waiting = queue.behind(running);
       M next = waiting.isEmpty() ? null : waiting.iterator().next();
       if (next == null || nowNanos - next.batch.fetchedNanos() < MAX_WAIT_NANOS) {
         continue;
       }
-      if (!idle || (limiter.hasRoom() && !next.holdsUpReader())) {
+      if (ageNanos < HUNG_CALL_NANOS && !(idle && starvesOthers(next))) {
         waiting.forEach(Delivery::detachFromResponse);
       } else if (next.isReportable()) {
         // The broker must know the messages behind which the returned ones wait.
@@ -195,5 +198,9 @@ public final class DeliveryBuffer<M extends Delivery> {
         waiting.forEach(this::park);
       }
     }
+  }
+
+  private boolean starvesOthers(M waiting) {
+    return !limiter.hasRoom() || waiting.holdsUpReader();
   }
 }
