@@ -31,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -49,7 +50,11 @@ class LifeCycleTest extends StorageContract {
     for (int round = 0; round < 20; round++) {
       RocksDbDatabase database = database();
       useEverything(round);
-      assertThat(database.openReads()).as("iterators and snapshots in round %s", round).isZero();
+      // The engine's own threads may be in the middle of a read.
+      Awaitility.await("iterators and snapshots in round " + round)
+          .pollDelay(Duration.ZERO)
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> database.openReads() == 0);
       assertThat(database.isEverythingClosed()).isFalse();
       fixture().reopen();
       assertThat(database.isEverythingClosed()).as("round %s", round).isTrue();
