@@ -14,6 +14,10 @@
  * <p>{@link io.escrowmq.broker.offsets.PopQueueState} is the state of one queue and group, without
  * I/O. {@link io.escrowmq.broker.pop.PopQueue} owns one such state, serializes the operations on it
  * and writes it. {@link io.escrowmq.broker.pop.PopService} is the entry point.
+ *
+ * <p>Readers that pull record their failed and long-running messages in the same state (ADR 45):
+ * start at {@link io.escrowmq.broker.pop.ReaderService}. {@link
+ * io.escrowmq.broker.offsets.DeliveryOrder} has the rules of the order by key.
  */
 @NullMarked
 package io.escrowmq.broker.pop;
