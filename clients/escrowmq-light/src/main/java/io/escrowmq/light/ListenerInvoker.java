@@ -38,8 +38,8 @@ final class ListenerInvoker {
   /** The backoff before a local retry of a message that the broker did not take back. */
   private static final Duration LOCAL_RETRY_BACKOFF = Duration.ofSeconds(5);
 
-  /** The longest delay that a listener can ask for. */
-  private static final Duration MAX_DELAY = Duration.ofDays(7);
+  /** The longest lease of a broker, and so the longest delay that a listener can ask for. */
+  private static final Duration MAX_DELAY = Duration.ofHours(12);
 
   /** The limit of a group whose broker does not state one. */
   private static final int DEFAULT_ATTEMPTS = 17;

@@ -13,7 +13,10 @@ public final class RetryAfter extends RuntimeException {
 
   private final Duration delay;
 
-  /** Creates the exception. A delay that is negative, as for a time in the past, counts as zero. */
+  /**
+   * Creates the exception. A delay that is negative, as for a time in the past, counts as zero.
+   * After a delay of more than 12 hours, the message already returns after 12 hours.
+   */
   public RetryAfter(Duration delay) {
     this(delay, null);
   }

@@ -70,6 +70,7 @@ final class EveryRequest {
     fields.putAll(Map.of("source", "x", "epoch", "1", "holder", "x", "member", "x"));
     fields.putAll(Map.of("waitingRows", "0", "oldestAgeMs", "0", "rejectedRows", "0"));
     fields.put("readable", "false");
+    fields.put("step", "LEASES");
     fields.put("subject", "User:x");
     fields.put("keyPrefix", "journal.");
     fields.putAll(Map.of("transactionId", "x", "transactionKey", "x", "sequence", "0"));
@@ -82,6 +83,9 @@ final class EveryRequest {
     if (code == RequestCodes.SEND_BATCH_MESSAGE) {
       // One message of nothing: its size, its numbers, all 0.
       return ByteBuffer.allocate(22).putInt(22).array();
+    }
+    if (code == RequestCodes.REPORT_PROGRESS) {
+      return new byte[0]; // no entries
     }
     if (code == RequestCodes.OUTBOX_REPORT) {
       return new byte[2]; // no rejected rows
