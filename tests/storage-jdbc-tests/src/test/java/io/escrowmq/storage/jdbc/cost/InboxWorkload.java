@@ -63,6 +63,7 @@ public final class InboxWorkload implements Workload {
         Map.entry("JournalTable: select ?, ? from dual", "MySQL only"),
         Map.entry("JournalTable: select ?, 'C' from dual", "MySQL only"),
         Map.entry("DatabaseLogin: select concat_ws", "MySQL only"),
+        Map.entry("TransactionAborter: select concat_ws", "MySQL only"),
         Map.entry("TableLocator: select 1 from information_schema", "MySQL only"),
         Map.entry("PostgresSessions:", "reads no table"),
         Map.entry("ConfirmedCommit: select lo_unlink", "only with a synchronous standby"),
