@@ -1,7 +1,9 @@
 package io.escrowmq.broker.topics;
 
 import io.escrowmq.broker.runtime.BrokerExceptions;
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.messages.EpochTimes;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
@@ -38,6 +40,17 @@ public record GroupStartPosition(long timeMs) {
     } catch (DateTimeParseException | ArithmeticException _) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns the attribute's value for an operator's input: a time in ISO 8601, or a word as it is.
+   *
+   * @throws BrokerException if the input starts with a digit, and is not a time
+   */
+  public static String attributeOf(String input) {
+    return parse(input).isEmpty() && input.matches("\\d.*")
+        ? new GroupStartPosition(EpochTimes.parseMs("startFrom", input)).text()
+        : input;
   }
 
   public boolean isEarliest() {

@@ -179,7 +179,7 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
         group.withAttributes(
             value
                 .find(START_FROM)
-                .map(it -> Map.of(GroupStartPosition.ATTRIBUTE, it.text()))
+                .map(it -> Map.of(GroupStartPosition.ATTRIBUTE, startOf(it)))
                 .orElse(Map.of()));
     if (!group.attributes().entrySet().containsAll(listed.attributes().entrySet())) {
       throw value
@@ -276,5 +276,13 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
   public boolean awaitDeletable(TimeSource time) {
     return GroupUseGuard.awaitStopped(
         recentlyUsed, it -> new GroupWriteService(scope).previewDeletion(it).use(), time);
+  }
+
+  private static String startOf(YamlValue value) {
+    try {
+      return GroupStartPosition.attributeOf(value.text());
+    } catch (BrokerException e) {
+      throw value.invalid(String.valueOf(e.getMessage()), e.remedy());
+    }
   }
 }

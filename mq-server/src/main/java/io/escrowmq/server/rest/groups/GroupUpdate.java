@@ -68,7 +68,9 @@ record GroupUpdate(
     } else if (startFrom != null) {
       attributes.put(
           GroupStartPosition.ATTRIBUTE,
-          startFrom.equals("latest") ? new GroupStartPosition(nowMs).text() : startFrom);
+          startFrom.equals("latest")
+              ? new GroupStartPosition(nowMs).text()
+              : GroupStartPosition.attributeOf(startFrom));
     }
     return new GroupConfig(
         old.name(),

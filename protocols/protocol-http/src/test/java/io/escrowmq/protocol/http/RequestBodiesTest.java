@@ -281,7 +281,7 @@ final class RequestBodiesTest {
   void aFractionalTimeIsRefusedWithTheValidForms() throws Exception {
     var answer = client.raw("messages", message("t", "1,\"deliverAt\":1798000000000.5"));
 
-    assertThat(answer.text("detail")).endsWith("is not a time: 1798000000000.5");
+    assertThat(answer.text("detail")).contains("is not a time: 1798000000000.5 (");
     assertThat(answer.text("hint")).contains("a whole number of milliseconds");
   }
 

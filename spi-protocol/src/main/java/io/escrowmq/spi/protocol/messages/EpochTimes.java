@@ -31,15 +31,8 @@ public final class EpochTimes {
   private static final int MAX_SHOWN_CHARS = 60;
   private static final Pattern DIGITS = Pattern.compile("[0-9]+");
 
-  /**
-   * Matches a time zone offset whose plus sign was not percent-encoded, and so was decoded as a
-   * space.
-   */
-  private static final Pattern DECODED_PLUS =
-      Pattern.compile("(?<=:\\d\\d|\\.\\d{1,9}) (?=\\d\\d:)");
-
   private static final String REMEDY =
-      "Use ISO-8601 with Z or an offset, such as 2026-11-23T08:30:00Z or 2026-11-23T09:30:00+01:00,"
+      "Use ISO-8601 with Z or an offset, such as 2026-11-23T08:30:00Z or 2026-11-23 09:30+01:00,"
           + " or a whole number of milliseconds since the epoch.";
 
   private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
@@ -72,8 +65,8 @@ public final class EpochTimes {
   }
 
   /**
-   * Parses an ISO-8601 time with an offset, or milliseconds since the epoch. A space may stand for
-   * the plus sign of the offset.
+   * Parses a date with a time and a zone, such as {@code 2027-03-28T08:30:00Z} or {@code 2027-03-28
+   * 09:30+01}, or milliseconds since the epoch. A space may stand for the plus sign of the offset.
    *
    * @param name the name of the parameter, for the error message
    * @return milliseconds since the epoch
@@ -84,18 +77,23 @@ public final class EpochTimes {
   }
 
   private static long parseMs(String name, String text, String remedy) {
+    String plain = text.strip();
     try {
       return checkMs(
           name,
-          DIGITS.matcher(text).matches()
-              ? Long.parseLong(text)
-              : Instant.parse(DECODED_PLUS.matcher(text).replaceFirst("+")).toEpochMilli());
+          DIGITS.matcher(plain).matches()
+              ? Long.parseLong(plain)
+              : DateTimeParser.parse(plain).toEpochMilli());
     } catch (NumberFormatException | DateTimeException | ArithmeticException e) {
       String shown = text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARS));
       throw new BrokerException(
           ErrorCode.INVALID_PARAMETER,
-          "'" + name + "' is not a time: " + shown.replaceAll("\\p{Cntrl}", "?"),
-          text.contains(" ") ? remedy + " In a URL, write a plus sign as %2B." : remedy,
+          "'%s' is not a time: %s (%s)"
+              .formatted(
+                  name,
+                  shown.replaceAll("\\p{Cntrl}", "?"),
+                  e instanceof DateTimeException ? e.getMessage() : "it is out of range"),
+          remedy,
           e);
     }
   }
