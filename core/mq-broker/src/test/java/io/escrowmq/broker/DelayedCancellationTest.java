@@ -8,19 +8,23 @@ import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.SendReceipt;
 import io.escrowmq.spi.protocol.TransactionHandle;
 import io.escrowmq.spi.protocol.TransactionServices;
+import io.escrowmq.spi.protocol.audit.AuditLog;
 import io.escrowmq.spi.protocol.letters.MessageDesk;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.storage.Message;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Finding and cancelling delayed messages. */
+/** Finding, cancelling and delivering delayed messages. */
 final class DelayedCancellationTest {
 
   @AutoClose private final BrokerFixture fixture = BrokerFixture.withDefaults();
@@ -92,6 +96,58 @@ final class DelayedCancellationTest {
     assertThat(delivered()).containsExactly("B");
   }
 
+  /** The timer has loaded the message already, because the message is due within its horizon. */
+  @Test
+  void aMessageThatIsDeliveredNowIsNeitherCancelledNorDeliveredAgain() {
+    fixture.send(delayed("A", dueMs));
+    fixture.send(delayed("B", dueMs + 1));
+    fixture.pass(Duration.ofSeconds(1));
+    String id = firstId("orders");
+
+    desk().deliverDelayed(id, true);
+    assertThat(fixture.bodies("orders", 0)).isEmpty();
+    desk().deliverDelayed(id, false);
+
+    assertThat(fixture.bodies("orders", 0)).containsExactly("A");
+    assertThat(BrokerFixture.codeOf(() -> desk().deliverDelayed(id, false)))
+        .isEqualTo(ErrorCode.MESSAGE_NOT_FOUND);
+    assertThat(BrokerFixture.codeOf(() -> desk().cancelDelayed(id, false)))
+        .isEqualTo(ErrorCode.MESSAGE_NOT_FOUND);
+    fixture.pass(Duration.ofSeconds(10));
+    assertThat(delivered()).containsExactly("A", "B");
+  }
+
+  @Test
+  void ofConcurrentDeliveriesAndCancellationsOneSucceedsAndIsAudited() {
+    List<String> expected = new ArrayList<>();
+    for (int i = 0; i < 50; i++) {
+      fixture.send(delayed("M" + i, dueMs));
+      String id = firstId("orders");
+      List<CompletableFuture<Boolean>> results =
+          Stream.<Runnable>of(
+                  () -> desk().deliverDelayed(id, false),
+                  () -> desk().deliverDelayed(id, false),
+                  () -> desk().cancelDelayed(id, false))
+              .map(it ->
+                  CompletableFuture.runAsync(it, Thread::startVirtualThread)
+                      .handle((_, failure) -> failure == null))
+              .toList();
+
+      assertThat(results).map(CompletableFuture::join).containsOnlyOnce(true);
+      if (!results.getLast().join()) {
+        expected.add("M" + i);
+      }
+    }
+
+    assertThat(delivered()).isEqualTo(expected);
+    AuditLog.Query query =
+        new AuditLog.Query(0, Long.MAX_VALUE, "", "Message", "", 200, Optional.empty());
+    assertThat(fixture.broker.operations().auditLog().entries(query).entries())
+        .hasSize(50)
+        .filteredOn(it -> it.action().equals("message.deliver"))
+        .hasSameSizeAs(expected);
+  }
+
   @Test
   void aRetryCannotBeCancelled() {
     fixture.broker.operations().groups().createOrUpdate(GroupConfig.of("g", 16));
@@ -99,6 +155,8 @@ final class DelayedCancellationTest {
 
     assertThatThrownBy(() -> desk().cancelDelayed(firstId("%RETRY%g"), false))
         .hasMessageContaining("a retry cannot");
+    assertThatThrownBy(() -> desk().deliverDelayed(firstId("%RETRY%g"), false))
+        .hasMessageContaining("a retry is not");
   }
 
   @Test
@@ -130,6 +188,8 @@ final class DelayedCancellationTest {
     fixture.send(request);
 
     assertThatThrownBy(() -> fixture.send(request.property("TIMER_DEL_UNIQKEY", "A")))
+        .hasMessageContaining("a saga's message");
+    assertThatThrownBy(() -> desk().deliverDelayed(firstId(SagaDesk.TOPIC), false))
         .hasMessageContaining("a saga's message");
   }
 

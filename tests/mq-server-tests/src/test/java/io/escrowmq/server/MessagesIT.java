@@ -20,6 +20,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -512,6 +514,24 @@ final class MessagesIT {
     assertThat(mq("delayed cancel --preview " + id).out()).startsWith("would cancel");
     assertThat(mq("delayed cancel --yes " + id).out()).startsWith("cancelled");
     assertThat(mq("delayed cancel --yes " + id).code()).isEqualTo(3);
+  }
+
+  @Test
+  void theCommandLineDeliversADelayedMessageNow() throws Exception {
+    topic("advanced", 1);
+    String due = LocalDate.now(ZoneOffset.UTC).plusDays(2) + "T08:30:00+0100";
+    assertThat(mq("message send advanced wage --key w-1 --deliver-at " + due).code()).isZero();
+    String id = server.json("/api/v1/delayed?key=w-1").at("/messages/0/id").asString();
+
+    assertThat(mq("delayed deliver --preview " + id).out())
+        .startsWith("would deliver")
+        .contains("T07:30:00Z");
+    assertThat(mq("delayed deliver --yes --reason holiday " + id).out()).startsWith("delivered");
+    assertThat(mq("delayed deliver --yes " + id).code()).isEqualTo(3);
+
+    assertThat(server.json("/api/v1/messages?topic=advanced").path("messages")).hasSize(1);
+    assertThat(server.json("/api/v1/audit?action=deliver").at("/entries/0/reason").asString())
+        .isEqualTo("holiday");
   }
 
   private static CliRun mq(String command) {

@@ -50,7 +50,7 @@ final class AuditCommand implements Callable<Integer> {
     @Option(
         names = "--action",
         paramLabel = "ACTION",
-        description = "For example topic.delete, or topic. for all actions on topics")
+        description = "For example topic.delete, or one of its words: topic or delete")
     @Nullable String action;
 
     @Option(

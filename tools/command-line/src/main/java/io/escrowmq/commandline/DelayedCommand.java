@@ -7,6 +7,7 @@ import io.escrowmq.commandline.rest.UnmaskOption;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.RestFields;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 
 @Command(
     name = "delayed",
-    description = "Inspects and cancels messages that wait for their delivery time.")
+    description = "Inspects, delivers and cancels messages that wait for their delivery time.")
 final class DelayedCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/delayed";
@@ -80,17 +81,36 @@ final class DelayedCommand extends ParentCommand {
       @Mixin AdminApiClient api,
       @Mixin DeadLetterCommand.ChangeOptions options,
       @Parameters(paramLabel = "ID", description = ID) String id) {
-    JsonNode preview = api.send("DELETE", path(id) + "?preview=true", null);
+    return apply(api, options, "DELETE", path(id), "Cancel", "cancelled");
+  }
+
+  @Command(name = "deliver", description = "Delivers a delayed message now.")
+  int deliver(
+      @Mixin AdminApiClient api,
+      @Mixin DeadLetterCommand.ChangeOptions options,
+      @Parameters(paramLabel = "ID", description = ID) String id) {
+    return apply(api, options, "POST", path(id) + "/deliver", "Deliver", "delivered");
+  }
+
+  private static int apply(
+      AdminApiClient api,
+      DeadLetterCommand.ChangeOptions options,
+      String method,
+      String path,
+      String verb,
+      String done) {
+    JsonNode preview = api.send(method, path + "?preview=true", null);
     if (options.preview) {
-      return api.print(preview, "would cancel " + described(preview));
+      return api.print(
+          preview, "would " + verb.toLowerCase(Locale.ROOT) + " " + described(preview));
     }
-    options.confirmation.require("Cancel " + described(preview) + "?", "nothing was cancelled");
+    options.confirmation.require(verb + " " + described(preview) + "?", "nothing was " + done);
     JsonNode answer =
         api.send(
-            "DELETE",
-            path(id) + AdminApiClient.queryString(RestFields.of("reason", options.reason)),
+            method,
+            path + AdminApiClient.queryString(RestFields.of("reason", options.reason)),
             null);
-    return api.print(answer, "cancelled " + described(answer));
+    return api.print(answer, done + " " + described(answer));
   }
 
   private static String described(JsonNode answer) {

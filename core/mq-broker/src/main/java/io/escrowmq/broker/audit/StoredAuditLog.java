@@ -208,11 +208,16 @@ public final class StoredAuditLog implements AuditLog {
 
   private static boolean matches(AuditEntry entry, Query query) {
     return (query.user().isEmpty() || entry.user().equals(query.user()))
-        && hasAction(entry, query.action())
+        && (hasAction(entry, query.action()) || hasWord(entry.action(), query.action()))
         && entry
             .subject()
             .toLowerCase(Locale.ROOT)
             .contains(query.subject().toLowerCase(Locale.ROOT));
+  }
+
+  /** Whether the filter is one of the parts between the action's dots, in any case. */
+  private static boolean hasWord(String action, String filter) {
+    return Stream.of(action.split("\\.", -1)).anyMatch(filter::equalsIgnoreCase);
   }
 
   /** Deletes the entries older than the given time. Blocks. */

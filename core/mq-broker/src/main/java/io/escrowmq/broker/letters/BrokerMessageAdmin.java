@@ -88,6 +88,11 @@ public final class BrokerMessageAdmin implements MessageDesk {
   }
 
   @Override
+  public DelayedMessage deliverDelayed(String id, boolean preview) {
+    return BrokerExceptions.translate(() -> toDelayedMessage(canceller.deliver(id, preview)));
+  }
+
+  @Override
   public DeadLetterAdmin deadLetters() {
     return deadLetterAdmin;
   }

@@ -29,11 +29,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
 /**
- * Discards delayed messages for operators, and for producers that cancel or recall them.
- * Thread-safe.
+ * Ends a delay before its time: discards delayed messages for operators, and for producers that
+ * cancel or recall them, and delivers them early for operators. Each write requires that the
+ * message is still held, so only one of these and the timer takes effect. Thread-safe.
  */
 public final class DelayedMessageCanceller {
 
@@ -83,18 +83,53 @@ public final class DelayedMessageCanceller {
 
   /** See {@link io.escrowmq.spi.protocol.letters.MessageDesk#cancelDelayed}. Blocks. */
   public HeldMessage cancel(String id, boolean preview) {
-    Supplier<BrokerException> notWaiting =
-        () ->
-            new BrokerException(
-                ErrorCode.MESSAGE_NOT_FOUND,
-                "no delayed message with the id " + id + " is waiting",
-                "The message may have been delivered or cancelled already.");
-    HeldMessage held = find(id).orElseThrow(notWaiting);
+    HeldMessage held = find(id).orElseThrow(() -> notWaiting(id));
     requireCancellable(held);
-    if (!preview && !discard(List.of(held), Optional.of(auditRecord(held)), byOperator())) {
-      throw notWaiting.get();
+    if (!preview
+        && !discard(
+            List.of(held), Optional.of(auditRecord("message.cancel", held)), byOperator())) {
+      throw notWaiting(id);
     }
     return held;
+  }
+
+  /** See {@link io.escrowmq.spi.protocol.letters.MessageDesk#deliverDelayed}. Blocks. */
+  public HeldMessage deliver(String id, boolean preview) {
+    HeldMessage held = find(id).orElseThrow(() -> notWaiting(id));
+    requireDeliverable(held);
+    if (!preview) {
+      HoldId hold = held.entry().id();
+      WriteBatch batch =
+          WriteBatch.of(
+              new Mutation.RequireHeld(hold),
+              new Mutation.Release(hold),
+              auditRecord("message.deliver", held));
+      if (!messageWriter.writeAndWait(batch).applied()) {
+        throw notWaiting(id);
+      }
+      counters.releasedDelayed.increment();
+    }
+    return held;
+  }
+
+  private static void requireDeliverable(HeldMessage held) {
+    if (MessageOrigin.isRetry(held.message().topic())) {
+      throw BrokerExceptions.illegalOperation(
+          "a retry is not delivered as a delayed message",
+          "Wait for the retry. If the message blocks an ordering key, run './mq group retry'.");
+    }
+    if (held.message().topic().equals(SagaDesk.TOPIC)) {
+      throw BrokerExceptions.illegalOperation(
+          "a saga's message cannot be delivered early, because its permissions depend on the saga's steps",
+          "Recall the message with its recall handle, and send it again without a delay.");
+    }
+  }
+
+  private static BrokerException notWaiting(String id) {
+    return new BrokerException(
+        ErrorCode.MESSAGE_NOT_FOUND,
+        "no delayed message with the id " + id + " is waiting",
+        "The message may have been delivered or cancelled already.");
   }
 
   private static String byOperator() {
@@ -129,14 +164,14 @@ public final class DelayedMessageCanceller {
     return handle.uniqueKey();
   }
 
-  private Mutation auditRecord(HeldMessage held) {
+  private Mutation auditRecord(String action, HeldMessage held) {
     Map<String, ?> before =
         Map.of(
             "key",
             held.message().uniqueKey().orElse(""),
             "dueAt",
             Instant.ofEpochMilli(held.entry().wakeAtMs()).toString());
-    return audit.record("message.cancel", held.message().topic(), before, Map.of());
+    return audit.record(action, held.message().topic(), before, Map.of());
   }
 
   /** Whether a new message is a cancellation. A consumer's copy for a retry never is. */

@@ -51,7 +51,8 @@ record AuditController(BrokerResolver brokers, RestCaller caller, TimeSource tim
    *
    * @param from the start time, inclusive
    * @param to the end time, exclusive
-   * @param action for example {@code topic.delete}, or {@code topic.} for all actions on topics
+   * @param action for example {@code topic.delete}, or one of its words, such as {@code topic} or
+   *     {@code delete}
    * @param subject a substring of the subject's name
    * @param bom true to begin the CSV with a byte-order mark, from which Excel detects UTF-8
    * @param search a case-insensitive substring of any column

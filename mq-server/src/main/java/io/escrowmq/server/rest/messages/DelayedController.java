@@ -24,6 +24,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
@@ -186,6 +187,26 @@ record DelayedController(BrokerResolver brokers) {
     return new Cancellation(
         !preview,
         DelayedView.of(brokers.current().operations().messageAdmin().cancelDelayed(id, preview)));
+  }
+
+  /** The result of an early delivery or of its preview. */
+  record EarlyDelivery(boolean applied, DelayedView message) {}
+
+  /**
+   * Delivers a delayed message now, and not again at its delivery time. Retries and the messages of
+   * sagas are refused.
+   *
+   * @param id the message's {@code id} in the list
+   * @param preview true to check the request without changing anything
+   */
+  @PostMapping("/{id}/deliver")
+  @RequiresRole(Role.OPERATE)
+  @MergedBy(MergeFunction.FirstMatch.class)
+  EarlyDelivery deliver(
+      @PathVariable String id, @RequestParam(defaultValue = "false") boolean preview) {
+    return new EarlyDelivery(
+        !preview,
+        DelayedView.of(brokers.current().operations().messageAdmin().deliverDelayed(id, preview)));
   }
 
   static final class SoonestFirst extends SortedPageMerge {

@@ -85,21 +85,29 @@ record CheckedMessageAdmin(
         });
   }
 
-  /**
-   * A caller may cancel the messages of the topics that the caller may view and send to by hand.
-   */
   @Override
   public DelayedMessage cancelDelayed(String id, boolean preview) {
-    permissionChecker.requireRole(Role.OPERATE, "cancel delayed messages");
+    requireToEndDelay(id, "cancel");
+    return permissionChecker.asAuthor(() -> admin.cancelDelayed(id, preview));
+  }
+
+  @Override
+  public DelayedMessage deliverDelayed(String id, boolean preview) {
+    requireToEndDelay(id, "deliver");
+    return permissionChecker.asAuthor(() -> admin.deliverDelayed(id, preview));
+  }
+
+  /** A caller may end the delays in the topics that the caller may view and send to by hand. */
+  private void requireToEndDelay(String id, String verb) {
+    permissionChecker.requireRole(Role.OPERATE, verb + " delayed messages");
     admin
         .delayedMessage(id)
         .map(HeldMessage::message)
         .ifPresent(message -> {
           permissionChecker.requireWithoutNamingTopic(
-              message, PermissionChecker.GET, "cancel this delayed message");
+              message, PermissionChecker.GET, verb + " this delayed message");
           permissionChecker.requireToSendByHand(message.topic());
         });
-    return permissionChecker.asAuthor(() -> admin.cancelDelayed(id, preview));
   }
 
   @Override

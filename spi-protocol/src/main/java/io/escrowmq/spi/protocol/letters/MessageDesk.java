@@ -54,6 +54,18 @@ public interface MessageDesk {
     throw new UnsupportedOperationException("this server does not cancel delayed messages");
   }
 
+  /**
+   * Makes a delayed message visible before its delivery time, and writes an audit record.
+   *
+   * @param id the {@link DelayedMessage#id}
+   * @param preview true to check the request without changing anything
+   * @throws BrokerException with {@link ErrorCode#MESSAGE_NOT_FOUND} if no such message is waiting,
+   *     or with {@link ErrorCode#ILLEGAL_OPERATION} for a retry or a saga's message
+   */
+  default DelayedMessage deliverDelayed(String id, boolean preview) {
+    throw new UnsupportedOperationException("this server does not deliver delayed messages early");
+  }
+
   /** Dead letter administration. */
   DeadLetterDesk deadLetters();
 

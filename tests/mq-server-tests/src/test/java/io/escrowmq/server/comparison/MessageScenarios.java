@@ -296,6 +296,11 @@ record MessageScenarios(ComparedSite site, Random random, int size) {
     site.rest("GET delayed/" + id);
     site.rest("DELETE delayed/" + id);
     site.rest("GET delayed/" + id).refused();
+    site.rest("POST delayed/" + id + "/deliver").refused();
+    site.rest(
+        "POST delayed/"
+            + site.pages("delayed", "messages", limit()).text("/messages/0/id")
+            + "/deliver");
     site.mq("delayed list --json");
   }
 }

@@ -79,6 +79,11 @@ public final class HeldMessages {
     delayed.remove(message);
   }
 
+  public void deliver(Delayed message) {
+    delayed.remove(message);
+    release.accept(message.message());
+  }
+
   public void releaseDue(long nowMs) {
     delayed().stream().filter(it -> it.dueMs() <= nowMs).map(Delayed::message).forEach(release);
     delayed.removeIf(it -> it.dueMs() <= nowMs);

@@ -53,6 +53,7 @@ final class SendSteps {
               c -> new SendDelayed(c.drafts(), c.of(List.of(1, 30, c.between(2, 180))))),
           StepKind.of(Recall.class, 1, c -> new Recall(c.pick())),
           StepKind.of(CancelDelayed.class, 1, c -> new CancelDelayed(c.pick())),
+          StepKind.of(DeliverDelayed.class, 1, c -> new DeliverDelayed(c.pick())),
           StepKind.of(
               SendOnce.class, 3, c -> new SendOnce(c.draft(c.topic()), c.of(List.of("k1", "k2")))),
           StepKind.of(SendByHand.class, 1, c -> new SendByHand(c.draft(c.topic()))),
@@ -182,13 +183,7 @@ final class SendSteps {
       return message.from(
           broker.model().held().delayed(),
           delayed -> {
-            String uniqueKey = MessageCatalog.uniqueKey(delayed.message());
-            String id =
-                broker.operator().delayedMessages().stream()
-                    .filter(it -> it.uniqueKey().equals(uniqueKey))
-                    .findFirst()
-                    .orElseThrow()
-                    .id();
+            String id = idOf(broker, delayed.message());
             boolean committed = delayed.recallHandle().isEmpty();
             boolean cancelled =
                 broker
@@ -203,6 +198,36 @@ final class SendSteps {
             return cancelled;
           });
     }
+  }
+
+  /** An operator delivers a delayed message before its time. */
+  record DeliverDelayed(Pick message) implements Step {
+    @Override
+    public boolean apply(SimulatedBroker broker) {
+      return message.from(
+          broker.model().held().delayed(),
+          delayed -> {
+            String id = idOf(broker, delayed.message());
+            boolean delivered =
+                broker
+                    .operator()
+                    .attempt(false, () -> broker.operator().messages().deliverDelayed(id, false))
+                    .isPresent();
+            if (delivered) {
+              broker.model().held().deliver(delayed);
+            }
+            return delivered;
+          });
+    }
+  }
+
+  private static String idOf(SimulatedBroker broker, SentMessage delayed) {
+    String uniqueKey = MessageCatalog.uniqueKey(delayed);
+    return broker.operator().delayedMessages().stream()
+        .filter(it -> it.uniqueKey().equals(uniqueKey))
+        .findFirst()
+        .orElseThrow()
+        .id();
   }
 
   /** Sends a message with an idempotency key, or repeats the earlier request with that key. */
