@@ -39,11 +39,11 @@ final class RetentionChangeTest {
 
   @ParameterizedTest
   @CsvSource({
-    "30, , has no unit",
+    "30, , whole hours or days",
     "90m, , whole hours",
     "0, , whole hours",
     "40000d, , forever",
-    "'', , not a duration",
+    "'', , whole hours or days",
     ", 10, has no unit",
     ", 5KB, at least 1MB",
     ", 1.5GB, whole number"

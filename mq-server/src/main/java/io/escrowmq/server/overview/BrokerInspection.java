@@ -47,7 +47,7 @@ public final class BrokerInspection {
   private static final Duration URGENT_BLOCK = Duration.ofMinutes(5);
 
   private static final Duration URGENT_CERTIFICATE_VALIDITY = Duration.ofDays(1);
-  private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
+  static final Duration STALLED_AFTER = Duration.ofSeconds(10);
   private static final String TRANSACTIONS = "transactions";
 
   private final BrokerServices broker;

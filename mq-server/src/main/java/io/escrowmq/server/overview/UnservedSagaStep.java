@@ -1,15 +1,19 @@
 package io.escrowmq.server.overview;
 
+import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.BrokerServices;
+import io.escrowmq.spi.protocol.ErrorCode;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
 import io.escrowmq.spi.protocol.sagas.SagaEntry;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.StepState;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * A saga step for which sagas wait, but to which no service has ever subscribed, usually because
@@ -20,7 +24,7 @@ import java.util.TreeMap;
  *     application that defines it to supply a step's command
  * @param saga the oldest saga that waits for the step
  */
-record UnservedSagaStep(String name, SagaEntry saga) {
+public record UnservedSagaStep(String name, SagaEntry saga) {
   /**
    * Only this many of the oldest sagas are scanned for each status. That is enough, because stuck
    * sagas soon become the oldest.
@@ -60,19 +64,42 @@ record UnservedSagaStep(String name, SagaEntry saga) {
       SagaDesk.Query oldest =
           new SagaDesk.Query(Set.of(status), "", "", MAX_SCANNED_SAGAS, Optional.empty());
       for (SagaEntry saga : broker.operations().sagaAdmin().list(oldest).entries()) {
-        saga.steps().stream()
-            .filter(step -> saga.startedAtMs() < beforeMs && AWAITING_REPLY.contains(step.state()))
-            .map(step -> step.state() == StepState.COMPOSING ? composeTopic(saga) : step.name())
+        awaitedTopics(saga, beforeMs)
             .forEach(name -> pending.putIfAbsent(name, new UnservedSagaStep(name, saga)));
       }
     }
-    if (pending.isEmpty()) {
-      return List.of();
+    return unserved(broker, pending.keySet()).stream().map(pending::get).toList();
+  }
+
+  /**
+   * Returns the names of one saga's unserved steps, except those whose topics are denied to the
+   * caller. Blocks.
+   */
+  public static List<String> namesOf(BrokerServices broker, SagaEntry saga, long nowMs) {
+    long beforeMs = nowMs - BrokerInspection.STALLED_AFTER.toMillis();
+    return unserved(broker, awaitedTopics(saga, beforeMs).distinct().toList());
+  }
+
+  private static Stream<String> awaitedTopics(SagaEntry saga, long beforeMs) {
+    return saga.steps().stream()
+        .filter(step -> saga.startedAtMs() < beforeMs && AWAITING_REPLY.contains(step.state()))
+        .map(step -> step.state() == StepState.COMPOSING ? composeTopic(saga) : step.name());
+  }
+
+  private static List<String> unserved(BrokerServices broker, Collection<String> topics) {
+    List<String> unread = topics.stream().filter(topic -> hasNoReader(broker, topic)).toList();
+    Set<String> groups = unread.isEmpty() ? Set.of() : Set.copyOf(GroupLags.names(broker));
+    return unread.stream().filter(topic -> !groups.contains(topic)).toList();
+  }
+
+  private static boolean hasNoReader(BrokerServices broker, String topic) {
+    try {
+      return broker.operations().groups().progress().ofTopic(topic).isEmpty();
+    } catch (BrokerException e) {
+      if (e.code() == ErrorCode.NO_PERMISSION) {
+        return false;
+      }
+      throw e;
     }
-    Set<String> groups = Set.copyOf(GroupLags.names(broker));
-    return pending.values().stream()
-        .filter(step -> !groups.contains(step.name()))
-        .filter(step -> broker.operations().groups().progress().ofTopic(step.name()).isEmpty())
-        .toList();
   }
 }

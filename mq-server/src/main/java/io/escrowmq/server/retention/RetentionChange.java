@@ -35,6 +35,10 @@ public record RetentionChange(
     @Nullable String compactionLag,
     @Nullable String tombstoneRetention) {
 
+  private static final String HOURS_HINT =
+      "Use whole hours or days from 1h to %sd, or forever, or default"
+          .formatted(TopicAttributes.FOREVER.toDays());
+
   /** The attributes that decide which messages are deleted. */
   public static final List<String> LIMIT_ATTRIBUTES =
       List.of(
@@ -118,16 +122,22 @@ public record RetentionChange(
       throw new IllegalArgumentException(
           "Use forever for no limit, or default for the store's retention");
     }
-    Duration age =
-        text.equalsIgnoreCase("forever") ? TopicAttributes.FOREVER : DurationParser.parseAge(text);
+    Duration age = text.equalsIgnoreCase("forever") ? TopicAttributes.FOREVER : parseAge(text);
     if (age.toHours() < 1
         || !age.equals(Duration.ofHours(age.toHours()))
         || age.compareTo(TopicAttributes.FOREVER) > 0) {
-      throw new IllegalArgumentException(
-          "Use whole hours or days from 1h to %sd, or forever, or default"
-              .formatted(TopicAttributes.FOREVER.toDays()));
+      throw new IllegalArgumentException(HOURS_HINT);
     }
     return Optional.of(Long.toString(age.toHours()));
+  }
+
+  /** The parser's own hint names units that are too small for a retention. */
+  private static Duration parseAge(String text) {
+    try {
+      return DurationParser.parseAge(text);
+    } catch (IllegalArgumentException e) {
+      throw DurationParser.canMeanMonths(text) ? e : new IllegalArgumentException(HOURS_HINT, e);
+    }
   }
 
   private static Optional<String> bytes(String text) {

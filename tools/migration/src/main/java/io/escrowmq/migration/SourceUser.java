@@ -117,7 +117,7 @@ record SourceUser(
     User.Type type = superUser ? User.Type.SUPER : User.Type.NORMAL;
     target.put(
         "users/" + AdminApiClient.encode(name),
-        Map.of("secret", secret, "type", type, "enabled", enabled));
+        Map.of("secret", secret, "imported", true, "type", type, "enabled", enabled));
     target.put("permissions", Map.of("subject", name, "entries", entries, "defaults", defaults));
   }
 

@@ -370,7 +370,7 @@ final class HelmChartIT {
       for (ChartPod pod : pods) {
         post(client, pod, "/api/v1/messages" + broker, "{\"topic\":\"orders\",\"body\":\"one\"}");
       }
-      send(client, pods.getFirst(), "PUT", "/api/v1/users/app", "{\"secret\":\"s\"}");
+      send(client, pods.getFirst(), "PUT", "/api/v1/users/app", "{\"secret\":\"app-secret\"}");
       JsonNode keys =
           JSON.readTree(send(client, pods.getLast(), "GET", "/api/v1/encryption-keys", ""));
       assertThat(keys.path("keys").findValuesAsString("id")).containsExactly(KEY_ID);

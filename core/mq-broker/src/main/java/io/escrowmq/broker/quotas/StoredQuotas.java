@@ -179,7 +179,7 @@ public final class StoredQuotas implements QuotaAdmin {
     if (value != QuotaLimits.UNLIMITED && (value < 1 || value > QuotaLimits.MAX_VALUE)) {
       throw BrokerExceptions.invalidParameter(
           "a quota cannot be " + value + " " + kind.unit(),
-          "Use 1 to %s, or -1 for unlimited. To stop a client, remove its permission."
+          "Use 1 to %s, or unlimited (in JSON, -1). To stop a client, remove its permission."
               .formatted(QuotaLimits.MAX_VALUE));
     }
   }

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** Converts the operator's security settings to the broker's settings. */
 final class SecuritySettingsFactory {
 
-  private static final int MIN_SECRET_LENGTH = 8;
-
   private SecuritySettingsFactory() {}
 
   /**
@@ -88,12 +86,12 @@ final class SecuritySettingsFactory {
           "Use 1 to 64 letters, digits and _ . @ % | -");
     }
     Secret secret = secret(security);
-    if (secret.reveal().length() < MIN_SECRET_LENGTH) {
+    if (secret.reveal().length() < User.MIN_SECRET_LENGTH) {
       throw invalid(
           "the secret of escrowmq.security.admin-user",
           secret.isEmpty() ? "it is missing" : "it is short enough to be guessed",
           "Put a secret of at least "
-              + MIN_SECRET_LENGTH
+              + User.MIN_SECRET_LENGTH
               + " characters in a file, and set escrowmq.security.admin-secret-file to that"
               + " file.");
     }

@@ -6,11 +6,13 @@ import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
+import io.escrowmq.server.rest.NewSecretCheck;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.server.sessions.LoginSessionStore;
+import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.protocol.security.Secret;
 import io.escrowmq.spi.protocol.security.User;
@@ -45,15 +47,24 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
    *
    * @param roles the assigned roles, without the roles that they imply
    * @param version changes with the type, the status and the roles
+   * @param builtIn true for the administrator from the server's settings, which requests cannot
+   *     change or delete
    */
-  record UserView(String name, User.Type type, boolean enabled, Set<Role> roles, String version) {
-    static UserView of(User user) {
+  record UserView(
+      String name,
+      User.Type type,
+      boolean enabled,
+      Set<Role> roles,
+      String version,
+      boolean builtIn) {
+    static UserView of(User user, boolean builtIn) {
       return new UserView(
           user.name(),
           user.type(),
           user.status() == User.Status.ENABLED,
           user.roles(),
-          ContentVersion.of(user));
+          ContentVersion.of(user),
+          builtIn);
     }
   }
 
@@ -73,6 +84,9 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
    * The requested settings of a user. An absent setting stays unchanged, or gets its default for a
    * new user.
    *
+   * @param secret at least 8 characters, unless the user has this secret already
+   * @param imported true if the secret comes from another broker, where clients use it. It may then
+   *     be shorter
    * @param secretHash instead of a secret: a hash from a Mosquitto password file, or {@code !} for
    *     a user that logs in only with a certificate
    * @param version if present, the user must exist and have this version, or any version for {@code
@@ -80,6 +94,7 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
    */
   record UserRequest(
       @Nullable String secret,
+      @Nullable Boolean imported,
       @Nullable String secretHash,
       User.@Nullable Type type,
       @Nullable Boolean enabled,
@@ -95,6 +110,14 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
           type == null ? before.type() : type,
           enabled == null ? before.status() : enabled ? User.Status.ENABLED : User.Status.DISABLED,
           roles == null ? before.roles() : roles);
+    }
+
+    void checkSecret(String name, Optional<User> stored) {
+      if (secret != null
+          && !Boolean.TRUE.equals(imported)
+          && stored.filter(it -> it.secret().is(secret)).isEmpty()) {
+        NewSecretCheck.require(name, secret);
+      }
     }
 
     private Optional<Secret> newSecret() {
@@ -138,7 +161,7 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
         matching.stream()
             .filter(user -> user.name().compareTo(after) > 0)
             .limit(limit)
-            .map(UserView::of)
+            .map(this::view)
             .toList();
     boolean more =
         !page.isEmpty() && matching.getLast().name().compareTo(page.getLast().name()) > 0;
@@ -152,7 +175,7 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
    */
   @GetMapping("/{name}")
   UserView show(@PathVariable String name) {
-    return UserView.of(existing(scopes.current(), name));
+    return view(existing(scopes.current(), name));
   }
 
   /**
@@ -168,6 +191,7 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
     Optional<CatalogObject<User>> stored = scope.admin().find(CatalogKind.USER, name);
     String version =
         ContentVersion.forEachShard(request.version(), stored, ContentVersion::of, "User " + name);
+    request.checkSecret(name, scope.find(CatalogKind.USER, name));
     // Only a request with a secret extends a user to the brokers that lack the user.
     boolean creates =
         request.version() == null && (stored.isEmpty() || request.newSecret().isPresent());
@@ -192,7 +216,12 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
             .orElseThrow(() -> notFound(name));
     stored.ifPresent(it -> endOutdatedSessions(it, updated));
     return ResponseEntity.status(stored.isEmpty() ? HttpStatus.CREATED : HttpStatus.OK)
-        .body(UserView.of(updated));
+        .body(view(updated));
+  }
+
+  private UserView view(User user) {
+    Optional<Principal> principal = scopes.brokers().current().authority().principal(user.name());
+    return UserView.of(user, principal.filter(Principal::isConfigured).isPresent());
   }
 
   private void endOutdatedSessions(CatalogObject<User> before, User after) {
@@ -218,6 +247,7 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
     ConfigurationScope scope = scopes.current();
     User user = newUser(name, request, User.Status.ENABLED);
     requireAbsent(scope.find(CatalogKind.USER, name), name);
+    request.checkSecret(name, Optional.empty());
     scope.update(
         CatalogKind.USER,
         name,
@@ -225,7 +255,7 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
           requireAbsent(current, name);
           return Optional.of(user);
         });
-    return UserView.of(user);
+    return view(user);
   }
 
   /** A user that any broker has disabled reaches further brokers disabled. */

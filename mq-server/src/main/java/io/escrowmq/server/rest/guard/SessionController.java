@@ -15,6 +15,7 @@ import io.escrowmq.server.sessions.LoginSessionStore;
 import io.escrowmq.server.sessions.SessionCredentials;
 import io.escrowmq.spi.protocol.BrokerIdentity;
 import io.escrowmq.spi.protocol.http.BasicLogin;
+import io.escrowmq.spi.protocol.security.Action;
 import io.escrowmq.spi.protocol.security.Principal;
 import io.escrowmq.spi.protocol.security.Role;
 import io.escrowmq.spi.storage.OwnCommand;
@@ -23,6 +24,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
@@ -115,6 +117,7 @@ record SessionController(
    * The caller's identity and roles.
    *
    * @param user absent if the server does not authenticate users
+   * @param changeGranted whether a permission allows the user to create, update or delete anything
    * @param asked whether this server authenticates users
    * @param csrf the token that this session's modifying requests need in the header {@code
    *     X-CSRF-Token}; absent without a session
@@ -124,6 +127,7 @@ record SessionController(
   record SessionView(
       @Nullable String user,
       Set<Role> roles,
+      boolean changeGranted,
       boolean asked,
       @Nullable String csrf,
       String cluster,
@@ -249,6 +253,8 @@ record SessionController(
     return new SessionView(
         user == null ? null : user.name(),
         user == null ? Role.withImplied(Set.of(Role.ADMIN)) : user.roles(),
+        user == null
+            || Stream.of(Action.CREATE, Action.UPDATE, Action.DELETE).anyMatch(user::mayAnywhere),
         running.services().authority().enforced(),
         csrf,
         identity.cluster(),

@@ -6,6 +6,7 @@ import io.escrowmq.broker.settings.TopicNames;
 import io.escrowmq.links.protocol.LinkLimits;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.NewSecretCheck;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.spi.protocol.DevicePaths;
 import io.escrowmq.spi.protocol.LinkServices;
@@ -36,6 +37,9 @@ record SiteProvisioner(ConfigurationScope scope, String site) {
   LinkController.SiteAllowed allow(List<String> up, List<String> down, @Nullable String secret) {
     validate(up, down);
     boolean known = checkUser(secret);
+    if (!known) {
+      NewSecretCheck.require(site, secret);
+    }
     scope.broker().links().admin().register(site);
     List<ConfigurationEdit> edits = new ArrayList<>();
     if (secret != null) {

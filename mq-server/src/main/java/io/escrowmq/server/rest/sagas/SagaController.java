@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest.sagas;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.escrowmq.server.overview.UnservedSagaStep;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.JsonFigures;
@@ -11,9 +12,11 @@ import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.SortedPageMerge;
 import io.escrowmq.server.rest.transactions.ManualDecision;
 import io.escrowmq.spi.protocol.sagas.SagaDesk;
+import io.escrowmq.spi.protocol.sagas.SagaDetails;
 import io.escrowmq.spi.protocol.sagas.SagaStatus;
 import io.escrowmq.spi.protocol.sagas.SagaWish;
 import io.escrowmq.spi.protocol.security.Role;
+import io.escrowmq.spi.storage.TimeSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +39,7 @@ import tools.jackson.databind.JsonNode;
 @RestController
 @RequiresRole(Role.LOOK)
 @RequestMapping("/api/v1/sagas")
-record SagaController(BrokerResolver brokers, RestCaller caller) {
+record SagaController(BrokerResolver brokers, RestCaller caller, TimeSource time) {
   private static final int DEFAULT_LIMIT = 100;
 
   /**
@@ -142,7 +145,9 @@ record SagaController(BrokerResolver brokers, RestCaller caller) {
   @GetMapping("/{id}")
   @MergedBy(MergeFunction.FirstMatch.class)
   SagaView.Details show(@PathVariable String id) {
-    return SagaView.Details.of(desk().find(id).orElseThrow(() -> notFound(id)));
+    SagaDetails saga = desk().find(id).orElseThrow(() -> notFound(id));
+    return SagaView.Details.of(
+        saga, UnservedSagaStep.namesOf(brokers.current(), saga.entry(), time.nowMs()));
   }
 
   /** Immediately resends the commands that wait for a reply, even if the saga is parked. */

@@ -94,10 +94,13 @@ record SagaView(
    * A saga with all its retained data.
    *
    * @param notes the last 50 events, oldest first
+   * @param unserved the awaited steps to which no service has ever subscribed, once the saga is 10
+   *     seconds old
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  record Details(SagaView saga, List<Note> notes, @Nullable Proposal proposal) {
-    static Details of(SagaDetails all) {
+  record Details(
+      SagaView saga, List<Note> notes, @Nullable Proposal proposal, List<String> unserved) {
+    static Details of(SagaDetails all, List<String> unserved) {
       return new Details(
           SagaView.of(all.entry(), all.payloads()),
           all.notes().stream()
@@ -108,7 +111,8 @@ record SagaView(
                       nullIfEmpty(it.step()),
                       nullIfEmpty(it.text())))
               .toList(),
-          all.proposal().map(Proposal::of).orElse(null));
+          all.proposal().map(Proposal::of).orElse(null),
+          unserved);
     }
   }
 

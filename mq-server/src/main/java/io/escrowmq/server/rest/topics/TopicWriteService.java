@@ -92,7 +92,7 @@ final class TopicWriteService {
       throw ApiException.conflict(
           "TOPIC_EXISTS",
           "Topic " + name + " already exists",
-          "Change it with PUT /api/v1/topics/" + name + ".");
+          "Choose another name, or change the existing topic.");
     }
   }
 

@@ -17,6 +17,9 @@ public record User(String name, Secret secret, Type type, Status status, Set<Rol
   /** The maximum number of users of a broker, which bounds their memory. */
   public static final int MAX_USERS = 10_000;
 
+  /** The minimum number of characters in a secret that an operator chooses. */
+  public static final int MIN_SECRET_LENGTH = 8;
+
   /** The maximum number of characters in a secret. */
   public static final int MAX_SECRET_LENGTH = 1024;
 

@@ -87,7 +87,8 @@ public final class MosquittoImporter {
         send(
             existing.containsKey(user) ? "PUT" : "POST",
             path(user),
-            RestFields.of(stored.isHashed() ? "secretHash" : "secret", stored.reveal()));
+            RestFields.of(
+                stored.isHashed() ? "secretHash" : "secret", stored.reveal(), "imported", true));
       }
       replacePathEntries(user, existing.containsKey(user));
       progress.run();

@@ -2,6 +2,7 @@ package io.escrowmq.commandline.rest;
 
 import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ExitCode;
+import java.net.HttpURLConnection;
 import java.net.http.HttpHeaders;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -34,7 +35,8 @@ public record AdminApiResponse(JsonNode body, HttpHeaders headers) {
           status >= 500 ? status : 0, // keep a proxy's 5xx, so that callers can retry
           "",
           "the response (HTTP " + status + ") is not JSON",
-          "Check that --server is the address of an EscrowMQ server. With TLS, the address"
+          (status == HttpURLConnection.HTTP_BAD_REQUEST ? "A name cannot contain / or \\. " : "")
+              + "Check that --server is the address of an EscrowMQ server. With TLS, the address"
               + " begins with https://.");
     }
     if (!ok) {
