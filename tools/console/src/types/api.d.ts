@@ -25,6 +25,7 @@ interface Session {
   user?: string;
   roles: Role[];
   asked: boolean;
+  changeGranted?: boolean;
   csrf?: string;
   command?: string;
 }
@@ -508,6 +509,7 @@ interface User {
   version: string;
   name: string;
   type: 'SUPER' | 'NORMAL';
+  builtIn?: boolean;
   enabled: boolean;
   roles: Role[];
 }
@@ -700,6 +702,7 @@ interface SagaAnswer {
   saga: Saga;
   notes: SagaNote[];
   proposal?: SagaProposal;
+  unserved?: string[];
 }
 
 interface Quota {

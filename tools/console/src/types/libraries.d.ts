@@ -9,6 +9,7 @@ interface PreactFile {
   useRef<T>(initial: T): {current: T};
   useMemo<T>(make: () => T, inputs: readonly unknown[]): T;
   useCallback<F extends (...values: any[]) => any>(callback: F, inputs: readonly unknown[]): F;
+  useErrorBoundary(report: (error: unknown) => void): [unknown, () => void];
 }
 
 declare class uPlot {

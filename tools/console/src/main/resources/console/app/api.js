@@ -1,4 +1,5 @@
 // @ts-check
+import {t} from './i18n.js';
 import {store} from './store.js';
 
 const BASE = '../api/v1/';
@@ -16,6 +17,9 @@ const OF_ANY_BROKER = /^(transactions|sagas)\/[0-9a-f]{32}\b/;
 
 /** Resources changed on all brokers at once. */
 const OF_ALL = /^topics\b/;
+
+/** Matches a name that cannot be a segment of a path: web servers refuse encoded slashes, and browsers resolve dots. */
+const INVALID_SEGMENT = /%2F|%5C|\/\.{1,2}(\/|$)/;
 
 /** The value of the query parameter `broker` that overrides the filter and names no broker. */
 export const ALL_BROKERS = '*';
@@ -107,6 +111,9 @@ export function address(method, path, query = {}) {
  * @returns {Promise<any>} the response's JSON, or with `isStream` its body
  */
 export async function request(method, path, {query, body, signal, isStream} = {}) {
+  if (INVALID_SEGMENT.test(path)) {
+    throw new ApiError(400, {detail: t('problem.name')});
+  }
   /** @type {Record<string, string>} */
   const headers = {Accept: 'application/json', 'X-Requested-With': 'console'};
   const csrf = session.get()?.csrf;

@@ -1,4 +1,5 @@
 // @ts-check
+import {ErrorBoundary} from '../parts/boundary.js';
 import {Notice} from '../parts/dialog.js';
 import {Lasting} from '../parts/time.js';
 import {UnmaskSwitch} from '../parts/unmask.js';
@@ -22,7 +23,7 @@ export function Frame() {
   if (who === undefined) {
     return html`<${Lost} />`;
   }
-  return who === null ? html`<${Login} />` : html`<${Inside} />`;
+  return who === null ? html`<${Login} />` : html`<${Inside} key=${who.user} />`;
 }
 
 function Inside() {
@@ -39,7 +40,7 @@ function Inside() {
   });
   return html`
     <a class="skip" href="#main" onClick=${toMain}>${t('skip')}</a>
-    <${Header} overview=${overview.data} cluster=${cluster.data} />
+    <${ErrorBoundary}><${Header} overview=${overview.data} cluster=${cluster.data} /><//>
     <${Menu} page=${page} counts=${overview.data?.counts ?? {}} />
     <main id="main" tabindex="-1" class=${lost ? 'lost' : ''}>
       <${Lost} />
@@ -49,7 +50,7 @@ function Inside() {
       </p>`}
       <${MissingBrokers} />
       <${UnmaskSwitch} page=${page} />
-      <${Page} key=${`${page} ${unmasked}`} overview=${overview} cluster=${cluster} />
+      <${ErrorBoundary} key=${`${page} ${unmasked}`}><${Page} overview=${overview} cluster=${cluster} /><//>
     </main>
     <${Notice} />`;
 }

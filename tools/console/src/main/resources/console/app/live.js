@@ -31,7 +31,12 @@ export function watchLive() {
 }
 
 attention.listen(tune);
-session.listen(tune);
+session.listen(() => {
+  if (!session.get()) {
+    points.set(null);
+  }
+  tune();
+});
 broker.listen(() => {
   close();
   points.set(null);

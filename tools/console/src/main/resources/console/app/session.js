@@ -1,5 +1,6 @@
 // @ts-check
 import {ApiError, lostSince, request, session} from './api.js';
+import {discardDrafts} from './drafts.js';
 import {noteLogOut} from './oidc.js';
 
 const RETRY_MS = 3000;
@@ -54,6 +55,13 @@ export async function logOut() {
   noteLogOut();
   await request('DELETE', 'session');
   session.set(null);
+  discardDrafts();
+  location.hash = ''; // The address may have the user's search terms.
+}
+
+/** Whether the user may change any SQL job, by a role or by a permission on the job's group. */
+export function mayChangeJobs() {
+  return may('OPERATE') || Boolean(session.get()?.changeGranted);
 }
 
 /**

@@ -42,10 +42,13 @@ export function ClusterPage({cluster}) {
       ${data.statistics['cluster-shards-served-here'] !== 0 && html`
         <dt>${t('cluster.survives')}</dt><dd>${data.survives.map((it) => t(`survives.${it}`)).join(', ') || t('survives.NOTHING')}</dd>`}
       <dt>${t('cluster.version')}</dt><dd>${data.version}</dd>
-      ${Object.entries(data.endpoints).map(([name, address]) => html`<dt>${endpoint(name)}</dt><dd><${Id} value=${address} /></dd>`)}
     </dl>
     ${data.brokers.length > 0 && ['raft', 'jdbc'].includes(data.storage) && html`<${Placement} health=${storage.reason || data.health.reason} />`}
     ${data.brokers.length > 0 && html`<${Members} cluster=${data} />`}
+    <h2>${t('cluster.addresses')}</h2>
+    <dl class="properties">
+      ${Object.entries(data.endpoints).map(([name, address]) => html`<dt>${endpoint(name)}</dt><dd><${Id} value=${address} /></dd>`)}
+    </dl>
     <${Clients} />
     <${Statistics} statistics=${data.statistics} />`;
 }

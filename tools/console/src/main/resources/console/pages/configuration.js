@@ -1,9 +1,11 @@
 // @ts-check
 import {ApiError, request} from '../app/api.js';
 import {command} from '../app/commands.js';
+import {draftStore} from '../app/drafts.js';
 import {t} from '../app/i18n.js';
 import {html, useEffect, useState} from '../app/preact.js';
 import {may} from '../app/session.js';
+import {useStore} from '../app/store.js';
 import {Code} from '../parts/code.js';
 import {Change, Check, Field} from '../parts/dialog.js';
 import {download} from '../parts/download.js';
@@ -18,6 +20,21 @@ const FILE_NAME = 'topology.yaml';
  * @typedef {{changes: ObjectChange[], unlisted: string[], notes: string[], complete: boolean}} Diff
  * @typedef {{yaml: string, prune: boolean, diff: Diff}} Comparison
  */
+
+/** The file as the server has exported it, and its text with the user's edits. */
+const draft = draftStore(/** @type {{file?: {yaml: string, notes: string[]}, yaml: string}} */ ({yaml: ''}));
+
+/** @param {string} yaml */
+function setYaml(yaml) {
+  draft.set({...draft.get(), yaml});
+}
+
+function hasEdits() {
+  const {file, yaml} = draft.get();
+  return file !== undefined && file.yaml !== yaml;
+}
+
+addEventListener('beforeunload', (event) => hasEdits() && event.preventDefault());
 
 /** @param {{diff: Diff}} props */
 function Differences({diff}) {
@@ -52,6 +69,7 @@ function ApplyDialog({comparison: {yaml, prune, diff}, close}) {
     for (let complete = false; !complete;) {
       ({complete} = await request('PUT', 'configuration', {body: {yaml, prune, confirmed, reason}}));
     }
+    draft.set({...draft.get(), file: {notes: [], ...draft.get().file, yaml}});
     return t('configuration.applied');
   };
   return html`<${Change} title=${t('configuration.apply.title', {count: diff.changes.length})} action=${t('configuration.apply')}
@@ -63,9 +81,9 @@ function ApplyDialog({comparison: {yaml, prune, diff}, close}) {
 
 /** Exports, compares and applies the configuration file. */
 export function Configuration() {
-  const [yaml, setYaml] = useState('');
-  const [notes, setNotes] = useState(/** @type {string[] | null} */ (null));
-  const [isEditing, setEditing] = useState(false);
+  const {file, yaml} = useStore(draft);
+  const notes = file?.notes;
+  const [isEditing, setEditing] = useState(hasEdits);
   const [prune, setPrune] = useState(false);
   const [compared, setCompared] = useState(/** @type {Comparison | null} */ (null));
   const [isApplying, setApplying] = useState(false);
@@ -82,9 +100,8 @@ export function Configuration() {
     });
   };
   const load = () => attempt(async () => {
-    const file = await request('GET', 'configuration');
-    setYaml(file.yaml);
-    setNotes(file.notes);
+    const exported = await request('GET', 'configuration');
+    draft.set({file: exported, yaml: exported.yaml});
   });
   const compare = () => attempt(async () => {
     setApplying(false);
@@ -97,7 +114,12 @@ export function Configuration() {
     setYaml((await target.files?.[0]?.text()) ?? yaml);
     target.value = '';
   };
-  useEffect(load, []);
+  useEffect(() => {
+    if (!hasEdits()) {
+      draft.set({yaml: ''});
+      load();
+    }
+  }, []);
   const comparison = compared?.yaml === yaml && compared.prune === prune ? compared : null;
   return html`
     <div class="heading">
@@ -115,8 +137,9 @@ export function Configuration() {
       <${Check} label=${t('configuration.prune')} name="prune" checked=${prune} onChange=${setPrune} />
       <p class="buttons">
         <button type="button" onClick=${compare}>${t('configuration.compare')}</button>
-        <button type="button" class="primary" disabled=${!may('OPERATE') || !comparison?.diff.changes.length} onClick=${() => setApplying(true)}>${t('configuration.apply')}…</button>
+        ${may('OPERATE') && html`<button type="button" class="primary" disabled=${!comparison?.diff.changes.length} onClick=${() => setApplying(true)}>${t('configuration.apply')}…</button>`}
       </p>`}
+    ${hasEdits() && html`<p class="muted">${t('configuration.edited')}</p>`}
     <${Problem} error=${error} />
     ${comparison && html`<h2>${t('configuration.differences')}</h2><${Differences} diff=${comparison.diff} />`}
     ${comparison && isApplying && html`<${ApplyDialog} comparison=${comparison} close=${compare} />`}`;

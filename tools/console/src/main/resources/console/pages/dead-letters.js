@@ -76,14 +76,17 @@ function Letters({group, query, open, done}) {
   };
   // A row stays selected when newer ones push it off the page, because an empty selection means all dead letters.
   const messages = [...chosen.values()].map((it) => ({broker: it.broker, queue: it.queue, offset: it.offset}));
+  // A click on a button also applies the filter that has just been typed, so the buttons must stay while the list reloads.
+  const isFiltered = Object.keys(all).length > 0;
+  const hasActions = !open && (isFiltered || list.rows?.length !== 0);
   return html`
     <p class="crumbs"><a href="#/dead-letters">${t('page.dead-letters')}</a></p>
     <div class="heading">
       <h1>${group}</h1>
-      ${rows.length > 0 && !open && html`
+      ${hasActions && html`
         <span class="muted">${messages.length > 0
           ? t('letter.scope.chosen', {count: messages.length})
-          : t(Object.keys(all).length > 0 ? 'letter.scope.found' : 'letter.scope.all')}</span>
+          : t(isFiltered ? 'letter.scope.found' : 'letter.scope.all')}</span>
         <${DeadLetterActions} group=${group} selection=${messages.length > 0 ? {messages} : {all}} done=${done} />`}
     </div>
     <${Reasons} group=${group} query=${all} />

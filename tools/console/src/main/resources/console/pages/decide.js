@@ -22,7 +22,7 @@ export function useReason(commandOf) {
   const [operator, setOperator] = useState(localStorage.getItem(OPERATOR) ?? '');
   const isAsked = session.get()?.asked;
   return {
-    ready: reason.trim() !== '' && (isAsked || NAME_AT_HOST.test(operator)),
+    ready: reason.trim() !== '',
     command: commandOf({reason: reason || 'TEXT', operator: isAsked || !operator ? undefined : operator}),
     /** Returns the request's fields, and stores the name. */
     said: () => {
@@ -34,7 +34,8 @@ export function useReason(commandOf) {
     fields: html`<${Field} label=${t('decide.reason')} name="reason" value=${reason} onChange=${setReason} long required focus
       hint=${t('decide.reason.hint')} />
     ${!isAsked && html`<${Field} label=${t('decide.operator')} name="operator" value=${operator} onChange=${setOperator}
-      placeholder="ann@desk-4" hint=${t('decide.operator.hint')} />`}`,
+      placeholder="ann@desk-4" hint=${t('decide.operator.hint')} required
+      problem=${operator !== '' && !NAME_AT_HOST.test(operator) && t('decide.operator.format')} />`}`,
   };
 }
 

@@ -11,11 +11,13 @@ import {Change, Field} from '../parts/dialog.js';
 import {Problem} from '../parts/problem.js';
 import {Timestamp} from '../parts/time.js';
 
-/** @param {{id: string, done: () => void}} props `done` is called after a cancellation */
+/** @typedef {'deliver' | 'cancel'} Action */
+
+/** @param {{id: string, done: () => void}} props `done` is called after a delivery or a cancellation */
 export function DelayedDetails({id, done}) {
   const {data, error, reload} = /** @type {Answer<{message: DelayedMessage, properties: Record<string, string>, preview: Preview}>} */ (
     useApi(path('delayed', id)));
-  const [isCancelling, setCancelling] = useState(false);
+  const [action, setAction] = useState(/** @type {Action | null} */ (null));
   if (!data) {
     return html`<${Problem} error=${error} retry=${reload} />`;
   }
@@ -27,8 +29,9 @@ export function DelayedDetails({id, done}) {
       <dt>${t('tx.topic')}</dt><dd>${message.topic}</dd>
       <dt>${t('delayed.due')}</dt><dd><${Timestamp} at=${message.dueAt} /></dd>
     </dl>
-    ${may('OPERATE') && html`<p class="buttons">
-      <button type="button" class="danger" onClick=${() => setCancelling(true)}>${t('delayed.cancel')}…</button>
+    ${may('OPERATE') && !/^(%RETRY%|EMQ_SAGA$)/.test(message.topic) && html`<p class="buttons">
+      <button type="button" onClick=${() => setAction('deliver')}>${t('delayed.deliver')}…</button>
+      <button type="button" class="danger" onClick=${() => setAction('cancel')}>${t('delayed.cancel')}…</button>
     </p>`}
     <h3>${t('message.body')}</h3>
     <${Body} preview=${data.preview} />
@@ -36,22 +39,23 @@ export function DelayedDetails({id, done}) {
     <dl class="properties">
       ${Object.entries(data.properties).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}
     </dl>
-    ${isCancelling && html`<${CancelDialog} message=${message} done=${done} close=${() => setCancelling(false)} />`}`;
+    ${action && html`<${ActionDialog} action=${action} message=${message} done=${done} close=${() => setAction(null)} />`}`;
 }
 
-/** @param {{message: DelayedMessage, done: () => void, close: () => void}} props */
-function CancelDialog({message: {id, topic}, done, close}) {
+/** @param {{action: Action, message: DelayedMessage, done: () => void, close: () => void}} props */
+function ActionDialog({action, message: {id, topic}, done, close}) {
   const [reason, setReason] = useState('');
-  const preview = usePreview('DELETE', path('delayed', id));
+  const [method, resource] = action === 'cancel' ? ['DELETE', path('delayed', id)] : ['POST', path('delayed', id, 'deliver')];
+  const preview = usePreview(method, resource);
   const run = async () => {
-    await request('DELETE', path('delayed', id), {query: {reason}});
+    await request(method, resource, {query: {reason}});
     done();
-    return t('delayed.cancel.done');
+    return t(`delayed.${action}.done`);
   };
-  return html`<${Change} title=${t('delayed.cancel.title')} action=${t('delayed.cancel')} danger ready=${Boolean(preview.data)}
-      command=${command(['delayed', 'cancel'], [id], {reason: reason || undefined})} run=${run} close=${close}>
+  return html`<${Change} title=${t(`delayed.${action}.title`)} action=${t(`delayed.${action}`)} danger=${action === 'cancel'}
+      ready=${Boolean(preview.data)} command=${command(['delayed', action], [id], {reason: reason || undefined})} run=${run} close=${close}>
     <${Problem} error=${preview.error} />
-    ${preview.data && html`<p class="effect">${t('delayed.cancel.effect', {topic})}</p>`}
+    ${preview.data && html`<p class="effect">${t(`delayed.${action}.effect`, {topic})}</p>`}
     <${Field} label=${t('reason')} name="reason" value=${reason} onChange=${setReason} focus />
   <//>`;
 }

@@ -2,6 +2,7 @@
 import {ApiError, path, request} from '../app/api.js';
 import {command} from '../app/commands.js';
 import {t} from '../app/i18n.js';
+import {instantOf} from '../app/input.js';
 import {html, useState} from '../app/preact.js';
 import {go} from '../app/router.js';
 import {usePreview} from '../app/use-api.js';
@@ -31,7 +32,7 @@ export function ResetOffsets({group, close}) {
   const only = queues.find((it) => queueName(it) === chosen);
   const targets = ['EARLIEST', 'LATEST', 'TIME', ...(only ? ['OFFSET'] : [])];
   const to = targets.includes(wanted) ? wanted : 'EARLIEST';
-  const at = to === 'TIME' && time ? new Date(time).toISOString() : undefined;
+  const at = to === 'TIME' ? instantOf(time) : undefined;
   const offset = to === 'OFFSET' && /^\d+$/.test(digits) ? Number(digits) : undefined;
   const isComplete = topic !== '' && (to !== 'TIME' || at !== undefined) && (to !== 'OFFSET' || offset !== undefined);
   const resets = path('groups', group.name, 'offset-resets');
@@ -61,9 +62,9 @@ export function ResetOffsets({group, close}) {
     <${Field} label=${t('reset.to')} name="to" value=${to} onChange=${setTo}
       options=${targets.map((it) => [it, t(`reset.to.${it}`)])} />
     ${to === 'TIME' && html`<${Field} label=${t('reset.at')} name="at" type="datetime-local" step="1"
-      value=${time} onChange=${setTime} required />`}
+      value=${time} onChange=${setTime} problem=${time !== '' && !at && t('problem.time')} required />`}
     ${to === 'OFFSET' && html`<${Field} label=${t('reset.new')} name="offset" type="number" min="0"
-      value=${digits} onChange=${setDigits} required />`}
+      value=${digits} onChange=${setDigits} problem=${digits !== '' && offset === undefined && t('problem.offset')} required />`}
     <${Problem} error=${preview.error} />
     ${preview.data && html`<${Effect} reset=${preview.data} />`}
     ${(handled || (preview.data?.handled ?? 0) > 0) && html`<${Check} name="handled" checked=${handled} onChange=${setHandled}

@@ -73,7 +73,7 @@ function AddPermission({subject, close}) {
     return t('right.added', {user: subject, resource});
   };
   return html`<${Change} title=${t('right.add.title', {user: subject})} action=${t('right.add')}
-      ready=${/^\w+:./.test(resource) && actions.length > 0} command=${commandToAdd(subject, entry)} run=${run} close=${close}>
+      command=${commandToAdd(subject, entry)} run=${run} close=${close}>
     <${Field} label=${t('right.resource')} name="resource" value=${resource} onChange=${setResource}
       hint=${t('right.resource.hint')} required focus />
     <${Field} label=${t('right.decision')} name="decision" value=${decision} onChange=${setDecision}
@@ -120,7 +120,7 @@ export function LimitToTopics({close}) {
     go(['access', stored.subject]);
     return t('directory.limited', {name: stored.subject});
   };
-  return html`<${Change} title=${t('directory.limit')} action=${t('directory.limit')} ready=${name !== '' && entries.length > 1}
+  return html`<${Change} title=${t('directory.limit')} action=${t('directory.limit')} ready=${entries.length > 1}
       command=${entries.map((it) => commandToAdd(subject, it)).join(' && ')} run=${run} close=${close}>
     <${Field} label=${t('directory.kind')} name="kind" value=${prefix} onChange=${setPrefix}
       options=${[['sso-group/', t('directory.group')], ['sso/', t('directory.user')]]} />

@@ -2,6 +2,7 @@
 import {path, request} from '../app/api.js';
 import {command} from '../app/commands.js';
 import {t} from '../app/i18n.js';
+import {sizeOf, sizeText} from '../app/input.js';
 import {html, useState} from '../app/preact.js';
 import {Change, Field} from '../parts/dialog.js';
 
@@ -36,9 +37,29 @@ function optionOf({type, name}) {
   return {[name === '' ? `default-${type}` : type]: name};
 }
 
-/** @param {number | undefined} limit */
-function textOf(limit) {
-  return limit === UNLIMITED ? 'unlimited' : String(limit ?? '');
+/**
+ * @param {string} kind
+ * @param {number | undefined} limit
+ */
+function textOf(kind, limit) {
+  if (limit === UNLIMITED) {
+    return 'unlimited';
+  }
+  return limit && kind.startsWith('bytes') ? sizeText(limit) : String(limit ?? '');
+}
+
+/**
+ * Returns NaN if the text is not a limit.
+ *
+ * @param {string} kind
+ * @param {string} text
+ */
+function limitOf(kind, text) {
+  if (text.toLowerCase() === 'unlimited') {
+    return UNLIMITED;
+  }
+  const limit = kind.startsWith('bytes') || /^\d+$/.test(text) ? sizeOf(text) : NaN;
+  return limit >= 1 && Number.isSafeInteger(limit) ? limit : NaN;
 }
 
 /**
@@ -56,10 +77,10 @@ export function EditQuota({quota, existing = [], close}) {
   const isComplete = !isNamed || entity.name !== '';
   const stored = isComplete ? existing.find((it) => it.type === entity.type && it.name === entity.name) : undefined;
   const fields = KINDS.filter(({kind}) => entity.type === 'user' || kind !== 'connections')
-    .map((it) => ({...it, text: edits[it.field] ?? textOf(stored?.limits[it.field])}));
+    .map((it) => ({...it, text: edits[it.field] ?? textOf(it.kind, stored?.limits[it.field])}));
   const given = fields.filter((it) => it.text !== '');
   const run = async () => {
-    const body = Object.fromEntries(given.map((it) => [it.field, it.text === 'unlimited' ? UNLIMITED : Number(it.text)]));
+    const body = Object.fromEntries(given.map((it) => [it.field, limitOf(it.kind, it.text)]));
     await request('PUT', pathOf(entity), {query: {reason: reason || undefined}, body});
     return t('quota.saved', {name: entityOf(entity)});
   };
@@ -75,7 +96,8 @@ export function EditQuota({quota, existing = [], close}) {
     ${isNamed && html`<${Field} label=${t('quota.name')} name="name" value=${name} onChange=${setName} required />`}
     <p class="muted">${t('quota.hint')}</p>
     ${fields.map(({field, kind, text}) => html`<${Field} key=${kind} label=${t(`quota.kind.${kind}`)} name=${kind} value=${text}
-      pattern="[0-9]{1,13}|unlimited" onChange=${(/** @type {string} */ value) => setEdits((all) => ({...all, [field]: value.trim()}))} />`)}
+      problem=${text !== '' && Number.isNaN(limitOf(kind, text)) && t(kind.startsWith('bytes') ? 'quota.invalid.size' : 'quota.invalid.count')}
+      onChange=${(/** @type {string} */ value) => setEdits((all) => ({...all, [field]: value.trim()}))} />`)}
     <${Field} label=${t('quota.reason')} name="reason" value=${reason} onChange=${setReason} />
   <//>`;
 }

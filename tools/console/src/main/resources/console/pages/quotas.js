@@ -1,6 +1,7 @@
 // @ts-check
 import {bytes} from '../app/format.js';
 import {number, t} from '../app/i18n.js';
+import {sizeText} from '../app/input.js';
 import {html, useState} from '../app/preact.js';
 import {route} from '../app/router.js';
 import {may} from '../app/session.js';
@@ -27,6 +28,16 @@ function amount(kind, value) {
   return kind.startsWith('bytes') ? bytes(value) : number(value);
 }
 
+/**
+ * Formats a limit in bytes as it was entered, if it was entered with a unit.
+ *
+ * @param {string} kind
+ * @param {number | undefined} value
+ */
+function limit(kind, value) {
+  return value && value % 1024 === 0 && kind.startsWith('bytes') ? sizeText(value) : amount(kind, value);
+}
+
 /** The limits of the recently active users and topics, and their use. */
 function Usage() {
   const {query} = useStore(route);
@@ -43,7 +54,7 @@ function Usage() {
         columns: [
           {title: t('quota.entity'), wrap: true, cell: (it) => (it.broker ? `${entityOf(it)} (${it.broker})` : entityOf(it))},
           {title: t('quota.kind'), sort: (it) => it.quota, cell: (it) => t(`quota.kind.${it.quota}`)},
-          {title: t('quota.limit'), numeric: true, sort: (it) => it.limit, cell: (it) => amount(it.quota, it.limit)},
+          {title: t('quota.limit'), numeric: true, sort: (it) => it.limit, cell: (it) => limit(it.quota, it.limit)},
           {title: t('quota.current'), numeric: true, sort: (it) => it.current, cell: (it) => amount(it.quota, it.current)},
           {title: t('quota.delayed'), numeric: true, spare: true, sort: (it) => it.delayed, cell: (it) => number(it.delayed)},
           {title: t('quota.refused'), numeric: true, sort: (it) => it.refused, cell: (it) => number(it.refused)},
@@ -77,7 +88,7 @@ export function Quotas() {
         columns: [
           {title: t('quota.entity'), wrap: true, cell: (it) => (it.exists ? entityOf(it) : t('quota.missing', {name: entityOf(it)}))},
           ...KINDS.map(({field, kind}) => ({
-            title: t(`quota.kind.${kind}`), numeric: true, cell: (/** @type {Quota} */ it) => amount(kind, it.limits[field]),
+            title: t(`quota.kind.${kind}`), numeric: true, cell: (/** @type {Quota} */ it) => limit(kind, it.limits[field]),
           })),
           {title: t('quota.actions'), control: true, numeric: true, cell: actions},
         ],

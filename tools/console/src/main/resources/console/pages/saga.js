@@ -46,7 +46,7 @@ export function SagaDetails({id}) {
   if (!data) {
     return html`<${Problem} error=${error} retry=${reload} />`;
   }
-  const {saga, notes, proposal} = data;
+  const {saga, notes, proposal, unserved = []} = data;
   const wishes = wishesOf(saga).filter((it) => may(it.wish === 'RETRY' ? 'OPERATE' : 'SETTLE'));
   const close = () => {
     setWish(null);
@@ -60,6 +60,7 @@ export function SagaDetails({id}) {
       ${saga.cause && html`<span>${saga.cause}</span>`}
     </p>
     <dl class="ids"><dt>${t('saga.id')}</dt><dd><${Id} value=${saga.id} /></dd></dl>
+    ${unserved.map((step) => html`<p class="callout">${t('saga.unserved', {step})}</p>`)}
     ${proposal && html`<${Proposed} proposal=${proposal} choose=${setWish} />`}
     ${wishes.length > 0 && html`<p class="buttons">
       ${wishes.map((it) => html`<button type="button" onClick=${() => setWish(it)}>${t(`steer.${it.wish}`, {step: it.step})}…</button>`)}

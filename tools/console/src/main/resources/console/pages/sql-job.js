@@ -4,7 +4,7 @@ import {command} from '../app/commands.js';
 import {t} from '../app/i18n.js';
 import {html, useEffect, useState} from '../app/preact.js';
 import {go, href} from '../app/router.js';
-import {may} from '../app/session.js';
+import {may, mayChangeJobs} from '../app/session.js';
 import {useApi, usePreview} from '../app/use-api.js';
 import {Change, Check, Field} from '../parts/dialog.js';
 import {Mark} from '../parts/marks.js';
@@ -60,7 +60,7 @@ export function JobDetails({name, changed, edit}) {
     ${errors.filter(Boolean).map((text) => html`<p class="callout wrap">${text}</p>`)}
     <p class="buttons">
       <button type="button" onClick=${() => edit(job)}>${t('sql.edit')}</button>
-      ${[...(job.state === 'PARKED' ? ['start'] : []), ['STOPPED', 'FAILED'].includes(job.state) ? 'start' : 'stop', 'delete'].map((it) =>
+      ${mayChangeJobs() && [...(job.state === 'PARKED' ? ['start'] : []), ['STOPPED', 'FAILED'].includes(job.state) ? 'start' : 'stop', 'delete'].map((it) =>
         html`<button type="button" onClick=${() => setVerb(it)}>${t(`sql.${it}`)}…</button>`)}
     </p>
     <dl class="properties">

@@ -1,9 +1,11 @@
 // @ts-check
 import {path, request} from '../app/api.js';
+import {draftStore} from '../app/drafts.js';
 import {t} from '../app/i18n.js';
 import {html, useLayoutEffect, useRef, useState} from '../app/preact.js';
 import {go, href, route} from '../app/router.js';
-import {store, useStore} from '../app/store.js';
+import {mayChangeJobs} from '../app/session.js';
+import {useStore} from '../app/store.js';
 import {useApi} from '../app/use-api.js';
 import {Field} from '../parts/dialog.js';
 import {Problem} from '../parts/problem.js';
@@ -15,7 +17,7 @@ import {TrialResults, useTrial} from './sql-trial.js';
 const REFRESH_MS = 5000;
 
 /** The editor's content, which survives a visit to another page. `job` is the job being edited. */
-const draft = store(/** @type {{script: string, job?: Job}} */ ({script: ''}));
+const draft = draftStore(/** @type {{script: string, job?: Job}} */ ({script: ''}));
 
 /** The SQL editor and the list of jobs. */
 export function Sql() {
@@ -78,7 +80,7 @@ function ScriptEditor({saved}) {
       ${trial?.isRunning
         ? html`<button type="button" onClick=${stop}>${t('sql.stop')}</button>`
         : html`<button type="button" disabled=${isEmpty} onClick=${() => start(script, true)}>${t('sql.follow')}</button>`}
-      <button type="button" disabled=${isEmpty} onClick=${() => setSaving(true)}>${t('sql.save')}…</button>
+      ${mayChangeJobs() && html`<button type="button" disabled=${isEmpty} onClick=${() => setSaving(true)}>${t('sql.save')}…</button>`}
     </p>
     ${trial && html`<${TrialResults} trial=${trial} />`}
     ${isSaving && html`<${SaveJob} script=${script} job=${job} saved=${saved} close=${() => setSaving(false)} />`}`;

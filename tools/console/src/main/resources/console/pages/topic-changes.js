@@ -22,6 +22,8 @@ export function CreateTopic({close}) {
   const [name, setName] = useState('');
   const [queues, setQueues] = useState('8');
   const [type, setType] = useState(/** @type {string | undefined} */ (undefined));
+  const brokers = /** @type {Answer<Cluster>} */ (useApi('cluster')).data?.brokers.length ?? 0;
+  const total = brokers > 1 ? `${t('topic.queues.total', {brokers, count: brokers * Number(queues)})} ` : '';
   const run = async () => {
     await request('POST', 'topics', {body: {name, queues: Number(queues), type}});
     go(['topics', name]);
@@ -30,8 +32,8 @@ export function CreateTopic({close}) {
   return html`<${Change} title=${t('topic.create')} action=${t('topic.create')} ready=${name !== ''}
       command=${command(['topic', 'create'], [name], {queues, type})} run=${run} close=${close}>
     <${Field} label=${t('topic.name')} name="name" value=${name} onChange=${setName} required focus />
-    <${Field} label=${t('topic.queues')} name="queues" type="number" min="1" value=${queues} onChange=${setQueues}
-      hint=${t('topic.queues.hint')} required />
+    <${Field} label=${t(brokers > 1 ? 'topic.queues.each' : 'topic.queues')} name="queues" type="number" min="1" value=${queues} onChange=${setQueues}
+      hint=${total + t('topic.queues.hint')} required />
     <${TypeField} value=${type ?? 'MIXED'} onChange=${setType} />
   <//>`;
 }
@@ -56,7 +58,8 @@ export function ChangeTopic({topic, close}) {
     usePreview('PUT', isChanged ? path('topics', topic.name) : null, {query: {preview: true}, body}));
   const run = async () => {
     const changed = await request('PUT', path('topics', topic.name), {body});
-    return changed.note ?? t('topic.changed', {name: topic.name});
+    // The dialog has shown the note already, unless the topic has changed since the preview.
+    return [t('topic.changed', {name: topic.name}), changed.note !== preview.data?.note && changed.note].filter(Boolean).join('. ');
   };
   return html`<${Change} title=${t('topic.change.title', {name: topic.name})} action=${t('topic.change')}
       ready=${Boolean(preview.data ?? preview.error)} run=${run} close=${close}>

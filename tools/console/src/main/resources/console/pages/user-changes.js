@@ -17,7 +17,7 @@ const ROLES = ['LOOK', 'OPERATE', 'MAINTAIN', 'SETTLE', 'ADMIN', 'UNMASK'];
 export function EditUser({user, close}) {
   const [name, setName] = useState(user?.name ?? '');
   const [secret, setSecret] = useState('');
-  const [roles, setRoles] = useState(/** @type {Role[]} */ (user?.roles ?? ['LOOK']));
+  const [roles, setRoles] = useState(/** @type {Role[]} */ (user?.roles ?? []));
   const [enabled, setEnabled] = useState(user?.enabled ?? true);
   // The version at the time when the form was filled.
   const [version] = useState(user?.version);
@@ -27,12 +27,10 @@ export function EditUser({user, close}) {
     go(['access', name]);
     return t(user ? 'user.changed' : 'user.added', {name});
   };
-  const isReady = name !== '' && (Boolean(user) || secret !== '');
   const options = {roles: roles.join(',').toLowerCase() || 'none', enabled: enabled === (user?.enabled ?? true) ? undefined : String(enabled)};
   return html`<${Change}
       title=${user ? t('user.change.title', {name}) : t('user.add')}
       action=${t(user ? 'user.change' : 'user.add')}
-      ready=${isReady}
       command=${command(['user', user ? 'update' : 'create'], [name], options)}
       run=${run}
       close=${close}>
@@ -41,6 +39,7 @@ export function EditUser({user, close}) {
       autocomplete="new-password" required=${!user} hint=${t(user ? 'user.secret.keep' : 'user.secret.hint')} />
     <fieldset>
       <legend>${t('user.roles')}</legend>
+      <p class="muted">${t('user.roles.hint')}</p>
       <${Choices} names=${ROLES} chosen=${roles} choose=${setRoles} label=${roleText} />
     </fieldset>
     <${Check} label=${t('user.enabled')} name="enabled" checked=${enabled} onChange=${setEnabled} />

@@ -28,7 +28,8 @@ export function UserDetails({name, changed}) {
       ${!user.data.enabled && html`<span>${t('user.disabled')}</span>`}
       <a href=${href(['audit'], {user: name})}>${t('user.audit')}</a>
     </p>
-    ${may('ADMIN') && html`<p class="buttons">
+    ${user.data.builtIn && html`<p class="muted">${t('user.built-in')}</p>`}
+    ${may('ADMIN') && !user.data.builtIn && html`<p class="buttons">
       <button type="button" onClick=${() => setDialog('edit')}>${t('user.change')}…</button>
       <button type="button" onClick=${() => setDialog('delete')}>${t('user.delete')}…</button>
     </p>`}

@@ -1,10 +1,11 @@
 // @ts-check
 import {ApiError, pendingBrokers} from '../app/api.js';
 import {t} from '../app/i18n.js';
-import {html, useEffect, useRef, useState} from '../app/preact.js';
+import {TIME_RANGE} from '../app/input.js';
+import {html, useEffect, useLayoutEffect, useRef, useState} from '../app/preact.js';
 import {store, useStore} from '../app/store.js';
 import {Command} from './copy.js';
-import {Problem} from './problem.js';
+import {Problem, unexpected} from './problem.js';
 
 /** The last action's result, also announced by screen readers. */
 const notice = store('');
@@ -46,10 +47,7 @@ export function Change({title, action, danger, ready = true, command, run, close
       tell(pendingBrokers.get() ? `${result} ${t('brokers.pending', {brokers: pendingBrokers.get()})}` : result);
       dialog.current?.close();
     } catch (problem) {
-      if (!(problem instanceof ApiError)) {
-        throw problem;
-      }
-      setError(problem);
+      setError(problem instanceof ApiError ? problem : unexpected(problem));
       refused?.();
     } finally {
       setBusy(false);
@@ -74,16 +72,19 @@ export function Change({title, action, danger, ready = true, command, run, close
  * @param {{
  *   label: string, name: string, value: string, onChange: (value: string) => void, hint?: string,
  *   type?: string, required?: boolean, long?: boolean, options?: Array<[string, string]>,
- *   placeholder?: string, autocomplete?: string, focus?: boolean, pattern?: string}} props
+ *   placeholder?: string, autocomplete?: string, focus?: boolean, problem?: string | false}} props
+ *   `problem` says why the value is refused, and keeps the form from being submitted
  */
-export function Field({label, name, value, onChange, hint, type = 'text', long, options, focus, ...more}) {
-  const input = useRef(/** @type {HTMLElement | null} */ (null));
+export function Field({label, name, value, onChange, hint, problem, type = 'text', long, options, focus, ...more}) {
+  const input = useRef(/** @type {HTMLInputElement | null} */ (null));
+  useLayoutEffect(() => input.current?.setCustomValidity(problem || ''), [problem]);
   useEffect(() => {
     if (focus) {
       input.current?.focus();
     }
   }, []);
   const common = {
+    ...(type === 'datetime-local' && TIME_RANGE),
     ...more,
     ref: input,
     name,
@@ -99,7 +100,7 @@ export function Field({label, name, value, onChange, hint, type = 'text', long, 
       : long
         ? html`<textarea rows="3" spellcheck="false" ...${common}></textarea>`
         : html`<input type=${type} spellcheck="false" autocomplete="off" ...${common} />`}
-    ${hint && html`<small>${hint}</small>`}
+    ${problem ? html`<small class="refusal">${problem}</small>` : hint && html`<small>${hint}</small>`}
   </label>`;
 }
 

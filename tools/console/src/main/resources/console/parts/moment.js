@@ -1,5 +1,6 @@
 // @ts-check
 import {t} from '../app/i18n.js';
+import {TIME_RANGE, instantOf} from '../app/input.js';
 import {html, useEffect, useRef} from '../app/preact.js';
 import {filter, route} from '../app/router.js';
 import {useStore} from '../app/store.js';
@@ -22,14 +23,14 @@ export function Moment({name, label = t(`filter.${name}`)}) {
     }
   }, [wanted]);
   const changed = (/** @type {any} */ {target: {value}}) => {
-    const at = new Date(value);
+    const at = instantOf(value);
     // A partly typed year is in the first centuries: ignore it.
-    if (value === '' || at.getTime() > 0) {
-      filter({offset: '', [name]: value && at.toISOString()});
+    if (value === '' || at) {
+      filter({offset: '', [name]: at});
     }
   };
   return html`<label class="moment">${label}
-    <input ref=${input} name=${name} type="datetime-local" onChange=${changed} />
+    <input ref=${input} name=${name} type="datetime-local" ...${TIME_RANGE} onChange=${changed} />
   </label>`;
 }
 

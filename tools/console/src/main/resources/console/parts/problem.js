@@ -1,11 +1,12 @@
 // @ts-check
+import {ApiError} from '../app/api.js';
 import {t} from '../app/i18n.js';
 import {html} from '../app/preact.js';
 
 /**
  * The server's error message, with a retry button.
  *
- * @param {{error?: import('../app/api.js').ApiError, retry?: () => void}} props
+ * @param {{error?: ApiError, retry?: () => void}} props
  */
 export function Problem({error, retry}) {
   if (!error) {
@@ -16,6 +17,15 @@ export function Problem({error, retry}) {
     ${error.hint && html`<p>${error.hint}</p>`}
     ${retry && html`<button type="button" onClick=${retry}>${t('problem.retry')}</button>`}
   </div>`;
+}
+
+/**
+ * Describes a defect of the console like an error of the server.
+ *
+ * @param {unknown} error
+ */
+export function unexpected(error) {
+  return new ApiError(500, {detail: t('problem.unexpected'), hint: String(error)});
 }
 
 /**

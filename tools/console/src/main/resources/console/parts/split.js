@@ -1,6 +1,7 @@
 // @ts-check
 import {t} from '../app/i18n.js';
 import {html, useEffect} from '../app/preact.js';
+import {ErrorBoundary} from './boundary.js';
 
 /**
  * A list with the selected item's details, which Escape closes.
@@ -26,7 +27,7 @@ export function Split({list, details, back}) {
     <section class="list">${list}</section>
     ${isOpen && html`<aside class="details">
       <a class="close" href=${back} title=${t('details.close')} aria-label=${t('details.close')}>✕</a>
-      ${details}
+      <${ErrorBoundary}>${details}<//>
     </aside>`}
   </div>`;
 }

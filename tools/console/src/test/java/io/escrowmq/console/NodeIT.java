@@ -34,6 +34,7 @@ final class NodeIT {
         "--test",
         NODE.resolve("api.test.mjs").toString(),
         NODE.resolve("commands.test.mjs").toString(),
+        NODE.resolve("input.test.mjs").toString(),
         NODE.resolve("series.test.mjs").toString(),
         NODE.resolve("sorting.test.mjs").toString(),
         NODE.resolve("syntax.test.mjs").toString(),

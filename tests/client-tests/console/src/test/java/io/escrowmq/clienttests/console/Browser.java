@@ -237,6 +237,35 @@ final class Browser implements AutoCloseable {
         });
   }
 
+  /** Sets a value that the keyboard cannot enter in the same way in every browser. */
+  void setValue(String field, String value) {
+    patiently(
+        "set " + field,
+        () -> {
+          driver.executeScript(
+              "arguments[0].value = arguments[1]; arguments[0].dispatchEvent(new Event('input'))",
+              visible(By.name(field)),
+              value);
+          return true;
+        });
+  }
+
+  String value(String field) {
+    return Objects.requireNonNull(visible(By.name(field)).getDomProperty("value"));
+  }
+
+  /** Answers the page's requests whose URL has this part, until the page is loaded anew. */
+  void mockResponses(String urlPart, String json) {
+    driver.executeScript(
+        """
+        const [part, json] = arguments;
+        const real = fetch;
+        window.fetch = async (url, ...more) => String(url).includes(part) ? new Response(json) : real(url, ...more);
+        """,
+        urlPart,
+        json);
+  }
+
   /** Presses keys wherever the focus is. */
   void press(CharSequence... keys) {
     driver.switchTo().activeElement().sendKeys(keys);

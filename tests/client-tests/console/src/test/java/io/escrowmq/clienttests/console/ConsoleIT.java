@@ -351,6 +351,7 @@ final class ConsoleIT {
     browser.click("Add a user");
     browser.write("name", "ann");
     browser.write("secret", "ann-secret-1");
+    browser.tick("LOOK");
     browser.click(By.cssSelector("dialog button.primary"));
     browser.sees("User ann created");
     browser.open("audit");

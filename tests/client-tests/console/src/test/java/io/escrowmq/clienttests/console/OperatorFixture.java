@@ -38,7 +38,7 @@ final class OperatorFixture implements AutoCloseable {
     public OperatorFixture resolveParameter(ParameterContext parameter, ExtensionContext context) {
       ExtensionContext.Store store = context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL);
       // Start the browser first, so that nothing else starts on a machine without one.
-      Browser browser = store.computeIfAbsent(Browser.class, _ -> Browser.start(), Browser.class);
+      Browser browser = SharedBrowserResolver.browserOf(context);
       OperatorFixture fixture =
           store.computeIfAbsent(
               OperatorFixture.class, _ -> new OperatorFixture(browser), OperatorFixture.class);
@@ -59,7 +59,6 @@ final class OperatorFixture implements AutoCloseable {
       others.forEach(ServerProcess::close);
       throw e;
     }
-    browser.at(server.http() + "/console/");
   }
 
   private static ServerProcess start(String name) {
@@ -132,6 +131,7 @@ final class OperatorFixture implements AutoCloseable {
   /** Reloads the console, and replaces its session. */
   void logIn(String user, String secret) {
     browser.leave();
+    browser.at(server.http() + "/console/");
     browser.open("overview");
     browser.sees("EscrowMQ");
     if (browser.shows(By.name("log-out"))) {

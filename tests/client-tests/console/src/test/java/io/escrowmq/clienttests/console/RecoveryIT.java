@@ -15,15 +15,15 @@ import java.util.Map;
 import org.apache.rocketmq.remoting.netty.NettyClientConfig;
 import org.apache.rocketmq.remoting.netty.NettyRemotingClient;
 import org.apache.rocketmq.remoting.protocol.RemotingCommand;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.openqa.selenium.By;
 
 /**
  * An operator reconciles a sender's restore. The test is the relay; see {@code
  * docs/internals/formats/outbox.md}.
  */
-@Tag("campaign")
+@ExtendWith(SharedBrowserResolver.class)
 final class RecoveryIT {
 
   private static final int PULL = 11;
@@ -43,11 +43,10 @@ final class RecoveryIT {
   private String broker = "";
 
   @Test
-  void followsTheFindingExportsTheMessagesAndClosesTheEvent() throws Exception {
-    try (Browser browser = Browser.start();
-        ServerProcess server =
-            ServerProcess.start(
-                ServerProcess.newFolder("recovery"), "--escrowmq.topics.auto-create=true")) {
+  void followsTheFindingExportsTheMessagesAndClosesTheEvent(Browser browser) throws Exception {
+    try (ServerProcess server =
+        ServerProcess.start(
+            ServerProcess.newFolder("recovery"), "--escrowmq.topics.auto-create=true")) {
       broker = server.remoting();
       relay.start();
       sendAndRestore();

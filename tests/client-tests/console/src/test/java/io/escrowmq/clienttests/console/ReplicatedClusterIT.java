@@ -1,0 +1,97 @@
+package io.escrowmq.clienttests.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.escrowmq.server.process.ServerProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.openqa.selenium.By;
+
+/** The console of a cluster on {@code raft} with three members and two shards. */
+@ExtendWith(SharedBrowserResolver.class)
+final class ReplicatedClusterIT {
+
+  private final List<ServerProcess> servers = new ArrayList<>();
+
+  @AfterEach
+  void stopServers() {
+    servers.forEach(ServerProcess::kill);
+  }
+
+  @Test
+  void showsTheReplicasAndALostMember(Browser browser) throws Exception {
+    List<String> members = freeAddresses();
+    members.forEach(member -> servers.add(launch(member, members)));
+    servers.forEach(ServerProcess::awaitReady);
+    browser.at(servers.getFirst().http() + "/console/");
+    await("both shards to be served")
+        .atMost(Duration.ofMinutes(2))
+        .until(() ->
+            servers.getFirst().get("/api/v1/cluster").split("\"served\":true", -1).length == 3);
+
+    browser.open("cluster");
+    browser.sees("Where shards are stored", "leader", "follower");
+    browser.sees(members.toArray(String[]::new));
+    assertThat(browser.text()).containsSubsequence("Replicas", "Addresses of this server");
+    browser.screenshot("cluster-raft");
+
+    createsAndResizesATopic(browser);
+
+    servers.getLast().kill();
+    browser.open("cluster");
+    browser.sees(members.getLast() + " unreachable", "leader");
+    browser.screenshot("cluster-raft-lost");
+  }
+
+  private static void createsAndResizesATopic(Browser browser) {
+    By confirm = By.cssSelector("dialog button.primary");
+    browser.open("topics");
+    browser.click("New topic…");
+    browser.write("name", "postings");
+    browser.write("queues", "2");
+    browser.sees("Queues on each broker", "4 queues in total");
+    browser.screenshot("cluster-topic-create");
+    browser.click(confirm);
+    browser.click("Change…");
+    browser.write("queues", "3");
+    browser.sees("Ordering keys move");
+    browser.click(confirm);
+    browser.sees("Topic postings updated");
+    browser.seesNoMore("Ordering keys move");
+  }
+
+  private static List<String> freeAddresses() throws IOException {
+    InetAddress loopback = InetAddress.getLoopbackAddress();
+    try (ServerSocket first = new ServerSocket(0, 1, loopback);
+        ServerSocket second = new ServerSocket(0, 1, loopback);
+        ServerSocket third = new ServerSocket(0, 1, loopback)) {
+      return List.of(first, second, third).stream()
+          .map(it -> "127.0.0.1:" + it.getLocalPort())
+          .toList();
+    }
+  }
+
+  private static ServerProcess launch(String member, List<String> members) {
+    return ServerProcess.launch(
+        Path.of(System.getProperty("java.home"), "bin", "java"),
+        ServerProcess.jar(),
+        ServerProcess.newFolder("replicated").resolve("data"),
+        List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+        List.of(
+            "--escrowmq.storage.type=raft",
+            "--escrowmq.storage.raft.ring-bytes=8MB",
+            "--escrowmq.storage.raft.address=" + member,
+            "--escrowmq.storage.raft.members=" + String.join(",", members),
+            "--escrowmq.cluster.shards=2",
+            "--escrowmq.cluster.server-name=server-" + members.indexOf(member)));
+  }
+}
