@@ -366,6 +366,7 @@ interface WaitingKey {
 }
 
 interface GroupSettings {
+  version?: string;
   maxRetries: number;
   retryDelaysMs: number[];
   attributes?: Record<string, string>;
@@ -616,6 +617,8 @@ interface Job {
 
 interface JobChangeResult {
   version: number;
+  changed: boolean;
+  contentVersion?: string;
   keptState: string[];
   newState: string[];
   droppedState: string[];
@@ -710,6 +713,7 @@ interface Quota {
   name: string;
   exists: boolean;
   limits: Record<string, number | undefined>;
+  version: string;
 }
 
 interface QuotaUsage {

@@ -12,18 +12,19 @@ const REFRESH_MS = 10_000;
 
 /**
  * @typedef {{brokers: string[], exists: boolean, settings: string[], command?: string}} Variant
- * @typedef {Variant & {kind: string, name: string}} NamedVariant
+ * @typedef {Variant & {kind: string, name: string, version: string}} NamedVariant
  */
 
 /** The topics, groups, users and other objects of the catalog that differ between brokers. */
 export function BrokerDifferences() {
-  const {data, error, reload} = /** @type {Answer<{differences: Array<{kind: string, name: string, variants: Variant[]}>}>} */ (
+  const {data, error, reload} = /** @type {Answer<{differences: Array<{kind: string, name: string, version: string, variants: Variant[]}>}>} */ (
     useApi('configuration/differences', {every: REFRESH_MS}));
   const [chosen, setChosen] = useState(/** @type {NamedVariant | null} */ (null));
-  const rows = data?.differences.flatMap(({kind, name, variants}) => variants.map((it) => ({
+  const rows = data?.differences.flatMap(({kind, name, version, variants}) => variants.map((it) => ({
     ...it,
     kind,
     name,
+    version,
     settings: it.settings.filter((setting) => !variants.every((other) => other.settings.includes(setting))),
   }))) ?? [];
   const close = () => {
@@ -54,12 +55,12 @@ function settingsOf({exists, settings}) {
 
 /** @param {{variant: NamedVariant, close: () => void}} props */
 function ResolveDialog({variant, close}) {
-  const {kind, name, exists, brokers: [from]} = variant;
+  const {kind, name, version, exists, brokers: [from]} = variant;
   const [reason, setReason] = useState('');
   const [confirm, setConfirm] = useState(/** @type {boolean | undefined} */ (undefined));
   const run = async () => {
     try {
-      await request('POST', 'configuration/resolutions', {body: {kind, name, from, confirm, reason: reason || undefined}});
+      await request('POST', 'configuration/resolutions', {body: {kind, name, from, version, confirm, reason: reason || undefined}});
     } catch (error) {
       if (error instanceof ApiError && error.code === 'CONFIRMATION_REQUIRED') {
         setConfirm(false);

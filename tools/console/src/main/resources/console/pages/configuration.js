@@ -9,6 +9,7 @@ import {useStore} from '../app/store.js';
 import {Code} from '../parts/code.js';
 import {Change, Check, Field} from '../parts/dialog.js';
 import {download} from '../parts/download.js';
+import {useLossLimit} from '../parts/loss-limit.js';
 import {Problem} from '../parts/problem.js';
 import {table} from '../parts/table.js';
 
@@ -16,7 +17,7 @@ const FILE_NAME = 'topology.yaml';
 
 /**
  * @typedef {{action: string, object: string, removed: string[], added: string[], needsConfirmation: boolean,
- *   messages: number, unread: number, brokers?: string[]}} ObjectChange
+ *   messages: number, unread: number, brokers?: string[], version: string}} ObjectChange
  * @typedef {{changes: ObjectChange[], unlisted: string[], notes: string[], complete: boolean}} Diff
  * @typedef {{yaml: string, prune: boolean, diff: Diff}} Comparison
  */
@@ -57,24 +58,28 @@ function Differences({diff}) {
 }
 
 /**
- * Applies the compared file; the server refuses a destructive change that the comparison did not show.
+ * Applies the compared file; the server refuses any change that the comparison did not show.
  *
  * @param {{comparison: Comparison, close: () => void}} props
  */
 function ApplyDialog({comparison: {yaml, prune, diff}, close}) {
   const [reason, setReason] = useState('');
   const destructive = diff.changes.filter((it) => it.needsConfirmation);
-  const confirmed = Object.fromEntries(destructive.map((it) => [`${it.action} ${it.object}`, it.unread]));
+  const limit = useLossLimit(() => {});
+  const confirmed = Object.fromEntries(destructive.map((it) => [`${it.action} ${it.object}`, limit.of(it.unread)]));
+  const versions = Object.fromEntries(diff.changes.map((it) => [it.object, it.version]));
   const run = async () => {
     for (let complete = false; !complete;) {
-      ({complete} = await request('PUT', 'configuration', {body: {yaml, prune, confirmed, reason}}));
+      ({complete} = await request('PUT', 'configuration', {body: {yaml, prune, confirmed, versions, reason}}));
     }
     draft.set({...draft.get(), file: {notes: [], ...draft.get().file, yaml}});
     return t('configuration.applied');
   };
   return html`<${Change} title=${t('configuration.apply.title', {count: diff.changes.length})} action=${t('configuration.apply')}
-      danger=${destructive.length > 0} command=${command(['apply'], [FILE_NAME], {prune: prune ? '' : undefined})} run=${run} close=${close}>
+      danger=${destructive.length > 0} command=${command(['apply'], [FILE_NAME], {prune: prune ? '' : undefined})} run=${run}
+      refused=${limit.refused} close=${close}>
     ${destructive.length > 0 && html`<p><strong>${t('configuration.destructive', {objects: destructive.map((it) => it.object).join(', ')})}</strong></p>`}
+    ${limit.control}
     <${Field} label=${t('configuration.reason')} name="reason" value=${reason} onChange=${setReason} focus />
   <//>`;
 }

@@ -1,5 +1,5 @@
 // @ts-check
-import {ApiError, path, request} from '../app/api.js';
+import {path, request} from '../app/api.js';
 import {command} from '../app/commands.js';
 import {t} from '../app/i18n.js';
 import {instantOf} from '../app/input.js';
@@ -7,6 +7,7 @@ import {html, useState} from '../app/preact.js';
 import {go} from '../app/router.js';
 import {usePreview} from '../app/use-api.js';
 import {Change, Check, Field} from '../parts/dialog.js';
+import {useLossLimit} from '../parts/loss-limit.js';
 import {Problem} from '../parts/problem.js';
 import {figure, table} from '../parts/table.js';
 import {queueName} from './group-queues.js';
@@ -41,8 +42,9 @@ export function ResetOffsets({group, close}) {
   const preview = /** @type {Foreseen<Reset>} */ (usePreview('POST', isComplete ? resets : null, {query, body}));
   const target = to === 'TIME' ? {at: at ?? 'TIME'} : {[to.toLowerCase()]: to === 'OFFSET' ? digits || 'N' : ''};
   const options = {...query, queue: only?.queue.toString(), ...target, handled: handled ? '' : undefined, reason: reason || undefined};
+  const limit = useLossLimit(preview.again);
   const run = async () => {
-    const expected = preview.data?.skipped;
+    const expected = to === 'OFFSET' ? preview.data?.skipped : limit.of(preview.data?.skipped);
     const done = await request('POST', resets, {query, body: {...body, expected, reason: reason || undefined}});
     return t('reset.done', {group: group.name, again: done.again, skipped: done.skipped});
   };
@@ -53,7 +55,7 @@ export function ResetOffsets({group, close}) {
       ready=${Boolean(preview.data)}
       command=${command(['group', 'reset'], [group.name, topic], options)}
       run=${run}
-      refused=${preview.again}
+      refused=${to === 'OFFSET' ? preview.again : limit.refused}
       close=${close}>
     <${Field} label=${t('reset.topic')} name="topic" value=${topic} onChange=${setTopic}
       options=${topics.map((it) => [it, it])} focus />
@@ -67,6 +69,7 @@ export function ResetOffsets({group, close}) {
       value=${digits} onChange=${setDigits} problem=${digits !== '' && offset === undefined && t('problem.offset')} required />`}
     <${Problem} error=${preview.error} />
     ${preview.data && html`<${Effect} reset=${preview.data} />`}
+    ${limit.control}
     ${(handled || (preview.data?.handled ?? 0) > 0) && html`<${Check} name="handled" checked=${handled} onChange=${setHandled}
       label=${handled ? t('letter.handled.include') : t('letter.handled.omitted', {count: preview.data?.handled})} />`}
     <${Field} label=${t('reason')} name="reason" value=${reason} onChange=${setReason} />
@@ -135,14 +138,16 @@ function delayText(ms) {
 
 export const MAX_RATE = 'consume.max.tps';
 
-/** @param {{name: string, settings: GroupSettings, close: () => void}} props */
+/**
+ * Sends only the edited fields. The others show the group's current settings, which the page keeps up to date.
+ *
+ * @param {{name: string, settings: GroupSettings, close: () => void}} props
+ */
 export function EditSettings({name, settings, close}) {
-  const [before] = useState(settings.retryDelaysMs.map(delayText).join(', '));
-  const [retries, setRetries] = useState(String(settings.maxRetries));
-  const [delays, setDelays] = useState(before);
+  const [retries, setRetries] = useState(/** @type {string | undefined} */ (undefined));
+  const [delays, setDelays] = useState(/** @type {string | undefined} */ (undefined));
   const [keepUnfinished, setKeepUnfinished] = useState(/** @type {boolean | undefined} */ (undefined));
   const [retention, setRetention] = useState(/** @type {string | undefined} */ (undefined));
-  const [confirm, setConfirm] = useState(/** @type {true | undefined} */ (undefined));
   const [ordered, setOrdered] = useState(/** @type {boolean | undefined} */ (undefined));
   const [start, setStart] = useState(/** @type {string | undefined} */ (undefined));
   const [rate, setRate] = useState(/** @type {string | undefined} */ (undefined));
@@ -150,9 +155,9 @@ export function EditSettings({name, settings, close}) {
   const startFrom = start === '' ? 'default' : start;
   const deadLetterRetention = retention === '' ? 'default' : retention;
   const [reason, setReason] = useState('');
-  const retryDelays = delays === before ? undefined : delays.split(',').map((it) => it.trim()).filter(Boolean);
+  const retryDelays = delays?.split(',').map((it) => it.trim()).filter(Boolean);
   const options = {
-    'max-retries': retries || 'N',
+    'max-retries': retries === '' ? 'N' : retries,
     'retry-delays': retryDelays && (retryDelays.join(',') || 'default'),
     ordered: ordered?.toString(),
     'max-rate': maxRate?.toString(),
@@ -161,27 +166,25 @@ export function EditSettings({name, settings, close}) {
     'dead-letter-retention': deadLetterRetention,
     reason: reason || undefined,
   };
+  const endsKeeping = Boolean(settings.keepUnfinished) && keepUnfinished === false;
+  const kept = /** @type {Foreseen<Loss>} */ (usePreview('DELETE', endsKeeping ? path('groups', name) : null));
+  const limit = useLossLimit(kept.again);
   const run = async () => {
     const body = {
-      maxRetries: Number(retries), retryDelays, ordered, maxRate, startFrom, keepUnfinished, deadLetterRetention, confirm,
-      reason: options.reason,
+      maxRetries: retries === undefined ? undefined : Number(retries),
+      retryDelays, ordered, maxRate, startFrom, keepUnfinished, deadLetterRetention, reason: options.reason,
     };
-    try {
-      await request('PUT', path('groups', name), {body});
-    } catch (error) {
-      if (error instanceof ApiError && error.code === 'CONFIRMATION_REQUIRED') {
-        setConfirm(true);
-      }
-      throw error;
-    }
+    const query = {version: settings.version, expected: endsKeeping ? limit.of(kept.data?.messages) : undefined};
+    await request('PUT', path('groups', name), {query, body});
     return t('group.edit.done', {name});
   };
-  return html`<${Change} title=${t('group.edit.title', {name})} action=${t(confirm ? 'group.keep.confirm' : 'group.edit.save')} danger=${confirm}
-      command=${command(['group', 'update'], [name], options)} run=${run} close=${close}>
-    <${Field} label=${t('group.retries.max')} name="max-retries" type="number" min="0" value=${retries}
+  return html`<${Change} title=${t('group.edit.title', {name})} action=${t(endsKeeping ? 'group.keep.confirm' : 'group.edit.save')}
+      danger=${endsKeeping} ready=${!endsKeeping || Boolean(kept.data)}
+      command=${command(['group', 'update'], [name], options)} run=${run} refused=${limit.refused} close=${close}>
+    <${Field} label=${t('group.retries.max')} name="max-retries" type="number" min="0" value=${retries ?? String(settings.maxRetries)}
       onChange=${setRetries} hint=${t('group.retries.hint')} required focus />
-    <${Field} label=${t('group.delays')} name="retry-delays" value=${delays} onChange=${setDelays}
-      placeholder="10s, 1m, 1h" hint=${t('group.delays.hint')} />
+    <${Field} label=${t('group.delays')} name="retry-delays" onChange=${setDelays}
+      value=${delays ?? settings.retryDelaysMs.map(delayText).join(', ')} placeholder="10s, 1m, 1h" hint=${t('group.delays.hint')} />
     <p>${t('group.edit.clients')}</p>
     <${Check} label=${t('group.ordered')} name="ordered" checked=${ordered ?? settings.ordered} onChange=${setOrdered} />
     <${Field} label=${t('group.rate')} name="max-rate" type="number" min="0" value=${rate ?? settings.attributes?.[MAX_RATE] ?? ''}
@@ -190,27 +193,31 @@ export function EditSettings({name, settings, close}) {
       hint=${t('group.start.hint')} />
     <${Check} label=${t('group.keep')} name="keep-unfinished" checked=${keepUnfinished ?? settings.keepUnfinished}
       onChange=${setKeepUnfinished} />
-    ${settings.keepUnfinished && keepUnfinished === false && html`<p class="callout">${t('group.keep.off')}</p>`}
+    ${endsKeeping && html`<p class="callout">
+      ${t('group.keep.off')} ${kept.data && t('group.keep.count', {count: kept.data.messages})}
+    </p><${Problem} error=${kept.error} retry=${kept.again} />${limit.control}`}
     <${Field} label=${t('group.keep.letters')} name="dead-letter-retention" placeholder="90d"
       value=${retention ?? settings.deadLetterRetention ?? ''} onChange=${setRetention} />
     <${Field} label=${t('reason')} name="reason" value=${reason} onChange=${setReason} />
   <//>`;
 }
 
-/** @typedef {{messages: number, deadLetters: number, waitingForRetry: number, unread: number, members: string[], inUseForMs?: number}} Loss */
+/** @typedef {{messages: number, deadLetters: number, waitingForRetry: number, unread: number, members: string[], inUseForMs?: number,
+ *   version: string}} Loss */
 
 /** @param {{group: GroupAnswer, close: () => void}} props */
 export function DeleteGroup({group, close}) {
   const {data: loss, error, again} = /** @type {Foreseen<Loss>} */ (
     usePreview('DELETE', path('groups', group.name)));
+  const limit = useLossLimit(again);
   const run = async () => {
-    await request('DELETE', path('groups', group.name), {query: {expected: loss?.messages}});
+    await request('DELETE', path('groups', group.name), {query: {expected: limit.of(loss?.messages), version: loss?.version}});
     go(['groups']);
     return t('group.deleted', {name: group.name});
   };
   return html`<${Change} title=${t('group.delete.title', {name: group.name})} action=${t('group.delete')} danger
       ready=${loss?.members.length === 0}
-      command=${command(['group', 'delete'], [group.name])} run=${run} refused=${again} close=${close}>
+      command=${command(['group', 'delete'], [group.name])} run=${run} refused=${limit.refused} close=${close}>
     <${Problem} error=${error} />
     ${loss && html`<p>
       <strong>${t('group.delete.effect', {...loss, members: 0})}</strong> ${t('group.delete.unread', {count: loss.unread})}
@@ -219,5 +226,6 @@ export function DeleteGroup({group, close}) {
       ${t('group.delete.members', {members: loss?.members.join(', ')})}
     </p>`}
     ${loss?.inUseForMs && html`<p class="callout">${t('group.delete.polling')}</p>`}
+    ${limit.control}
   <//>`;
 }

@@ -63,11 +63,12 @@ function limitOf(kind, text) {
 }
 
 /**
- * Adds or changes a quota. A field that was not edited shows, and keeps, the stored limit.
+ * Adds or changes a quota. A field that was not edited shows, and keeps, the stored limit: the server refuses the
+ * change if the quota is no longer the one shown.
  *
- * @param {{quota?: Quota, existing?: Quota[], close: () => void}} props
+ * @param {{quota?: Quota, existing?: Quota[], reload: () => void, close: () => void}} props
  */
-export function EditQuota({quota, existing = [], close}) {
+export function EditQuota({quota, existing = [], reload, close}) {
   const [scope, setScope] = useState('user');
   const [name, setName] = useState('');
   const [edits, setEdits] = useState(/** @type {Record<string, string>} */ ({}));
@@ -81,15 +82,15 @@ export function EditQuota({quota, existing = [], close}) {
   const given = fields.filter((it) => it.text !== '');
   const run = async () => {
     const body = Object.fromEntries(given.map((it) => [it.field, limitOf(it.kind, it.text)]));
-    await request('PUT', pathOf(entity), {query: {reason: reason || undefined}, body});
+    await request('PUT', pathOf(entity), {query: {version: stored ? stored.version : 'none', reason: reason || undefined}, body});
     return t('quota.saved', {name: entityOf(entity)});
   };
   const limits = Object.fromEntries(fields
-    .filter((it) => it.text !== '' || stored?.limits[it.field] !== undefined)
+    .filter((it) => it.text !== textOf(it.kind, stored?.limits[it.field]))
     .map((it) => [it.kind, it.text || 'default']));
   const ready = isComplete && given.length > 0;
   return html`<${Change} title=${quota ? t('quota.change.title', {name: entityOf(quota)}) : t('quota.add')}
-      action=${t('quota.save')} ready=${ready} run=${run} close=${close}
+      action=${t('quota.save')} ready=${ready} run=${run} refused=${reload} close=${close}
       command=${ready ? command(['quota', 'set'], [], {...optionOf(entity), ...limits, reason: reason || undefined}) : undefined}>
     ${!quota && html`<${Field} label=${t('quota.entity')} name="scope" value=${scope} onChange=${setScope} focus
       options=${SCOPES.map((it) => [it, t(`quota.scope.${it}`)])} />`}
@@ -106,7 +107,7 @@ export function EditQuota({quota, existing = [], close}) {
 export function DeleteQuota({quota, close}) {
   const name = entityOf(quota);
   const run = async () => {
-    await request('DELETE', pathOf(quota));
+    await request('DELETE', pathOf(quota), {query: {version: quota.version}});
     return t('quota.deleted', {name});
   };
   return html`<${Change} title=${t('quota.delete.title', {name})} action=${t('quota.delete')} danger run=${run} close=${close}

@@ -95,5 +95,5 @@ export function Quotas() {
       })}
     <//>
     ${Boolean(list.rows?.length) && html`<${Usage} />`}
-    ${dialog && html`<${dialog.view} quota=${dialog.quota} existing=${list.rows} close=${close} />`}`;
+    ${dialog && html`<${dialog.view} quota=${dialog.quota} existing=${list.rows} reload=${list.reload} close=${close} />`}`;
 }

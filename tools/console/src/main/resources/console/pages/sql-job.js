@@ -7,6 +7,7 @@ import {go, href} from '../app/router.js';
 import {may, mayChangeJobs} from '../app/session.js';
 import {useApi, usePreview} from '../app/use-api.js';
 import {Change, Check, Field} from '../parts/dialog.js';
+import {useLossLimit} from '../parts/loss-limit.js';
 import {Mark} from '../parts/marks.js';
 import {Problem} from '../parts/problem.js';
 import {figure, table} from '../parts/table.js';
@@ -82,33 +83,40 @@ export function JobDetails({name, changed, edit}) {
     })}
     <h3>${t('sql.script')}</h3>
     <pre>${job.script}</pre>
-    ${verb && html`<${ControlJob} name=${name} deadLetters=${job.deadLetters} verb=${verb} changed=${changed} close=${close} />`}`;
+    ${verb && html`<${ControlJob} name=${name} verb=${verb} changed=${changed} close=${close} />`}`;
 }
 
-/** @param {{name: string, deadLetters?: number, verb: string, changed: () => void, close: () => void}} props */
-function ControlJob({name, deadLetters, verb, changed, close}) {
+/** @param {{name: string, verb: string, changed: () => void, close: () => void}} props */
+function ControlJob({name, verb, changed, close}) {
   const [reason, setReason] = useState('');
   const isDeletion = verb === 'delete';
+  const {data: loss, error, again} = /** @type {Foreseen<{deadLetters: number, contentVersion: string}>} */ (
+    usePreview('DELETE', isDeletion ? path('jobs', name) : null));
+  const limit = useLossLimit(again);
   const run = async () => {
     if (!isDeletion) {
       const {state} = await request('POST', path('jobs', name, verb), {query: {reason}});
       return `${name}: ${t(`sql.state.${state}`)}`;
     }
-    await request('DELETE', path('jobs', name), {query: {reason}});
+    await request('DELETE', path('jobs', name), {query: {expected: limit.of(loss?.deadLetters), contentVersion: loss?.contentVersion, reason}});
     changed();
     go(['sql']);
     return t('sql.deleted', {name});
   };
   return html`<${Change} title=${`${t(`sql.${verb}`)} ${name}`} action=${t(`sql.${verb}`)} danger=${isDeletion}
+    ready=${!isDeletion || Boolean(loss)} refused=${limit.refused}
     command=${command(['sql', verb], [name], {reason: reason || undefined})} run=${run} close=${close}>
     ${isDeletion && html`<p>${t('sql.delete.more')}</p>`}
-    ${isDeletion && deadLetters !== undefined && html`<p><strong>${t('sql.delete.letters', {count: deadLetters})}</strong></p>`}
+    <${Problem} error=${error} retry=${again} />
+    ${loss && html`<p><strong>${t('sql.delete.letters', {count: loss.deadLetters})}</strong></p>`}
+    ${limit.control}
     <${Field} label=${t('reason')} name="reason" value=${reason} onChange=${setReason} />
   <//>`;
 }
 
 /**
- * Shows the effect of applying a script, and applies the script.
+ * Shows the effect of applying a script, and applies the script. Replacing a job needs the user's consent, which
+ * holds for one name and one stored version.
  *
  * @param {{script: string, job?: Job, saved: () => void, close: () => void}} props
  */
@@ -125,15 +133,21 @@ export function SaveJob({script, job, saved, close}) {
   const preview = usePreview('PUT', name ? path('jobs', name) : null, {body});
   const effect = /** @type {JobChangeResult | undefined} */ (preview.data);
   const set = (/** @type {string} */ key) => (/** @type {string | boolean} */ value) => setForm({...form, [key]: value});
+  const [consent, setConsent] = useState('');
+  const replaced = effect?.changed && effect.contentVersion !== 'none' ? `${name} ${effect.contentVersion}` : '';
+  const stored = /** @type {Answer<Job>} */ (useApi(replaced ? path('jobs', name) : null));
+  useEffect(() => void stored.reload(), [replaced]);
+  const isOutdated = job?.name === name && stored.data && stored.data.script !== job.script;
   const run = async () => {
-    await request('PUT', path('jobs', name), {body});
+    await request('PUT', path('jobs', name), {body: {...body, contentVersion: effect?.contentVersion}});
     saved();
     go(['sql', name]);
     return t('sql.saved', {name});
   };
   const options = {from: body.from, as: body.owner, reset: reset ? '' : undefined, 'allow-partial': settled.partial ? '' : undefined};
-  return html`<${Change} title=${t('sql.save')} action=${t('sql.apply')} run=${run} close=${close}
-    ready=${Boolean(effect) && settled === form} danger=${reset || settled.partial || Boolean(effect?.droppedState.length)}
+  return html`<${Change} title=${t('sql.save')} action=${t('sql.apply')} run=${run} refused=${preview.again} close=${close}
+    ready=${Boolean(effect) && settled === form && (!replaced || consent === replaced)}
+    danger=${reset || settled.partial || Boolean(effect?.droppedState.length)}
     command=${name && command(['sql', 'apply'], [name, `${name}.sql`], options)}>
     <${Field} label=${t('sql.job')} name="name" value=${form.name} onChange=${set('name')} required focus />
     <${Field} label=${t('sql.from')} name="from" value=${form.from} onChange=${set('from')} hint=${t('sql.from.hint')} />
@@ -142,6 +156,11 @@ export function SaveJob({script, job, saved, close}) {
     <${Check} label=${t('sql.reset')} name="reset" checked=${form.reset} onChange=${set('reset')} />
     <${Check} label=${t('sql.partial')} name="partial" checked=${form.partial} onChange=${set('partial')} />
     <${Problem} error=${preview.error} retry=${preview.again} />
+    ${replaced && html`
+      ${isOutdated && html`<p class="callout">${t('sql.outdated', {name})}</p>`}
+      <details><summary>${t('sql.replaced', {name})}</summary><pre>${stored.data?.script}</pre></details>
+      <${Check} label=${t('sql.replace', {name})} name="replace" checked=${consent === replaced}
+        onChange=${(/** @type {boolean} */ checked) => setConsent(checked ? replaced : '')} />`}
     ${effect && html`
       <p>${t('sql.effect', {version: effect.version, waiting: effect.waiting})}</p>
       ${STORE_LISTS.filter((it) => effect[it].length > 0).map((it) =>

@@ -65,6 +65,10 @@ function ScriptEditor({saved}) {
       selectPlace(area.current, trial.error.message);
     }
   }, [trial?.error]);
+  const finish = () => {
+    draft.set({script});
+    saved();
+  };
   const isEmpty = script.trim() === '';
   return html`
     <p class="muted">${t('sql.hint')}</p>
@@ -83,7 +87,7 @@ function ScriptEditor({saved}) {
       ${mayChangeJobs() && html`<button type="button" disabled=${isEmpty} onClick=${() => setSaving(true)}>${t('sql.save')}…</button>`}
     </p>
     ${trial && html`<${TrialResults} trial=${trial} />`}
-    ${isSaving && html`<${SaveJob} script=${script} job=${job} saved=${saved} close=${() => setSaving(false)} />`}`;
+    ${isSaving && html`<${SaveJob} script=${script} job=${job} saved=${finish} close=${() => setSaving(false)} />`}`;
 }
 
 /**

@@ -6,6 +6,7 @@ import {html, useState} from '../app/preact.js';
 import {go} from '../app/router.js';
 import {useApi, usePreview} from '../app/use-api.js';
 import {Change, Check, Field} from '../parts/dialog.js';
+import {useLossLimit} from '../parts/loss-limit.js';
 import {Problem} from '../parts/problem.js';
 
 const TYPES = ['MIXED', 'NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'PRIORITY'];
@@ -40,13 +41,16 @@ export function CreateTopic({close}) {
 
 /** @param {{topic: Topic, close: () => void}} props */
 export function ChangeTopic({topic, close}) {
-  const [queues, setQueues] = useState(String(topic.writeQueues));
-  const [writable, setWritable] = useState(topic.writable);
+  // The page keeps `topic` up to date. A field shows its value until the user edits the field.
+  const [editedQueues, setQueues] = useState(/** @type {string | undefined} */ (undefined));
+  const [editedWritable, setWritable] = useState(/** @type {boolean | undefined} */ (undefined));
+  const queues = editedQueues ?? String(topic.writeQueues);
+  const writable = editedWritable ?? topic.writable;
   const [type, setType] = useState(/** @type {string | undefined} */ (undefined));
   const [spreads, setSpreads] = useState(false);
   const isCluster = (/** @type {Answer<Cluster>} */ (useApi('cluster')).data?.brokers.length ?? 0) > 1;
-  // Brokers can differ, so only the edited fields are sent. An unchanged count still removes the queues that have been read.
-  const resizes = Number(queues) !== topic.writeQueues || topic.readQueues !== topic.writeQueues;
+  // Brokers can differ, so only the edited fields are sent. Entering the same count removes the queues that have been read.
+  const resizes = editedQueues !== undefined && (Number(queues) !== topic.writeQueues || topic.readQueues !== topic.writeQueues);
   const body = {
     queues: resizes ? Number(queues) : undefined,
     writable: writable === topic.writable ? undefined : writable,
@@ -54,26 +58,26 @@ export function ChangeTopic({topic, close}) {
     brokers: spreads ? ['all'] : undefined,
   };
   const isChanged = queues !== '' && Object.values(body).some((it) => it !== undefined);
-  const preview = /** @type {Foreseen<{note?: string}>} */ (
+  const preview = /** @type {Foreseen<{note?: string, version: string}>} */ (
     usePreview('PUT', isChanged ? path('topics', topic.name) : null, {query: {preview: true}, body}));
   const run = async () => {
-    const changed = await request('PUT', path('topics', topic.name), {body});
-    // The dialog has shown the note already, unless the topic has changed since the preview.
+    const changed = await request('PUT', path('topics', topic.name), {query: {version: preview.data?.version}, body});
+    // The dialog has shown the note already, unless messages have arrived since the preview.
     return [t('topic.changed', {name: topic.name}), changed.note !== preview.data?.note && changed.note].filter(Boolean).join('. ');
   };
   return html`<${Change} title=${t('topic.change.title', {name: topic.name})} action=${t('topic.change')}
-      ready=${Boolean(preview.data ?? preview.error)} run=${run} close=${close}>
+      ready=${Boolean(preview.data)} run=${run} refused=${preview.again} close=${close}>
     <${Field} label=${t(isCluster ? 'topic.queues.each' : 'topic.queues')} name="queues" type="number" min="1" value=${queues} onChange=${setQueues}
       hint=${Number(queues) < topic.readQueues ? t('topic.queues.fewer') : t('topic.queues.hint')} required focus />
     <${TypeField} value=${type ?? topic.attributes['message.type'] ?? 'MIXED'} onChange=${setType} />
     <${Check} label=${t('topic.writable')} name="writable" checked=${writable} onChange=${setWritable} />
     ${isCluster && html`<${Check} label=${t('topic.spread')} name="spread" checked=${spreads} onChange=${setSpreads} />`}
-    <${Problem} error=${preview.error} />
+    <${Problem} error=${preview.error} retry=${preview.again} />
     ${preview.data?.note && html`<p class="effect" role="note">${preview.data.note}</p>`}
   <//>`;
 }
 
-/** @typedef {{messages: number, unread: number, delayed: number, inTransactions: number, groups: string[]}} Loss */
+/** @typedef {{messages: number, unread: number, delayed: number, inTransactions: number, groups: string[], version: string}} Loss */
 
 /** @param {{loss?: Loss}} props */
 function Lost({loss}) {
@@ -94,14 +98,16 @@ function Lost({loss}) {
 export function DeleteTopic({name, close}) {
   const preview = /** @type {Foreseen<Loss>} */ (
     usePreview('DELETE', path('topics', name)));
+  const limit = useLossLimit(preview.again);
   const run = async () => {
-    await request('DELETE', path('topics', name), {query: {expected: preview.data?.unread}});
+    await request('DELETE', path('topics', name), {query: {expected: limit.of(preview.data?.unread), version: preview.data?.version}});
     go(['topics']);
     return t('topic.deleted', {name});
   };
   return html`<${Change} title=${t('topic.delete.title', {name})} action=${t('topic.delete')} danger ready=${Boolean(preview.data) && !preview.data?.inTransactions}
-      command=${command(['topic', 'delete'], [name])} run=${run} refused=${preview.again} close=${close}>
+      command=${command(['topic', 'delete'], [name])} run=${run} refused=${limit.refused} close=${close}>
     <${Problem} error=${preview.error} />
     <${Lost} loss=${preview.data} />
+    ${limit.control}
   <//>`;
 }

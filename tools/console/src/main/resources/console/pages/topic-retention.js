@@ -6,6 +6,7 @@ import {t} from '../app/i18n.js';
 import {html, useEffect, useState} from '../app/preact.js';
 import {usePreview} from '../app/use-api.js';
 import {Change, Check, Field} from '../parts/dialog.js';
+import {useLossLimit} from '../parts/loss-limit.js';
 import {Problem} from '../parts/problem.js';
 
 /** A preview reads messages, so it waits for a pause in the typing. */
@@ -86,11 +87,13 @@ export function ChangeRetention({name, retention, close}) {
   const changes = changesOf(before, fields);
   const isChanged = Object.keys(changes).length > 0;
   const body = {retention: changes};
-  const preview = /** @type {Foreseen<{retention?: RetentionLoss}>} */ (
+  const preview = /** @type {Foreseen<{retention?: RetentionLoss, unread: number, version: string}>} */ (
     usePreview('PUT', isChanged && settled === fields ? path('topics', name) : null, {query: {preview: true}, body}));
   const loss = preview.data?.retention;
+  const limit = useLossLimit(preview.again);
   const run = async () => {
-    await request('PUT', path('topics', name), {query: {confirm: true}, body});
+    const expected = loss?.needsConfirmation ? limit.of(preview.data?.unread) : undefined;
+    await request('PUT', path('topics', name), {query: {expected, version: preview.data?.version}, body});
     return t('topic.changed', {name});
   };
   const bind = (/** @type {keyof typeof fields} */ field) => ({
@@ -100,7 +103,8 @@ export function ChangeRetention({name, retention, close}) {
     onChange: (/** @type {string | boolean} */ value) => setFields({...fields, [field]: value}),
   });
   return html`<${Change} title=${t('retention.title', {name})} action=${t('topic.change')} danger=${loss?.needsConfirmation}
-      ready=${Boolean(preview.data)} command=${isChanged ? commandOf(name, changes) : undefined} run=${run} close=${close}>
+      ready=${Boolean(preview.data)} command=${isChanged ? commandOf(name, changes) : undefined} run=${run}
+      refused=${limit.refused} close=${close}>
     <${Field} ...${bind('maxAge')} hint=${t('retention.maxAge.hint')} focus />
     <${Field} ...${bind('maxSize')} hint=${t('retention.maxSize.hint')} />
     <${Check} ...${bind('compact')} checked=${fields.compact} />
@@ -112,6 +116,7 @@ export function ChangeRetention({name, retention, close}) {
     <${Problem} error=${preview.error} />
     ${isChanged && !preview.data && !preview.error && html`<p class="muted">${t('loading')}</p>`}
     ${loss && html`<${Deletions} loss=${loss} />`}
+    ${limit.control}
   <//>`;
 }
 

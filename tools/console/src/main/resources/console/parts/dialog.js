@@ -28,7 +28,7 @@ export function Notice() {
  *
  * @param {{
  *   title: string, action: string, danger?: boolean, ready?: boolean, command?: string,
- *   run: () => Promise<string>, close: () => void, refused?: () => void, children?: any}} props
+ *   run: () => Promise<string>, close: () => void, refused?: (error: ApiError) => void, children?: any}} props
  *   `run` returns the notice to show; `refused` may refresh a preview
  */
 export function Change({title, action, danger, ready = true, command, run, close, refused, children}) {
@@ -47,8 +47,9 @@ export function Change({title, action, danger, ready = true, command, run, close
       tell(pendingBrokers.get() ? `${result} ${t('brokers.pending', {brokers: pendingBrokers.get()})}` : result);
       dialog.current?.close();
     } catch (problem) {
-      setError(problem instanceof ApiError ? problem : unexpected(problem));
-      refused?.();
+      const failure = problem instanceof ApiError ? problem : unexpected(problem);
+      setError(failure);
+      refused?.(failure);
     } finally {
       setBusy(false);
     }

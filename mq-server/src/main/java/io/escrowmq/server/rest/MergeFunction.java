@@ -71,7 +71,7 @@ public interface MergeFunction {
     }
 
     /** Combines the responses of all brokers to a change. */
-    private static BrokerResponse result(Map<String, BrokerResponse> responses, String method) {
+    public static BrokerResponse result(Map<String, BrokerResponse> responses, String method) {
       Map<String, BrokerResponse> rejected = new LinkedHashMap<>(responses);
       rejected.values().removeIf(response -> response.isInRequestedState(method));
       BrokerResponse first = responses.values().iterator().next();

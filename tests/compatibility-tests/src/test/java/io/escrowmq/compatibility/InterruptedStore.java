@@ -155,7 +155,7 @@ record InterruptedStore(Path folder, String database) {
       StoredFeature.writeAll(features, remembered);
       PackedStore.remember(folder, remembered);
       for (String topic : DELETED) {
-        clients.ask("DELETE", "/api/v1/topics/" + topic + "?confirm=true", "");
+        clients.ask("DELETE", "/api/v1/topics/" + topic + "?expected=" + Long.MAX_VALUE, "");
       }
       server.kill();
     }

@@ -46,7 +46,8 @@ record StoredCancelledRetries(ServerClients clients) implements StoredFeature {
 
   private int skipAll(boolean preview) throws Exception {
     String request =
-        "{\"topic\":\"%s\",\"to\":\"LATEST\",\"preview\":%s}".formatted(TOPIC, preview);
+        "{\"topic\":\"%s\",\"to\":\"LATEST\",\"expected\":100,\"preview\":%s}"
+            .formatted(TOPIC, preview);
     return clients.ask("POST", RESETS, request).path("skipped").asInt();
   }
 }

@@ -21,7 +21,7 @@ record StoredOffsetHistory(ServerClients clients) implements StoredFeature {
     clients.ask(
         "POST",
         "/api/v1/groups/skipping/offset-resets?create=true",
-        "{\"topic\":\"" + TOPIC + "\",\"to\":\"LATEST\",\"reason\":\"ticket 7\"}");
+        "{\"topic\":\"" + TOPIC + "\",\"to\":\"LATEST\",\"expected\":100,\"reason\":\"ticket 7\"}");
   }
 
   @Override

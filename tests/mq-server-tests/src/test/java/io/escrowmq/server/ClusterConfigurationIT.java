@@ -13,7 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,6 +103,71 @@ final class ClusterConfigurationIT {
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> assertThat(run("cluster differences")).contains(object));
+  }
+
+  @Test
+  void ofConcurrentChangesOfOneVersionOnlyOneIsApplied() throws Exception {
+    run("topic create raced --queues 1");
+    run("group create racers");
+    run("quota set --topic raced --messages-in 1");
+    assertOneWins(
+        "topics/raced", versionIn(rest(200, "PUT", "topics/raced?preview=true", "{}")), "queues");
+    assertOneWins("groups/racers", versionIn(get("groups/racers")), "maxRetries");
+    assertOneWins(
+        "quotas/topics/raced", versionIn(get("quotas").split("'raced'", -1)[1]), "bytesIn");
+    rest(412, "DELETE", "quotas/topics/raced?version=none", "");
+
+    Stream.of("messages-out", "bytes-out", "messages-in")
+        .parallel()
+        .forEach(it -> run("quota set --topic raced --" + it + " 7"));
+    assertThat(get("quotas")).contains("'messagesIn':7", "'messagesOut':7", "'bytesOut':7");
+    run("quota delete --topic raced");
+    run("group delete racers --yes");
+    run("topic delete raced --yes");
+  }
+
+  private static String versionIn(String json) {
+    return json.split("'version':'", -1)[1].split("'", -1)[0];
+  }
+
+  private static void assertOneWins(String path, String version, String member) throws Exception {
+    List<Callable<Integer>> changes =
+        Stream.of(2, 3, 4)
+            .<Callable<Integer>>map(it ->
+                () ->
+                    server
+                        .request(
+                            "PUT",
+                            "/api/v1/" + path + "?version=" + version,
+                            "{\"%s\":%s}".formatted(member, it))
+                        .statusCode())
+            .toList();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      assertThat(threads.invokeAll(changes))
+          .as(path)
+          .map(Future::get)
+          .containsExactlyInAnyOrder(200, 412, 412);
+    }
+  }
+
+  @Test
+  void aGroupsBacklogOnAllShardsNeedsItsNumber() throws Exception {
+    run("topic create owed --queues 1");
+    run("group create debtors --keep-unfinished");
+    run("group reset debtors owed --earliest --yes");
+    cluster().brokers().forEach(it -> run("message send owed a --broker " + it));
+    String end = "{'keepUnfinished':false,'confirm':true}";
+    assertThat(
+            List.of(
+                rest(409, "PUT", "groups/debtors", end),
+                rest(409, "PUT", "groups/debtors?expected=3", end),
+                rest(409, "POST", "groups/debtors/offset-resets", "{'topic':'owed','to':'NONE'}"),
+                rest(409, "DELETE", "groups/debtors", ""),
+                rest(409, "DELETE", "topics/owed", "")))
+        .allSatisfy(it -> assertThat(it).contains("lose 4"));
+    rest(200, "PUT", "groups/debtors?expected=4", end);
+    rest(204, "DELETE", "groups/debtors?expected=4", "");
+    run("topic delete owed --yes");
   }
 
   @Test

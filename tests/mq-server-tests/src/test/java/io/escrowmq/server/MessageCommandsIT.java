@@ -168,7 +168,7 @@ final class MessageCommandsIT {
     assertThat(succeed("", "group update keeping --dead-letter-retention 2d"))
         .contains("keep.unfinished=true", "reserve.time=48");
     assertThat(mq("", "group update keeping --keep-unfinished false").err())
-        .contains("would delete", "--yes", "0 unfinished messages and 0 dead letters");
+        .contains("would delete", "--yes", "0 unfinished messages");
     assertThat(mq("", "group update keeping --dead-letter-retention 1d").err())
         .contains("would delete", "--yes");
     assertThat(succeed("", "group update keeping --keep-unfinished false --yes"))

@@ -132,6 +132,34 @@ final class MosquittoImportIT {
   }
 
   @Test
+  void aLaterImportRemovesOnlyTheRulesThatItShowsAndThatAreConfirmed() throws Exception {
+    try (SqlTestServer secured = SqlTestServer.start(folder)) {
+      String command = "user import --mosquitto-acl " + folder.resolve("acl");
+      Files.writeString(
+          folder.resolve("acl"),
+          "user office\ntopic read m/#\npattern write m/%u/#\npattern deny m/+/firmware\n");
+      secured.admin(command);
+      Files.writeString(folder.resolve("acl"), "user display\ntopic read m/#\n");
+      assertThat(secured.admin(command)).contains("create users/display", "+ allow Sub Path:m/#");
+      assertThat(secured.admin(command, "--replace")).contains("No changes");
+      Files.writeString(folder.resolve("acl"), "pattern read news/#\npattern deny news/drafts\n");
+      secured.admin(command);
+      assertThat(secured.admin(command)).contains("No changes");
+
+      Files.writeString(
+          folder.resolve("acl"), "user office\ntopic read o/#\npattern read news/#\n");
+      assertThat(secured.mq(SqlTestServer.ADMIN, command, "--replace"))
+          .startsWith("1")
+          .contains("- deny Pub Path:m/+/firmware", "- allow Sub Path:m/#", "--yes");
+      assertThat(secured.admin("acl list"))
+          .contains("m/%u/#", "m/+/firmware", "news/drafts")
+          .doesNotContain("o/#");
+      secured.admin(command, "--replace", "--yes");
+      assertThat(secured.admin("acl list")).contains("o/#", "news/#").doesNotContain("firmware");
+    }
+  }
+
+  @Test
   @Tag("campaign")
   void aThousandUsersAreImported() throws Exception {
     importAndConnect(1_000);

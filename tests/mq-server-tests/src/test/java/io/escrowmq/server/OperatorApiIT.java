@@ -213,11 +213,11 @@ final class OperatorApiIT {
       server.request(
           "POST",
           "/api/v1/groups/keepers/offset-resets",
-          "{\"topic\":\"unfinished\",\"to\":\"NONE\"}");
+          "{\"topic\":\"unfinished\",\"to\":\"NONE\",\"expected\":3}");
       send("unfinished", 1);
       assertThat(inDays(2).findings()).noneMatch(it -> it.text().contains("keeps an old backlog"));
     }
-    server.request("DELETE", "/api/v1/groups/keepers", "");
+    server.request("DELETE", "/api/v1/groups/keepers?expected=100", "");
   }
 
   @Test
@@ -245,14 +245,14 @@ final class OperatorApiIT {
     String path = "/api/v1/findings/" + present.path("id").asString() + "/acknowledge";
     assertThat(server.request("POST", path, "{\"note\":\"later\"}").body())
         .contains("FINDING_NOT_ACKNOWLEDGEABLE");
-    server.request("DELETE", "/api/v1/groups/latecomers", "");
+    server.request("DELETE", "/api/v1/groups/latecomers?expected=100", "");
   }
 
   @Test
   void theBacklogOfADeletedGroupExpiresWithoutAnAlarm() throws Exception {
     send("clicks", 2);
     group("old-report", "clicks", 0);
-    server.request("DELETE", "/api/v1/groups/old-report", "");
+    server.request("DELETE", "/api/v1/groups/old-report?expected=100", "");
     expire("clicks", 2);
 
     assertThat(lossOf("clicks").path("severity").asString()).isEqualTo("LOOK");
@@ -324,7 +324,7 @@ final class OperatorApiIT {
       assertThat(inDays(1).findings())
           .noneMatch(it -> it.code() == Code.SUBSCRIPTIONS_DIFFER && it.state() == null);
     }
-    server.request("DELETE", "/api/v1/groups/halves", "");
+    server.request("DELETE", "/api/v1/groups/halves?expected=100", "");
   }
 
   private static JsonNode conflicts() throws Exception {
@@ -516,6 +516,8 @@ final class OperatorApiIT {
       assertThat(client.told).anyMatch(ServerPush.OffsetsReset.class::isInstance);
     }
     String latest = "{\"topic\":\"moved\",\"to\":\"LATEST\",\"expected\":%d}";
+    assertThat(server.request("POST", resets, latest.replace("%d", "null")).body())
+        .contains("CONFIRMATION_REQUIRED", "lose 6 messages");
     HttpResponse<String> tooMany = server.request("POST", resets, latest.formatted(5));
     assertThat(tooMany.statusCode()).isEqualTo(409);
     assertThat(tooMany.body()).contains("MORE_THAN_EXPECTED", "lose 6 messages");
@@ -592,10 +594,12 @@ final class OperatorApiIT {
       assertThat(server.request("DELETE", path, "").body()).contains("GROUP_IN_USE", "l-1");
     }
     assertThat(server.request("DELETE", path + "?preview=true", "").body())
-        .isEqualTo(
-            "{\"messages\":1,\"deadLetters\":1,\"waitingForRetry\":0,\"unread\":2,\"members\":[]}");
-    assertThat(server.request("DELETE", path + "?expected=0", "").statusCode()).isEqualTo(409);
-    assertThat(server.request("DELETE", path + "?expected=1", "").statusCode()).isEqualTo(204);
+        .startsWith(
+            "{\"messages\":3,\"deadLetters\":1,\"waitingForRetry\":0,\"unread\":2,\"members\":[],\"version\"");
+    assertThat(server.request("DELETE", path, "").body())
+        .contains("CONFIRMATION_REQUIRED", "lose 3");
+    assertThat(server.request("DELETE", path + "?expected=2", "").statusCode()).isEqualTo(409);
+    assertThat(server.request("DELETE", path + "?expected=3", "").statusCode()).isEqualTo(204);
     assertThat(server.get(path).statusCode()).isEqualTo(404);
     assertThat(server.request("DELETE", path, "").statusCode()).isEqualTo(404);
     assertThat(broker.operations().groups().progress().of("leaving")).isEmpty();
@@ -632,8 +636,9 @@ final class OperatorApiIT {
     group("doomed-reader", "doomed", 1);
     String path = "/api/v1/topics/doomed";
     String loss =
-        "{\"messages\":3,\"unread\":2,\"delayed\":0,\"inTransactions\":0,\"groups\":[\"doomed-reader\"]}";
-    assertThat(server.request("DELETE", path + "?preview=true", "").body()).isEqualTo(loss);
+        "{\"messages\":3,\"unread\":2,\"delayed\":0,\"inTransactions\":0,\"groups\":[\"doomed-reader\"],";
+    assertThat(server.request("DELETE", path + "?preview=true", "").body()).startsWith(loss);
+    assertThat(server.request("DELETE", path, "").body()).contains("CONFIRMATION_REQUIRED");
     HttpResponse<String> tooMany = server.request("DELETE", path + "?expected=1", "");
     assertThat(tooMany.statusCode()).isEqualTo(409);
     assertThat(tooMany.body()).contains("MORE_THAN_EXPECTED", "lose 2 messages");
@@ -774,7 +779,7 @@ final class OperatorApiIT {
     String asInEarlierReleases = "{\"attributes\":{\"reserve.time\":\"2\"}}";
     CliRun.of("topic", "update", "kept", "--retention-size=none", data);
     assertThat(server.request("PUT", path, asInEarlierReleases).statusCode()).isEqualTo(200);
-    assertThat(server.request("DELETE", "/api/v1/groups/kept-reader", "").statusCode())
+    assertThat(server.request("DELETE", "/api/v1/groups/kept-reader?expected=100", "").statusCode())
         .isLessThan(300);
   }
 }

@@ -150,7 +150,8 @@ final class ServerIT {
     assertThat(changed.statusCode()).isEqualTo(200);
     assertThat(server.json("/api/v1/topics/orders").at("/topic/writable").asBoolean()).isFalse();
     assertThat(server.json("/api/v1/topics/orders").at("/topic/readQueues").asInt()).isEqualTo(3);
-    assertThat(server.request("DELETE", "/api/v1/topics/orders", "").statusCode()).isEqualTo(204);
+    assertThat(server.request("DELETE", "/api/v1/topics/orders?expected=1", "").statusCode())
+        .isEqualTo(204);
     assertThat(server.get("/api/v1/topics/orders").statusCode()).isEqualTo(404);
   }
 

@@ -13,12 +13,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** SQL on two brokers, with authentication and enforced TLS. */
 @Tag("campaign")
@@ -51,6 +56,8 @@ final class SqlShardsIT {
       assertThat(server.admin("sql apply sums -e", commented)).contains("version 2, applied");
       server.awaitJob("sums", "RUNNING");
 
+      assertThatOnlyThePreviewedJobIsReplaced(server);
+
       server.admin("sql apply sums --reset --yes -e", SCRIPT.replace("SUM", "COUNT"));
       awaitTotal(server, 2);
       assertThat(server.admin("sql stop sums")).contains("is stopped");
@@ -58,6 +65,35 @@ final class SqlShardsIT {
       assertThat(server.mq(ADMIN, "sql show sums")).startsWith("3 ");
       assertThat(server.get("/api/v1/streams")).doesNotContain("sums");
     }
+  }
+
+  private static void assertThatOnlyThePreviewedJobIsReplaced(SqlTestServer server)
+      throws Exception {
+    String path = "/api/v1/jobs/sums";
+    String change = "{\"script\":\"/* %s */ " + SCRIPT + "\",%s}";
+    assertThat(server.request("PUT", path, change.formatted("new", "\"contentVersion\":\"none\"")))
+        .contains("VERSION_CHANGED");
+    String version =
+        JsonMapper.shared()
+            .readTree(server.request("PUT", path, change.formatted("a", "\"preview\":true")))
+            .path("contentVersion")
+            .asString();
+    String basedOn = "\"contentVersion\":\"" + version + "\"";
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Future<String>> answers =
+          Stream.of("a", "b")
+              .map(it ->
+                  threads.submit(() -> server.request("PUT", path, change.formatted(it, basedOn))))
+              .toList();
+      assertThat(answers)
+          .map(Future::get)
+          .satisfiesExactlyInAnyOrder(
+              it -> assertThat(it).contains("\"applied\":true"),
+              it -> assertThat(it).contains("VERSION_CHANGED"));
+    }
+    assertThat(server.request("DELETE", path + "?contentVersion=" + version, ""))
+        .contains("VERSION_CHANGED");
+    server.awaitJob("sums", "RUNNING", "\"version\":3");
   }
 
   @Test

@@ -118,10 +118,16 @@ record SqlTestServer(RunningServer server) implements AutoCloseable {
   }
 
   String get(String path) throws IOException, InterruptedException {
+    return request("GET", path, "");
+  }
+
+  String request(String method, String path, String json) throws IOException, InterruptedException {
     try (HttpClient client = HttpClient.newHttpClient()) {
       return client
           .send(
               HttpRequest.newBuilder(URI.create(server.url() + path))
+                  .method(method, HttpRequest.BodyPublishers.ofString(json))
+                  .header("Content-Type", "application/json")
                   .header(
                       "Authorization",
                       "Basic "

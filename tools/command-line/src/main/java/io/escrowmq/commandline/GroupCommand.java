@@ -1,17 +1,16 @@
 package io.escrowmq.commandline;
 
-import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
+import io.escrowmq.commandline.rest.GroupChangeClient;
 import io.escrowmq.commandline.text.ConsoleTable;
 import io.escrowmq.commandline.text.GroupReport;
 import io.escrowmq.commandline.text.RestFields;
 import io.escrowmq.commandline.text.WaitingKeyReport;
-import io.escrowmq.spi.storage.TimeSource;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -192,7 +191,7 @@ final class GroupCommand extends ParentCommand {
       @ArgGroup(exclusive = false, multiplicity = "1") Settings settings) {
     Map<String, Object> body = RestFields.of("reason", reason.text);
     body.putAll(settings.fields());
-    JsonNode answer = sendUpdate(api, confirmation, group, body);
+    JsonNode answer = new GroupChangeClient(api, confirmation, path(group)).update(group, body);
     return api.print(
         answer,
         out -> {
@@ -201,25 +200,6 @@ final class GroupCommand extends ParentCommand {
             out.println(CLIENT_PRECEDENCE);
           }
         });
-  }
-
-  /** Confirms only on the server's request. */
-  private static JsonNode sendUpdate(
-      AdminApiClient api, ConfirmationOption confirmation, String group, Map<String, Object> body) {
-    try {
-      return api.send("PUT", path(group), body);
-    } catch (CliException e) {
-      if (!e.errorCode().equals("CONFIRMATION_REQUIRED")) {
-        throw e;
-      }
-      confirmation.require(
-          e.getMessage() + ". Change the group?",
-          "nothing was changed, because retention would delete the expired messages or dead letters that "
-              + group
-              + " keeps");
-      body.put("confirm", true);
-      return api.send("PUT", path(group), body);
-    }
   }
 
   @Command(
@@ -336,16 +316,21 @@ final class GroupCommand extends ParentCommand {
     if (changeOptions.preview) {
       return printReset(api, preview, "would " + verb + subject);
     }
-    if (changeOptions.confirmation.prompts()) {
-      String question = verb + subject + " (" + resetEffect(preview) + ")?";
-      changeOptions.confirmation.require(question, subject + " were not reset");
-      body.put("expected", preview.path("skipped").asLong());
-    }
+    changeOptions.confirmation.require(
+        verb + subject + " (" + resetEffect(preview) + ")?", subject + " were not reset");
     body.put("preview", false);
-    return printReset(
-        api,
-        api.send("POST", path, body),
-        (resetTarget.deleteOffsets ? "deleted " : verb) + subject);
+    long skipped = preview.path("skipped").asLong();
+    LongFunction<JsonNode> send =
+        expected -> {
+          body.put("expected", expected);
+          return api.send("POST", path, body);
+        };
+    // With an offset, a higher number than that of the preview forbids a move back.
+    JsonNode done =
+        resetTarget.offset == null
+            ? changeOptions.confirmation.withLimit(skipped, send)
+            : send.apply(skipped);
+    return printReset(api, done, (resetTarget.deleteOffsets ? "deleted " : verb) + subject);
   }
 
   /** The position of a message in a topic that a group reads. */
@@ -443,7 +428,8 @@ final class GroupCommand extends ParentCommand {
       @Mixin AdminApiClient api,
       @Mixin ChangeOptions changeOptions,
       @Parameters(paramLabel = "GROUP") String group) {
-    JsonNode loss = api.send("DELETE", path(group) + "?preview=true", null);
+    var changes = new GroupChangeClient(api, changeOptions.confirmation, path(group));
+    JsonNode loss = changes.previewDeletion();
     String what =
         "%s with %s dead letters and %s pending retries"
             .formatted(group, loss.path("deadLetters"), loss.path("waitingForRetry"));
@@ -455,34 +441,9 @@ final class GroupCommand extends ParentCommand {
     if (changeOptions.preview) {
       return api.print(loss, "would delete " + what);
     }
-    Map<String, Object> query = RestFields.of("reason", changeOptions.reason);
-    if (changeOptions.confirmation.prompts()) {
-      changeOptions.confirmation.require("delete " + what + "?", group + " was not deleted");
-      query.put("expected", loss.path("messages").asLong());
-    }
-    awaitUnused(api, group, loss.path("inUseForMs").asLong(0));
-    api.send("DELETE", path(group) + AdminApiClient.queryString(query), null);
+    changeOptions.confirmation.require("delete " + what + "?", group + " was not deleted");
+    changes.delete(loss, changeOptions.reason);
     return api.done("deleted " + what);
-  }
-
-  /**
-   * Waits until the last request of a stopped consumer has expired, or a further request arrives.
-   */
-  private static void awaitUnused(AdminApiClient api, String group, long inUseForMs) {
-    if (inUseForMs > 0) {
-      api.err()
-          .println(
-              "mq: waiting up to %s s to see whether the group's consumers have stopped"
-                  .formatted(Math.ceilDiv(inUseForMs, 1_000)));
-      api.err().flush();
-    }
-    long beforeMs = Long.MAX_VALUE;
-    long leftMs = inUseForMs;
-    while (leftMs > 0 && leftMs < beforeMs) {
-      TimeSource.system().sleep(Duration.ofSeconds(1));
-      beforeMs = leftMs;
-      leftMs = api.send("DELETE", path(group) + "?preview=true", null).path("inUseForMs").asLong(0);
-    }
   }
 
   private static String path(String group) {

@@ -158,13 +158,22 @@ final class TopicCommand extends ParentCommand {
     }
     options.confirmation.require(
         "delete " + topic + described(loss) + "?", topic + " was not deleted");
-    Long expected = options.confirmation.prompts() ? loss.path("unread").asLong() : null;
-    api.send(
-        "DELETE",
-        path
-            + AdminApiClient.queryString(
-                RestFields.of("expected", expected, "reason", options.reason)),
-        null);
+    JsonNode _ =
+        options.confirmation.withLimit(
+            loss.path("unread").asLong(),
+            expected ->
+                api.send(
+                    "DELETE",
+                    path
+                        + AdminApiClient.queryString(
+                            RestFields.of(
+                                "expected",
+                                expected,
+                                "version",
+                                loss.path("version").asString(null),
+                                "reason",
+                                options.reason)),
+                    null));
     return api.done("deleted " + topic + " (" + loss.path("messages").asLong() + " messages)");
   }
 

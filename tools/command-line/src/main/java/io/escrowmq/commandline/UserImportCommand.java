@@ -2,7 +2,9 @@ package io.escrowmq.commandline;
 
 import io.escrowmq.codec.TextFileReader;
 import io.escrowmq.commandline.common.CliException;
+import io.escrowmq.commandline.common.ConfirmationOption;
 import io.escrowmq.commandline.common.ExitCode;
+import io.escrowmq.commandline.configuration.DiffPrinter;
 import io.escrowmq.commandline.mosquitto.MosquittoFiles;
 import io.escrowmq.commandline.mosquitto.MosquittoImporter;
 import io.escrowmq.commandline.rest.AdminApiClient;
@@ -14,12 +16,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.json.JsonMapper;
 
 @Command(
     name = "import",
@@ -34,6 +38,7 @@ final class UserImportCommand implements Callable<Integer> {
 
   @Mixin private final AdminApiClient api = new AdminApiClient();
   @Mixin private final ReasonOption reasonOption = new ReasonOption();
+  @Mixin private final ConfirmationOption confirmation = new ConfirmationOption();
 
   @Option(
       names = "--mosquitto-passwords",
@@ -52,10 +57,11 @@ final class UserImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--replace",
-      description = "Replace the passwords and Path entries of users that already exist")
+      description =
+          "Replace the passwords and Path entries of users that already exist, and the patterns if the file has any")
   private boolean replace;
 
-  @Option(names = "--preview", description = "Only check the files and the names of the users")
+  @Option(names = "--preview", description = "Only check the files, and show the changes")
   private boolean dryRun;
 
   private int imported;
@@ -79,7 +85,14 @@ final class UserImportCommand implements Callable<Integer> {
               .formatted(importer.usersAfterwards(), User.MAX_USERS),
           "Let devices log in with certificates, which need no users: docs/reference/device-access.md.");
     }
+    List<Map<String, Object>> changes = importer.plan(replace);
+    DiffPrinter.print(
+        JsonMapper.shared().valueToTree(Map.of("changes", changes)),
+        api.json ? api.err() : api.out());
     if (!dryRun) {
+      if (importer.removesRules()) {
+        confirmation.require("remove these rules?", "nothing was imported");
+      }
       importer.run(this::reportProgress);
     }
     int users = importer.users().size();
@@ -92,7 +105,17 @@ final class UserImportCommand implements Callable<Integer> {
                   + " allow --help");
     }
     return api.print(
-        RestFields.of("users", users, "rules", rules, "patterns", patterns, "dryRun", dryRun),
+        RestFields.of(
+            "users",
+            users,
+            "rules",
+            rules,
+            "patterns",
+            patterns,
+            "dryRun",
+            dryRun,
+            "changes",
+            changes),
         "%s %s users, %s rules and %s patterns"
             .formatted(dryRun ? "would import" : "imported", users, rules, patterns));
   }

@@ -73,7 +73,7 @@ final class ClusterMigration {
     ClusterPlan plan = plan();
     printer.plan(plan, target);
     if (plan.obstacles().isEmpty()) {
-      target.configure("topics", topicEntries(plan.handover(), false), true);
+      target.configure("topics", unreleasedTopics(plan, false), true);
       target.configure("groups", groupEntries(plan), true);
     }
     return plan.obstacles().isEmpty();
@@ -90,6 +90,7 @@ final class ClusterMigration {
     configure(plan);
     if (!selection.copiesMessages()) {
       copyPopModes(plan);
+      ledger.release(plan.router().topics().keySet());
       printer.line("copied the configuration; the topics are open to clients");
       return;
     }
@@ -129,7 +130,7 @@ final class ClusterMigration {
     plan.router().topics().forEach(ledger::setPlacement);
     Map<String, Object> groups = groupEntries(plan);
     ledger.addCreated(groups.keySet(), plan.users().stream().map(SourceUser::name).toList());
-    target.configure("topics", topicEntries(plan.handover(), ledger.isOpened()), false);
+    target.configure("topics", unreleasedTopics(plan, ledger.isOpened()), false);
     target.configure("groups", groups, false);
     plan.users().forEach(it -> it.copyTo(target));
   }
@@ -356,6 +357,13 @@ final class ClusterMigration {
   private static <T> List<T> forEach(
       List<HandoverPlan.Range> ranges, Function<HandoverPlan.Range, T> work) {
     return ranges.stream().gather(Gatherers.mapConcurrent(MAX_CONCURRENT_QUEUES, work)).toList();
+  }
+
+  private Map<String, Object> unreleasedTopics(ClusterPlan plan, boolean open) {
+    Map<String, Object> entries = topicEntries(plan.handover(), open);
+    Set<String> existing = target.existing("topics");
+    ledger.releasedTopics().stream().filter(existing::contains).forEach(entries::remove);
+    return entries;
   }
 
   private static Map<String, Object> topicEntries(HandoverPlan handover, boolean open) {

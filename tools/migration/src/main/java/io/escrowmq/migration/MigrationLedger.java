@@ -4,6 +4,7 @@ import io.escrowmq.migration.placement.TopicPlacement;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -13,12 +14,15 @@ record MigrationLedger(TargetCluster target) {
   private static final String HANDOVER = "handover";
   private static final String OPENED = "opened";
   private static final String CREATED = "created";
+  private static final String RELEASED = "released";
 
   /**
    * The groups and users that runs have created, and that later runs may therefore overwrite.
    * Recorded before the creation.
    */
   record Created(SortedSet<String> groups, SortedSet<String> users) {}
+
+  record Released(SortedSet<String> topics) {}
 
   Optional<TopicPlacement> placement(String topic) {
     return read("topic/" + topic, TopicPlacement.class);
@@ -37,6 +41,22 @@ record MigrationLedger(TargetCluster target) {
     all.groups().addAll(groups);
     all.users().addAll(users);
     write(CREATED, all);
+  }
+
+  /** Returns the topics that later runs leave as they are. */
+  Set<String> releasedTopics() {
+    return read(RELEASED, Released.class).map(Released::topics).orElseGet(TreeSet::new);
+  }
+
+  /**
+   * Leaves these topics, and all created groups and users, to the target's operators. A later run
+   * would otherwise undo their changes, such as a revoked permission.
+   */
+  void release(Collection<String> topics) {
+    SortedSet<String> all = new TreeSet<>(releasedTopics());
+    all.addAll(topics);
+    write(RELEASED, new Released(all));
+    write(CREATED, new Created(new TreeSet<>(), new TreeSet<>()));
   }
 
   Optional<HandoverPlan> handover() {

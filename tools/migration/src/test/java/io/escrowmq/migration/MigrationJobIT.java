@@ -235,6 +235,15 @@ final class MigrationJobIT {
 
         assertThat(run.exit()).as(run.toString()).isZero();
         assertThat(requestModes(server)).contains(group, "\"POP\"");
+        if (group.equals("side-first")) {
+          server.process().request("PUT", "/api/v1/groups/side-first", "{\"maxRetries\":3}");
+          server
+              .process()
+              .request("PUT", "/api/v1/topics/side-tasks", "{\"retention\":{\"maxAge\":\"90d\"}}");
+        }
+        assertThat(server.process().get("/api/v1/configuration"))
+            .as("the changes on the target")
+            .contains("max-retries: 3", "retention: 90d");
       }
     }
   }

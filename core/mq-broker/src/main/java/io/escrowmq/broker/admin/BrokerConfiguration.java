@@ -112,6 +112,7 @@ public final class BrokerConfiguration implements ConfigurationAdmin {
     Map<String, TopicChanges.Effect> effects = new TreeMap<>();
     for (ConfigurationEdit edit : edits) {
       switch (edit) {
+        case ConfigurationEdit.Precondition<?> it -> check(it);
         case ConfigurationEdit.Update<?> it -> update(it);
         case ConfigurationEdit.GroupOverride it -> store(it.name(), it.group());
         case ConfigurationEdit.TopicExtension it -> throw unsupported(it.kind());
@@ -132,6 +133,10 @@ public final class BrokerConfiguration implements ConfigurationAdmin {
       }
     }
     return new CatalogResult(true, 0, List.of(), effects);
+  }
+
+  private <V> void check(ConfigurationEdit.Precondition<V> edit) {
+    edit.check().accept(find(edit.kind(), edit.name()));
   }
 
   private <V> void update(ConfigurationEdit.Update<V> edit) {

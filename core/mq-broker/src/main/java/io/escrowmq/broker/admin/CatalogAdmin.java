@@ -10,6 +10,10 @@ public interface CatalogAdmin extends ConfigurationAdmin {
   /** Returns the objects about which the shards disagree. */
   List<ShardDifference> differences();
 
-  /** Gives all shards the state that an object has on one shard. A topic keeps its queues. */
-  CatalogResult resolve(CatalogKind<?> kind, String name, int shard);
+  /**
+   * Gives all shards the state that an object has on one shard. A topic keeps its queues.
+   *
+   * @param precondition runs while no other change does, and cancels the change by throwing
+   */
+  CatalogResult resolve(CatalogKind<?> kind, String name, int shard, Runnable precondition);
 }

@@ -151,15 +151,15 @@ final class CheckedCatalogAdmin implements CatalogAdmin {
       checker.requireToDeleteTopic(broker, edit.name());
     } else if (removal && edit.kind().equals(CatalogKind.GROUP)) {
       checker.requireToDeleteGroup(broker, edit.name());
-    } else {
+    } else if (!(edit instanceof ConfigurationEdit.Precondition)) {
       requireToChange(checker, edit.kind(), edit.name());
     }
   }
 
   @Override
-  public CatalogResult resolve(CatalogKind<?> kind, String name, int shard) {
+  public CatalogResult resolve(CatalogKind<?> kind, String name, int shard, Runnable precondition) {
     requireOnAllShards(checker -> requireToChange(checker, kind, name));
-    return permissionChecker.asAuthor(() -> admin.resolve(kind, name, shard));
+    return permissionChecker.asAuthor(() -> admin.resolve(kind, name, shard, precondition));
   }
 
   private void requireToChange(PermissionChecker checker, CatalogKind<?> kind, String name) {

@@ -117,6 +117,7 @@ public final class ClusterConfiguration implements CatalogAdmin {
 
   private static void apply(ConfigurationEdit edit, CatalogDraft draft) {
     switch (edit) {
+      case ConfigurationEdit.Precondition<?> it -> check(it, draft);
       case ConfigurationEdit.Update<?> it -> update(it, draft);
       case ConfigurationEdit.GroupOverride it ->
           draft.put(CatalogKind.GROUP, it.name(), it.group(), it.shards());
@@ -127,6 +128,10 @@ public final class ClusterConfiguration implements CatalogAdmin {
           draft.removeTopic(it.name(), it.maxUnread());
       case ConfigurationEdit.Removal it -> draft.remove(it.kind(), it.name());
     }
+  }
+
+  private static <V> void check(ConfigurationEdit.Precondition<V> edit, CatalogDraft draft) {
+    edit.check().accept(draft.find(edit.kind(), edit.name()));
   }
 
   private static <V> void update(ConfigurationEdit.Update<V> edit, CatalogDraft draft) {
@@ -141,7 +146,10 @@ public final class ClusterConfiguration implements CatalogAdmin {
   }
 
   @Override
-  public CatalogResult resolve(CatalogKind<?> kind, String name, int shard) {
-    return catalog.change(draft -> draft.copyFrom(kind, name, shard));
+  public CatalogResult resolve(CatalogKind<?> kind, String name, int shard, Runnable precondition) {
+    return catalog.change(draft -> {
+      precondition.run();
+      draft.copyFrom(kind, name, shard);
+    });
   }
 }

@@ -2,11 +2,13 @@ package io.escrowmq.broker.admin;
 
 import io.escrowmq.broker.catalog.CatalogDraft;
 import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.spi.protocol.GroupConfig;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -24,6 +26,16 @@ public sealed interface ConfigurationEdit {
    *     absent object. Only a pause or permissions may become absent
    */
   record Update<V>(CatalogKind<V> kind, String name, UnaryOperator<Optional<V>> change)
+      implements ConfigurationEdit {}
+
+  /**
+   * Inspects an object without changing it. In the catalog, no other change runs between the
+   * inspection and the following edits.
+   *
+   * @param check may run several times, and cancels the whole change by throwing
+   */
+  record Precondition<V>(
+      CatalogKind<V> kind, String name, Consumer<Optional<CatalogObject<V>>> check)
       implements ConfigurationEdit {}
 
   /** Gives some shards a group's settings. */

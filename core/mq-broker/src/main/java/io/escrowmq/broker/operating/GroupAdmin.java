@@ -89,6 +89,11 @@ public interface GroupAdmin {
   record DeletionEffect(
       long deadLetters, long retries, long unread, GroupUse use, boolean unstarted) {
 
+    /** Returns the number of messages that the group has yet to finish. */
+    public long unfinished() {
+      return deadLetters + retries + unread;
+    }
+
     /** Adds the effect on another broker. */
     public DeletionEffect plus(DeletionEffect other) {
       return new DeletionEffect(

@@ -63,12 +63,12 @@ final class CheckedCatalogAdminTest {
     CatalogAdmin ann = upgradedAs(authority(0).principal("ann").orElseThrow());
     User bob = user("bob", "bob-secret", User.Type.SUPER);
 
-    assertRefused(() -> ann.resolve(USER, "ann", 0));
+    assertRefused(() -> ann.resolve(USER, "ann", 0, () -> {}));
     assertRefused(() -> ann.change(List.of(ConfigurationEdit.put(USER, "ann", ANN))));
     assertRefused(() -> ann.change(List.of(ConfigurationEdit.put(USER, "bob", bob))));
     assertThat(authority(1).users().find("ann")).isEqualTo(other);
 
-    upgradedAs(authority(0).principal("root").orElseThrow()).resolve(USER, "ann", 0);
+    upgradedAs(authority(0).principal("root").orElseThrow()).resolve(USER, "ann", 0, () -> {});
     ann.change(List.of(ConfigurationEdit.put(USER, "bob", bob)));
     assertThat(authority(1).users().list()).contains(ANN, bob);
   }

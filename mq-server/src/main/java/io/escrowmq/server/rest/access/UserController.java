@@ -10,6 +10,7 @@ import io.escrowmq.server.rest.NewSecretCheck;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ContentVersion;
 import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.server.sessions.LoginSessionStore;
 import io.escrowmq.spi.protocol.security.Principal;
@@ -30,6 +31,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -284,13 +286,20 @@ record UserController(ScopeResolver scopes, RestCaller caller, LoginSessionStore
    * Deletes a user and the user's permissions.
    *
    * @param name the user's name
+   * @param version if present, the deletion is refused with 412 unless the user has this version
    */
   @DeleteMapping("/{name}")
   @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void delete(@PathVariable String name) {
+  void delete(@PathVariable String name, @RequestParam(required = false) @Nullable String version) {
     User _ = existing(scopes.current(), name);
-    scopes.current().change(ConfigurationEdit.remove(CatalogKind.USER, name));
+    scopes
+        .current()
+        .change(
+            List.of(
+                ContentVersion.precondition(
+                    CatalogKind.USER, name, version, ContentVersion::of, "User " + name),
+                ConfigurationEdit.remove(CatalogKind.USER, name)));
     sessions.endAllOf(name);
   }
 

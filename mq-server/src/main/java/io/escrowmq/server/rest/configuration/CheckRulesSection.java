@@ -46,6 +46,11 @@ final class CheckRulesSection implements ConfigurationSection<Rules> {
     return "check-rules";
   }
 
+  @Override
+  public CatalogKind<Rules> kind() {
+    return CatalogKind.CHECK_RULES;
+  }
+
   /** Earlier releases refuse a file with this key. */
   @Override
   public boolean isExportedWhenEmpty() {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param messages the number of messages that are lost
  * @param unread the number of these messages that some group has not received yet
  * @param brokers the affected brokers; absent if the change affects all
+ * @param version changes with the object's stored settings and with this change
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record ConfigurationChange(
@@ -25,7 +26,8 @@ record ConfigurationChange(
     boolean needsConfirmation,
     long messages,
     long unread,
-    @Nullable List<String> brokers) {
+    @Nullable List<String> brokers,
+    String version) {
 
   static final String DELETE = "delete";
 

@@ -76,6 +76,7 @@ final class ConfigurationController {
     ConfigurationScope scope = scopes.current();
     ConfigurationPlan plan =
         new ConfigurationPlanner(scope, Boolean.TRUE.equals(request.prune()))
+            .pruningOnly(request::covers)
             .plan(yamlOf(request), sections(scope));
     return preview ? plan.preview() : plan.apply(request, time);
   }

@@ -2,6 +2,8 @@ package io.escrowmq.server.rest.configuration;
 
 import io.escrowmq.broker.admin.CatalogAdmin;
 import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogResult;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerRefusalException;
 import io.escrowmq.server.rest.MessageLossGuard;
@@ -10,9 +12,12 @@ import io.escrowmq.spi.protocol.BrokerException;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.storage.TimeSource;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Gatherers;
 import org.springframework.http.HttpStatus;
@@ -29,7 +34,16 @@ final class ConfigurationPlan {
   /** The most objects in one change of the catalog, which the shards must apply within seconds. */
   private static final int MAX_OBJECTS_PER_CHANGE = 500;
 
-  record Step(ConfigurationChange change, LongFunction<ConfigurationEdit> edit) {}
+  /**
+   * One change.
+   *
+   * @param precondition returns, for an object's name in the catalog, the check that the object is
+   *     still as the planner has read it
+   */
+  record Step(
+      ConfigurationChange change,
+      LongFunction<ConfigurationEdit> edit,
+      Function<String, ConfigurationEdit> precondition) {}
 
   private final ConfigurationScope scope;
   private final List<ConfigurationSection<?>> sections;
@@ -85,17 +99,26 @@ final class ConfigurationPlan {
   }
 
   private void write(List<Step> batch, ConfigurationRequest request) {
-    List<ConfigurationEdit> edits =
-        batch.stream().map(it -> it.edit().apply(request.maxUnread(it.change()))).toList();
-    Map<String, TopicChanges.Effect> effects = scope.change(edits).effects();
-    for (ConfigurationEdit edit : edits) {
-      TopicChanges.Effect effect = effects.get(edit.name());
-      if (effect != null && edit instanceof ConfigurationEdit.Removal removal) {
-        MessageLossGuard.require(
-            removal.maxUnread(),
-            effect.loss().unread(),
-            "unread messages of topics/" + edit.name());
+    List<ConfigurationEdit> edits = new ArrayList<>();
+    Map<String, Long> topicLimits = new TreeMap<>();
+    for (Step step : batch) {
+      long maxUnread = request.maxUnread(step.change());
+      ConfigurationEdit edit = step.edit().apply(maxUnread);
+      edits.addFirst(step.precondition().apply(edit.name()));
+      edits.addLast(edit);
+      if (edit.kind().equals(CatalogKind.TOPIC)) {
+        topicLimits.put(edit.name(), maxUnread);
       }
+    }
+    CatalogResult result = scope.change(edits);
+    if (!result.applied()) {
+      result
+          .effects()
+          .forEach((topic, effect) ->
+              MessageLossGuard.require(
+                  topicLimits.getOrDefault(topic, TopicChanges.NO_LIMIT),
+                  effect.loss().unread(),
+                  "unread messages of topics/" + topic));
     }
   }
 

@@ -1,10 +1,12 @@
 package io.escrowmq.server.rest.configuration;
 
+import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.configuration.ConfigurationSection.ListedObject;
 import io.escrowmq.server.rest.configuration.ConfigurationSection.Operation;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ContentVersion;
 import io.escrowmq.spi.protocol.TopicChanges;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,6 +18,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -34,6 +39,7 @@ final class ConfigurationPlanner {
   private final List<String> unlisted = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private final List<ApiException> problems = new ArrayList<>();
+  private Predicate<String> prunable = _ -> true;
 
   ConfigurationPlanner(ConfigurationScope scope, boolean prune) {
     this(scope, prune, true);
@@ -52,6 +58,14 @@ final class ConfigurationPlanner {
     this.scope = scope;
     this.shards = scope.admin().shards();
     this.prune = prune;
+  }
+
+  /**
+   * Makes pruning keep other objects, such as a group that a consumer created after the preview.
+   */
+  ConfigurationPlanner pruningOnly(Predicate<String> objects) {
+    prunable = objects;
+    return this;
   }
 
   /** Returns the plan, or throws one exception with the problems of all objects. */
@@ -96,21 +110,22 @@ final class ConfigurationPlanner {
                             name,
                             stored.map(CatalogObject::byShard).orElseGet(TreeMap::new),
                             it -> section.parse(name, value, it),
-                            brokers.filter(_ -> shards.size() > 1)));
+                            brokers.filter(_ -> shards.size() > 1)),
+                        stored);
                   } else {
                     stored.ifPresent(it -> remaining.put(name, it));
                   }
                 }));
     remaining.forEach((name, stored) -> {
       String object = section.key() + "/" + name;
-      if (prune) {
+      if (prune && prunable.test(object)) {
         collecting(
             "delete " + object,
             () ->
                 add(
                     section,
                     name,
-                    stored.byShard(),
+                    Optional.of(stored),
                     validates ? section.planDeletion(stored) : unvalidated(Map.of()),
                     Optional.empty()));
       } else {
@@ -133,7 +148,8 @@ final class ConfigurationPlanner {
         });
   }
 
-  private <T> void planUpdate(ConfigurationSection<T> section, ListedObject<T> listed) {
+  private <T> void planUpdate(
+      ConfigurationSection<T> section, ListedObject<T> listed, Optional<CatalogObject<T>> stored) {
     String title = section.key() + "/" + listed.name();
     ListedObject<T> object = prune ? listed : withUnlisted(section, listed);
     Map<Integer, T> wanted = section.wantedByShard(object, shards);
@@ -158,7 +174,7 @@ final class ConfigurationPlanner {
       add(
           section,
           object.name(),
-          object.stored(),
+          stored,
           validates ? section.planUpdate(object, wanted) : estimated(section, object, wanted),
           placement);
     }
@@ -197,9 +213,11 @@ final class ConfigurationPlanner {
   private <T> void add(
       ConfigurationSection<T> section,
       String name,
-      Map<Integer, T> stored,
+      Optional<CatalogObject<T>> found,
       Operation<T> operation,
       Optional<Set<Integer>> newPlacement) {
+    Map<Integer, T> stored = found.map(CatalogObject::byShard).orElseGet(TreeMap::new);
+    String version = versionOf(section, found);
     String object = section.key() + "/" + name;
     boolean deletion = operation.result().isEmpty();
     Set<String> removed = new LinkedHashSet<>();
@@ -232,9 +250,42 @@ final class ConfigurationPlanner {
               operation.destructive(),
               operation.loss().messages(),
               operation.loss().unread(),
-              affected.containsAll(shards) ? null : scope.namesOf(affected));
-      steps.add(new ConfigurationPlan.Step(change, operation.edit()));
+              affected.containsAll(shards) ? null : scope.namesOf(affected),
+              ContentVersion.ofParts(version, removed, added));
+      Consumer<Optional<CatalogObject<T>>> check =
+          current -> {
+            // Another run of the same file may have made the change.
+            if (newPlacement.isPresent()
+                || !settingsOf(section, current).equals(settingsOf(section, operation.result()))) {
+              ContentVersion.require(version, versionOf(section, current), object);
+            }
+          };
+      steps.add(
+          new ConfigurationPlan.Step(
+              change,
+              operation.edit(),
+              it -> new ConfigurationEdit.Precondition<>(section.kind(), it, check)));
     }
+  }
+
+  private static <T> String versionOf(
+      ConfigurationSection<T> section, Optional<CatalogObject<T>> stored) {
+    return ContentVersion.ofParts(
+        settingsOf(section, stored), stored.flatMap(section::brokersOf).map(TreeSet::new));
+  }
+
+  private static <T> Map<Integer, Set<String>> settingsOf(
+      ConfigurationSection<T> section, Optional<CatalogObject<T>> stored) {
+    return settingsOf(section, stored.map(CatalogObject::byShard).orElseGet(TreeMap::new));
+  }
+
+  /** A user without roles counts as absent, as in the file. */
+  private static <T> Map<Integer, Set<String>> settingsOf(
+      ConfigurationSection<T> section, Map<Integer, T> byShard) {
+    Map<Integer, Set<String>> settings = new TreeMap<>();
+    byShard.keySet().forEach(it -> settings.put(it, new TreeSet<>(lines(section, byShard, it))));
+    settings.values().removeIf(Set::isEmpty);
+    return settings;
   }
 
   private static <T> Set<String> lines(

@@ -1,6 +1,7 @@
 package io.escrowmq.server.rest.configuration;
 
 import io.escrowmq.broker.admin.ConfigurationEdit;
+import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.storage.TimeSource;
@@ -25,6 +26,8 @@ interface ConfigurationSection<T> {
   String BROKERS = "brokers";
 
   String key();
+
+  CatalogKind<T> kind();
 
   default boolean isExportedWhenEmpty() {
     return true;
@@ -113,7 +116,7 @@ interface ConfigurationSection<T> {
    *
    * @param result the settings afterwards, by shard; empty for a deletion
    * @param destructive whether the operation can delete messages, objects or permissions
-   * @param edit returns the edit, given the number of unread messages that a deletion may lose
+   * @param edit returns the edit, given the number of unread messages that the operation may lose
    */
   record Operation<T>(
       Map<Integer, T> result,

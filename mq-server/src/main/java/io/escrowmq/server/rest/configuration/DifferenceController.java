@@ -6,12 +6,14 @@ import io.escrowmq.broker.admin.CatalogAdmin;
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.admin.ShardDifference;
 import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.groups.GroupWriteService;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ContentVersion;
 import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.server.rest.topics.TopicPreviewer;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
@@ -27,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -57,8 +60,12 @@ record DifferenceController(
   record VariantView(
       List<String> brokers, boolean exists, List<String> settings, @Nullable String command) {}
 
-  /** An object about which the brokers disagree. A topic's brokers and queues are no difference. */
-  record DifferenceView(String kind, String name, List<VariantView> variants) {}
+  /**
+   * An object about which the brokers disagree. A topic's brokers and queues are no difference.
+   *
+   * @param version changes with the variants
+   */
+  record DifferenceView(String kind, String name, List<VariantView> variants, String version) {}
 
   /** All differences, by kind and name. */
   record DifferenceList(List<DifferenceView> differences) {}
@@ -68,6 +75,8 @@ record DifferenceController(
    *
    * @param from the broker whose state is kept
    * @param confirm true to shorten a topic's retention or change its compaction on some broker
+   * @param version if present, the request is refused with 412 unless the difference has this
+   *     version
    * @param reason the reason, which is kept in the audit log
    */
   record ResolutionRequest(
@@ -75,6 +84,7 @@ record DifferenceController(
       @Nullable String name,
       @Nullable String from,
       @Nullable Boolean confirm,
+      @Nullable String version,
       @Nullable String reason) {}
 
   /** Lists the differences between brokers, each with the commands that resolve it. */
@@ -88,7 +98,8 @@ record DifferenceController(
                 new DifferenceView(
                     it.kind().label(),
                     it.name(),
-                    it.variants().stream().map(variant -> view(scope, it, variant)).toList()))
+                    it.variants().stream().map(variant -> view(scope, it, variant)).toList(),
+                    versionOf(it)))
             .toList());
   }
 
@@ -114,6 +125,13 @@ record DifferenceController(
         exists || !difference.kind().equals(CatalogKind.GROUP) ? command : null);
   }
 
+  private static String versionOf(ShardDifference difference) {
+    return ContentVersion.ofParts(
+        difference.variants().stream()
+            .map(it -> it.shards() + " " + new TreeSet<>(lines(it)))
+            .toList());
+  }
+
   private static Set<String> lines(ShardDifference.Variant variant) {
     return variant.settings().map(ConfigurationFile::lines).orElse(Set.of());
   }
@@ -130,24 +148,23 @@ record DifferenceController(
           "'from' must name the broker whose state is kept",
           "Use one of " + scope.brokerNames() + ".");
     }
-    ShardDifference difference =
-        catalog(scope).differences().stream()
-            .filter(
-                it -> it.kind().label().equals(request.kind()) && it.name().equals(request.name()))
-            .findFirst()
-            .orElseThrow(() ->
-                ApiException.notFound(
-                    "DIFFERENCE_NOT_FOUND",
-                    "The brokers do not differ in " + request.kind() + " " + request.name(),
-                    "List the differences with './mq cluster differences'."));
+    ShardDifference difference = find(scope, request);
     String name = difference.name();
     if (difference.kind().equals(CatalogKind.TOPIC)) {
       checkTopic(scope, name, shard, Boolean.TRUE.equals(request.confirm()));
     } else if (difference.kind().equals(CatalogKind.GROUP)) {
-      checkGroup(scope, name, shard, Boolean.TRUE.equals(request.confirm()));
+      checkGroup(scope, name, shard);
     }
     brokers.caller().recordReason(request.reason());
-    if (!scope.reported(catalog(scope).resolve(difference.kind(), name, shard)).applied()) {
+    Runnable precondition =
+        () ->
+            ContentVersion.require(
+                Objects.requireNonNullElse(request.version(), versionOf(difference)),
+                versionOf(find(scope, request)),
+                "The difference in " + request.kind() + " " + name);
+    if (!scope
+        .reported(catalog(scope).resolve(difference.kind(), name, shard, precondition))
+        .applied()) {
       throw ApiException.conflict(
           "MORE_THAN_EXPECTED",
           "Nothing was changed: topic " + name + " would lose unread messages",
@@ -158,16 +175,27 @@ record DifferenceController(
     }
   }
 
-  private static void checkGroup(
-      ConfigurationScope scope, String name, int shard, boolean confirmed) {
+  private static ShardDifference find(ConfigurationScope scope, ResolutionRequest request) {
+    return catalog(scope).differences().stream()
+        .filter(it -> it.kind().label().equals(request.kind()) && it.name().equals(request.name()))
+        .findFirst()
+        .orElseThrow(() ->
+            ApiException.notFound(
+                "DIFFERENCE_NOT_FOUND",
+                "The brokers do not differ in " + request.kind() + " " + request.name(),
+                "List the differences with './mq cluster differences'."));
+  }
+
+  private static void checkGroup(ConfigurationScope scope, String name, int shard) {
     SortedMap<Integer, GroupConfig> stored = scope.byShard(CatalogKind.GROUP, name);
     GroupConfig kept = stored.get(shard);
-    if (kept != null) {
-      try {
-        stored.values().forEach(it -> GroupWriteService.requireConfirmation(it, kept, confirmed));
-      } catch (ApiException e) {
-        throw new GroupWriteService(scope).withKeptMessages(e, name);
-      }
+    if (kept != null
+        && stored.values().stream().anyMatch(it -> GroupRetentionPolicy.shortens(it, kept))
+        && new GroupWriteService(scope).previewDeletion(name).unfinished() > 0) {
+      throw ApiException.conflict(
+          "MORE_THAN_EXPECTED",
+          "Nothing was changed: group " + name + " would no longer keep its unfinished messages",
+          "Choose another broker, or change the group with './mq group update', which shows the loss.");
     }
   }
 

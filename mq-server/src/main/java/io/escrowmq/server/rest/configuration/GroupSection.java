@@ -76,6 +76,11 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
     return "groups";
   }
 
+  @Override
+  public CatalogKind<GroupConfig> kind() {
+    return CatalogKind.GROUP;
+  }
+
   private GroupDirectory groups() {
     return scope.broker().operations().groups();
   }
@@ -233,13 +238,20 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
         object.brokers().isPresent()
             ? new ConfigurationEdit.GroupOverride(group, wanted.keySet())
             : ConfigurationEdit.put(CatalogKind.GROUP, name, group);
-    Optional<String> note =
-        keepsLess
-            ? Optional.of(
-                "Retention can then delete the expired messages that the group keeps; %s."
-                    .formatted(new GroupWriteService(scope).describeKeptMessages(name)))
-            : Optional.empty();
-    return new Operation<>(wanted, keepsLess, TopicChanges.Loss.NONE, note, _ -> edit);
+    if (!keepsLess) {
+      return Operation.update(wanted, false, edit);
+    }
+    GroupWriteService groups = new GroupWriteService(scope);
+    long kept = groups.previewDeletion(name).unfinished();
+    return new Operation<>(
+        wanted,
+        true,
+        TopicChanges.Loss.NONE.plus(kept, kept),
+        Optional.of("The retention deletes the group's unfinished messages once they expire."),
+        maxUnread -> {
+          groups.requireAcceptedLoss(name, maxUnread);
+          return edit;
+        });
   }
 
   @Override
@@ -248,7 +260,7 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
     GroupWriteService groups = new GroupWriteService(scope);
     GroupAdmin.DeletionEffect effect = groups.previewDeletion(name);
     GroupUseGuard.requireIdle(effect.use());
-    long lost = effect.deadLetters() + effect.retries();
+    long lost = effect.unfinished();
     List<String> notes = new ArrayList<>();
     if (effect.unread() > 0) {
       notes.add(
@@ -267,7 +279,8 @@ final class GroupSection implements ConfigurationSection<GroupConfig> {
         maxUnread -> {
           GroupAdmin.DeletionEffect current = groups.previewDeletion(name);
           GroupUseGuard.requireSilent(name, current.use(), 0);
-          MessageLossGuard.requireUnread(maxUnread, current.deadLetters() + current.retries());
+          MessageLossGuard.require(
+              maxUnread, current.unfinished(), "unfinished messages of group " + name);
           return ConfigurationEdit.remove(CatalogKind.GROUP, name);
         });
   }

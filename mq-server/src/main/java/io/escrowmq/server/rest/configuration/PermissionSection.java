@@ -5,7 +5,6 @@ import static io.escrowmq.server.rest.configuration.ConfigurationSection.putUnle
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
 import io.escrowmq.broker.catalog.CatalogObject;
-import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.security.Acl;
@@ -42,6 +41,11 @@ final class PermissionSection implements ConfigurationSection<Acl> {
   @Override
   public String key() {
     return "permissions";
+  }
+
+  @Override
+  public CatalogKind<Acl> kind() {
+    return CatalogKind.ACL;
   }
 
   @Override
@@ -162,7 +166,10 @@ final class PermissionSection implements ConfigurationSection<Acl> {
                 !Set.copyOf(describe(object.wanted().apply(Optional.of(it))))
                     .containsAll(describe(it)));
     return Operation.update(
-        wanted, removesEntries, replace(object.name(), object.stored(), object.wanted()));
+        wanted,
+        removesEntries,
+        new ConfigurationEdit.Update<>(
+            CatalogKind.ACL, object.name(), it -> Optional.of(object.wanted().apply(it))));
   }
 
   @Override
@@ -170,23 +177,6 @@ final class PermissionSection implements ConfigurationSection<Acl> {
     String name = stored.name();
     scope.broker().authority().requireRole(Role.ADMIN);
     return Operation.deletion(
-        TopicChanges.Loss.NONE, _ -> replace(name, stored.byShard(), _ -> Acl.empty(name)));
-  }
-
-  private ConfigurationEdit replace(
-      String name, Map<Integer, Acl> planned, Function<Optional<Acl>, Acl> wanted) {
-    boolean absentSomewhere = !planned.keySet().containsAll(scope.admin().shards());
-    return new ConfigurationEdit.Update<>(
-        CatalogKind.ACL,
-        name,
-        current -> {
-          if (!current.map(planned::containsValue).orElse(absentSomewhere)) {
-            throw ApiException.conflict(
-                "CONCURRENT_CHANGE",
-                "another request has changed the permissions",
-                "Review the differences.");
-          }
-          return Optional.of(wanted.apply(current));
-        });
+        TopicChanges.Loss.NONE, _ -> ConfigurationEdit.put(CatalogKind.ACL, name, Acl.empty(name)));
   }
 }

@@ -44,6 +44,11 @@ final class QuotaSection implements ConfigurationSection<QuotaLimits> {
   }
 
   @Override
+  public CatalogKind<QuotaLimits> kind() {
+    return CatalogKind.QUOTA;
+  }
+
+  @Override
   public Map<String, CatalogObject<QuotaLimits>> stored() {
     return scope.admin().list(CatalogKind.QUOTA).stream()
         .collect(Collectors.toMap(it -> nameOf(CatalogKind.quotaEntityOf(it.name())), it -> it));

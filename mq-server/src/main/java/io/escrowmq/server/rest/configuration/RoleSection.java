@@ -29,6 +29,11 @@ final class RoleSection implements ConfigurationSection<User> {
   }
 
   @Override
+  public CatalogKind<User> kind() {
+    return CatalogKind.USER;
+  }
+
+  @Override
   public Map<String, CatalogObject<User>> stored() {
     return scope.admin().list(CatalogKind.USER).stream()
         .filter(it -> it.byShard().values().stream().anyMatch(user -> !user.roles().isEmpty()))

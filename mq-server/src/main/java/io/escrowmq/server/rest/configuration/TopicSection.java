@@ -105,6 +105,11 @@ final class TopicSection implements ConfigurationSection<TopicConfig> {
   }
 
   @Override
+  public CatalogKind<TopicConfig> kind() {
+    return CatalogKind.TOPIC;
+  }
+
+  @Override
   public Map<String, CatalogObject<TopicConfig>> stored() {
     return scope.admin().list(CatalogKind.TOPIC).stream()
         .filter(it -> !isManaged(it.name()))
@@ -268,7 +273,16 @@ final class TopicSection implements ConfigurationSection<TopicConfig> {
             it.systemFlag(),
             it.ordered(),
             it.attributes()));
-    return new Operation<>(result, destructive, effect.loss(), effect.note(), _ -> edit);
+    return new Operation<>(
+        result,
+        destructive,
+        effect.loss(),
+        effect.note(),
+        maxUnread ->
+            destructive
+                ? new ConfigurationEdit.TopicUpdate(
+                    edit.name(), edit.change(), edit.placement(), maxUnread)
+                : edit);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.escrowmq.server.rest.groups;
 
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.broker.topics.GroupStartPosition;
+import io.escrowmq.server.rest.scope.ContentVersion;
 import io.escrowmq.server.retention.GroupRetentionChange;
 import io.escrowmq.spi.protocol.GroupConfig;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetterRetention the minimum time for which dead letters stay, or {@code default}
  * @param startFrom where the group starts in a topic that it has not read: {@code earliest}, a
  *     time, or {@code default}
+ * @param version changes with the settings
  */
 record GroupSettingsView(
     int maxRetries,
@@ -29,7 +31,8 @@ record GroupSettingsView(
     Map<String, String> attributes,
     @Nullable Boolean keepUnfinished,
     @Nullable String deadLetterRetention,
-    @Nullable String startFrom) {
+    @Nullable String startFrom,
+    @Nullable String version) {
 
   static GroupSettingsView of(GroupConfig group) {
     return new GroupSettingsView(
@@ -41,6 +44,7 @@ record GroupSettingsView(
         GroupRetentionChange.deadLetterRetentionOf(group).orElse("default"),
         GroupStartPosition.of(group)
             .map(GroupStartPosition::text)
-            .orElse(GroupStartPosition.DEFAULT));
+            .orElse(GroupStartPosition.DEFAULT),
+        ContentVersion.of(group));
   }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param startFrom where the group starts in a topic that it has not read: {@code earliest}, {@code
  *     latest} for the time of this request, a past time in ISO 8601, or {@code default} for the
  *     client's default
- * @param confirm true to accept that a shorter retention deletes the expired messages
+ * @param confirm true to end the keeping. Unfinished messages need the parameter {@code expected}
  * @param reason the reason, which is kept in the audit log
  */
 record GroupUpdate(
@@ -45,13 +45,9 @@ record GroupUpdate(
     @Nullable Boolean confirm,
     @Nullable String reason) {
 
-  /** Returns the changed group, or rejects a change that lacks its confirmation. */
   GroupConfig applyTo(GroupConfig old, long nowMs) {
-    GroupConfig changed =
-        new GroupRetentionChange(keepUnfinished, deadLetterRetention)
-            .applyTo(withDeliverySettings(old, nowMs));
-    GroupWriteService.requireConfirmation(old, changed, Boolean.TRUE.equals(confirm));
-    return changed;
+    return new GroupRetentionChange(keepUnfinished, deadLetterRetention)
+        .applyTo(withDeliverySettings(old, nowMs));
   }
 
   private GroupConfig withDeliverySettings(GroupConfig old, long nowMs) {

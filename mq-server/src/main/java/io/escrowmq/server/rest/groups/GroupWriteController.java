@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
-import io.escrowmq.broker.members.GroupUse;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.server.rest.AnsweredBy;
 import io.escrowmq.server.rest.ApiException;
@@ -15,6 +14,7 @@ import io.escrowmq.server.rest.RequiresRole;
 import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.TimeParameters;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ContentVersion;
 import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.GroupDirectory;
 import io.escrowmq.spi.protocol.security.Role;
@@ -58,7 +58,8 @@ record GroupWriteController(
    * @param at a time such as {@code 2026-12-01T00:00:00Z}
    * @param preview true to report the effect without changing anything
    * @param expected the maximum number of messages that may be skipped, as in {@code skipped} of
-   *     the preview. With {@code OFFSET}, a higher number also forbids moving the group back
+   *     the preview; none if absent. With {@code OFFSET}, a higher number also forbids moving the
+   *     group back
    * @param reason the reason, which is kept in the audit log
    * @param handled true to deliver also the messages whose dead letters a dead-letter handler has
    *     consumed or has yet to finish
@@ -329,12 +330,20 @@ record GroupWriteController(
   @PutMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
   GroupSettingsView update(
-      @PathVariable String name, GroupCreation options, @RequestBody GroupUpdate request) {
+      @PathVariable String name,
+      GroupCreation options,
+      GroupPreconditions seen,
+      @RequestBody GroupUpdate request) {
     requireGroup(name, options);
     caller.recordReason(request.reason());
     long nowMs = time.nowMs();
     return GroupSettingsView.of(
-        new GroupWriteService(scopes.current()).update(name, it -> request.applyTo(it, nowMs)));
+        new GroupWriteService(scopes.current())
+            .update(
+                name,
+                it -> request.applyTo(it, nowMs),
+                Boolean.TRUE.equals(request.confirm()),
+                seen));
   }
 
   /**
@@ -366,67 +375,9 @@ record GroupWriteController(
    * The options of a deletion.
    *
    * @param preview true to report the effect without changing anything
-   * @param expected the maximum number of messages that may be lost, as in {@code messages} of the
-   *     preview
    * @param reason the reason, which is kept in the audit log
    */
-  record Deletion(@Nullable Boolean preview, @Nullable Long expected, @Nullable String reason) {}
-
-  /**
-   * The effect of deleting a group.
-   *
-   * @param messages the number of messages that are lost: dead letters plus messages that wait for
-   *     a retry
-   * @param deadLetters the number of messages that failed permanently
-   * @param waitingForRetry the number of failed messages that would be redelivered
-   * @param unread the number of messages that the group has not received yet; they stay in their
-   *     topics
-   * @param members the members that must be stopped first
-   * @param inUseForMs the further silence after which the consumers without membership count as
-   *     stopped; absent if there are none
-   * @param busy present if such a consumer waits for messages, or has unacknowledged ones
-   * @param unstarted present if the group has passed no stored message, and no receive waits for
-   *     one. Unacknowledged messages then do not prevent the deletion
-   */
-  @JsonInclude(JsonInclude.Include.NON_NULL)
-  record GroupLoss(
-      long messages,
-      long deadLetters,
-      long waitingForRetry,
-      long unread,
-      List<String> members,
-      @Nullable Long inUseForMs,
-      @Nullable Boolean busy,
-      @Nullable Boolean unstarted) {
-
-    static GroupLoss of(GroupAdmin.DeletionEffect effect) {
-      GroupUse use = effect.use();
-      return new GroupLoss(
-          effect.deadLetters() + effect.retries(),
-          effect.deadLetters(),
-          effect.retries(),
-          effect.unread(),
-          use.members(),
-          use.remainingMs() > 0 ? (Long) use.remainingMs() : null,
-          use.busy() ? (Boolean) true : null,
-          effect.unstarted() ? (Boolean) true : null);
-    }
-
-    GroupAdmin.DeletionEffect effect() {
-      return new GroupAdmin.DeletionEffect(
-          deadLetters,
-          waitingForRetry,
-          unread,
-          new GroupUse(
-              members, Boolean.TRUE.equals(busy), Objects.requireNonNullElse(inUseForMs, 0L)),
-          Boolean.TRUE.equals(unstarted));
-    }
-
-    void requireAccepted(@Nullable Long expected) {
-      GroupUseGuard.requireIdle(effect().useAgainstExplicitDeletion());
-      MessageLossGuard.require(expected, messages, "failed messages of the group");
-    }
-  }
+  record Deletion(@Nullable Boolean preview, @Nullable String reason) {}
 
   /**
    * Deletes a group that is not in use, together with its dead letters, its pending retries and its
@@ -435,22 +386,33 @@ record GroupWriteController(
    */
   @DeleteMapping
   @AnsweredBy(AnsweredBy.RouteTarget.CATALOG)
-  ResponseEntity<GroupLoss> delete(@PathVariable String name, Deletion request) {
+  ResponseEntity<GroupLoss> delete(
+      @PathVariable String name, Deletion request, GroupPreconditions seen) {
     requireGroup(name, new GroupCreation(false));
     GroupWriteService service = new GroupWriteService(scopes.current());
-    GroupLoss loss = GroupLoss.of(service.previewDeletion(name));
+    String version =
+        scopes
+            .current()
+            .find(CatalogKind.GROUP, name)
+            .map(ContentVersion::of)
+            .orElse(ContentVersion.ABSENT);
+    GroupLoss loss = GroupLoss.of(service.previewDeletion(name), version);
     if (Boolean.TRUE.equals(request.preview())) {
       return ResponseEntity.ok(loss);
     }
-    loss.requireAccepted(request.expected());
+    loss.requireAccepted(seen.expected());
     if (loss.inUseForMs() != null) {
       // Callers of this route do not repeat it, so the longest possible wait must suffice.
       boolean _ =
           GroupUseGuard.awaitStopped(
               List.of(name), it -> service.previewDeletion(it).useAgainstExplicitDeletion(), time);
-      GroupLoss.of(service.previewDeletion(name)).requireAccepted(request.expected());
+      GroupLoss.of(service.previewDeletion(name), version).requireAccepted(seen.expected());
     }
-    scopes.current().change(ConfigurationEdit.remove(CatalogKind.GROUP, name));
+    scopes
+        .current()
+        .change(
+            List.of(
+                seen.requiringVersion(name), ConfigurationEdit.remove(CatalogKind.GROUP, name)));
     return ResponseEntity.noContent().build();
   }
 

@@ -3,24 +3,28 @@ package io.escrowmq.server.rest.groups;
 import io.escrowmq.broker.admin.BrokerAdmin;
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.broker.operating.GroupAdmin;
 import io.escrowmq.broker.settings.BrokerSettings;
 import io.escrowmq.broker.topics.GroupRetentionPolicy;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResponse;
+import io.escrowmq.server.rest.MessageLossGuard;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
-import io.escrowmq.spi.protocol.BrokerException;
+import io.escrowmq.server.rest.scope.ContentVersion;
 import io.escrowmq.spi.protocol.GroupConfig;
+import io.escrowmq.spi.protocol.TopicChanges;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Creates, changes and pauses groups, and previews their deletion on all shards. Blocking. */
 public final class GroupWriteService {
-  private static final String UNCONFIRMED = "CONFIRMATION_REQUIRED";
 
   private final ConfigurationScope scope;
 
@@ -62,49 +66,55 @@ public final class GroupWriteService {
   }
 
   /** Changes a group, and creates it on the shards that lack it. */
-  GroupConfig update(String name, UnaryOperator<GroupConfig> change) {
+  GroupConfig update(
+      String name, UnaryOperator<GroupConfig> change, boolean confirmed, GroupPreconditions seen) {
     GroupConfig model = scope.find(CatalogKind.GROUP, name).orElse(defaults(name));
-    try {
-      return scope
-          .update(CatalogKind.GROUP, name, it -> Optional.of(change.apply(it.orElse(model))))
-          .orElseThrow();
-    } catch (ApiException e) {
-      throw withKeptMessages(e, name);
+    Predicate<Optional<CatalogObject<GroupConfig>>> keepsLess =
+        stored ->
+            stored.stream()
+                .flatMap(it -> it.byShard().values().stream())
+                .anyMatch(it -> GroupRetentionPolicy.shortens(it, change.apply(it)));
+    boolean counts = keepsLess.test(scope.admin().find(CatalogKind.GROUP, name));
+    if (counts) {
+      requireAcceptedLoss(name, seen.expected());
+      if (!confirmed && seen.expected() == null) {
+        throw ApiException.conflict(
+            "CONFIRMATION_REQUIRED",
+            "Nothing was changed: the request lets retention delete the unfinished messages that group "
+                + name
+                + " keeps",
+            "Repeat the request with \"confirm\":true (command line: --yes).");
+      }
     }
-  }
-
-  /** Adds the group's numbers to a rejection by {@link #requireConfirmation}. */
-  public ApiException withKeptMessages(ApiException e, String name) {
-    return e.code().equals(UNCONFIRMED)
-        ? e.reworded(e.getMessage() + "; " + describeKeptMessages(name), e.hint())
-        : e;
+    var asPlanned =
+        new ConfigurationEdit.Precondition<>(
+            CatalogKind.GROUP,
+            name,
+            stored -> {
+              if (!counts && keepsLess.test(stored)) {
+                throw ContentVersion.conflict("Group " + name);
+              }
+            });
+    return scope
+        .update(
+            CatalogKind.GROUP,
+            name,
+            it -> Optional.of(change.apply(it.orElse(model))),
+            seen.requiringVersion(name),
+            asPlanned)
+        .orElseThrow();
   }
 
   /**
-   * States the messages that a shorter retention of the group can delete. A caller who may change
-   * the group need not be allowed to count them, and a broker may be missing.
+   * Rejects the end of a group's keeping unless the caller has confirmed the unfinished messages. A
+   * caller who accepts any number needs neither all brokers nor the permission to count.
    */
-  public String describeKeptMessages(String name) {
-    try {
-      GroupAdmin.DeletionEffect kept = previewDeletion(name);
-      return "the group has %s unfinished messages and %s dead letters"
-          .formatted(kept.unread() + kept.retries(), kept.deadLetters());
-    } catch (ApiException | BrokerException e) {
-      return "the group's messages cannot be counted: " + e.getMessage();
-    }
-  }
-
-  /**
-   * Rejects an unconfirmed change after which retention can delete messages that the group keeps.
-   */
-  public static void requireConfirmation(GroupConfig before, GroupConfig after, boolean confirmed) {
-    if (!confirmed && GroupRetentionPolicy.shortens(before, after)) {
-      throw ApiException.conflict(
-          UNCONFIRMED,
-          "Nothing was changed: the request lets retention delete the expired messages or dead letters that group "
-              + before.name()
-              + " keeps",
-          "Check the group's lag and dead letters, and repeat the request with \"confirm\":true (command line: --yes).");
+  public void requireAcceptedLoss(String name, @Nullable Long expected) {
+    if (expected == null || expected != TopicChanges.NO_LIMIT) {
+      MessageLossGuard.require(
+          expected,
+          previewDeletion(name).unfinished(),
+          "unfinished messages that group " + name + " keeps, once they expire");
     }
   }
 
@@ -132,7 +142,7 @@ public final class GroupWriteService {
                 "/api/v1/groups/" + name,
                 (request, broker) -> request.send(broker, Map.of("preview", "true")))
             .values()) {
-      sum = sum.plus(response.orThrow().read(GroupWriteController.GroupLoss.class).effect());
+      sum = sum.plus(response.orThrow().read(GroupLoss.class).effect());
     }
     return sum;
   }

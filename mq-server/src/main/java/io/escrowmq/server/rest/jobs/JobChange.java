@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param preview true to check the change and describe its effect without changing anything
  * @param reset true to delete the job's state and positions
  * @param allowPartial true to accept a change whose results lack input that the job has consumed
+ * @param contentVersion that of the preview; if present, the change is refused with 412 unless the
+ *     stored job still has this content version. {@code none} only creates a job
  * @param reason the reason, which is kept in the audit log
  */
 record JobChange(
@@ -21,6 +23,7 @@ record JobChange(
     @Nullable Boolean preview,
     @Nullable Boolean reset,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean allowPartial,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String contentVersion,
     @Nullable String reason) {
   boolean previews() {
     return Boolean.TRUE.equals(preview);
@@ -35,6 +38,10 @@ record JobChange(
   }
 
   JobChange asPreview() {
-    return new JobChange(script, from, owner, true, reset, allowPartial, reason);
+    return new JobChange(script, from, owner, true, reset, allowPartial, null, reason);
+  }
+
+  JobChange basedOn(@Nullable String previewed) {
+    return new JobChange(script, from, owner, preview, reset, allowPartial, previewed, reason);
   }
 }

@@ -4,6 +4,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The effect of applying a script. {@code keptState}, {@code newState}, {@code droppedState} and
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
  * @param waiting the number of messages that the job has yet to read
  * @param deliveryEpochs for each delivered table, a number that is part of the ids by which the
  *     destination deduplicates messages
+ * @param contentVersion that of the job before the change; {@code none} for a new job
  */
 record JobChangeResult(
     String name,
@@ -27,7 +29,8 @@ record JobChangeResult(
     List<String> unboundedState,
     long waiting,
     List<String> warnings,
-    List<Long> deliveryEpochs) {
+    List<Long> deliveryEpochs,
+    @Nullable String contentVersion) {
 
   static JobChangeResult merge(List<JobChangeResult> parts, boolean applied) {
     JobChangeResult newest =
@@ -48,6 +51,7 @@ record JobChangeResult(
         IntStream.range(0, newest.deliveryEpochs.size())
             .mapToObj(
                 i -> Collections.min(parts.stream().map(it -> it.deliveryEpochs.get(i)).toList()))
-            .toList());
+            .toList(),
+        JobVersions.ofAll(parts.stream().map(JobChangeResult::contentVersion)));
   }
 }

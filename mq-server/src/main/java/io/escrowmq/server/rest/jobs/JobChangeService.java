@@ -11,6 +11,7 @@ import io.escrowmq.server.jobs.PlannerClient.PlannerSession;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.BrokerResolver;
 import io.escrowmq.server.rest.RestCaller;
+import io.escrowmq.server.rest.scope.ContentVersion;
 import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.BrokerServices;
 import io.escrowmq.spi.protocol.TopicConfig;
@@ -86,6 +87,7 @@ final class JobChangeService {
           "'" + name + "' is not a valid name for a job", "Use 1 to 48 letters, digits, _ and -.");
     }
     if (!change.previews() && (step == ChangeStep.PAUSE || step == ChangeStep.RESUME)) {
+      ContentVersion.require(change.contentVersion(), JobVersions.of(before), "Job " + name);
       jobs().control(name, it -> it.withPaused(step == ChangeStep.PAUSE));
       return new JobChangeResult(
           name,
@@ -98,7 +100,8 @@ final class JobChangeService {
           List.of(),
           0,
           List.of(),
-          List.of());
+          List.of(),
+          JobVersions.of(before));
     }
     JobRevision revision = new JobRevision(broker, before, change);
     DeliveryRevision deliveries =
@@ -122,6 +125,7 @@ final class JobChangeService {
       result = revision.describe(job, planner.call(compile, PlannerResponse.Compiled.class));
     }
     if (result.applied() && result.changed()) {
+      ContentVersion.require(change.contentVersion(), JobVersions.of(before), "Job " + name);
       store(revision, deliveries, job, step != null);
     }
     return result;
@@ -251,7 +255,13 @@ final class JobChangeService {
                 .change(ConfigurationEdit.createIfAbsent(TopicConfig.of(topic, queues))));
   }
 
-  /** Deletes a job for which the caller has called {@link JobAdmin#prepareRemoval}. */
+  /** Pauses a job for its deletion, if the precondition holds between two changes. */
+  synchronized void prepareDeletion(String name, Runnable precondition) {
+    precondition.run();
+    jobs().prepareRemoval(name);
+  }
+
+  /** Deletes a job for which the caller has called {@link #prepareDeletion}. */
   synchronized void delete(StoredJob job) {
     BrokerServices broker = brokers.unchecked();
     awaitStopped(broker, job.name());

@@ -11,8 +11,9 @@ import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.forwarding.UsesPlanner;
 import io.escrowmq.spi.protocol.jobs.StoredJob;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -21,7 +22,6 @@ import org.springframework.web.bind.annotation.PutMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
-import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Manages SQL jobs. The permissions are those on the group with the job's name. */
@@ -84,22 +84,56 @@ record JobController(
   }
 
   /**
+   * The options of a job's deletion.
+   *
+   * @param preview true to report the effect without changing anything
+   * @param contentVersion that of the preview; if present, the deletion is refused with 412 unless
+   *     the job still has this content version
+   * @param expected the maximum number of dead letters that may be lost; none if absent
+   * @param step for requests between servers
+   * @param reason the reason, which is kept in the audit log
+   */
+  record JobDeletionOptions(
+      @Nullable Boolean preview,
+      @Nullable String contentVersion,
+      @Nullable Long expected,
+      @Nullable ChangeStep step,
+      @Nullable String reason) {}
+
+  /**
    * Deletes an SQL job with its state, its consumer groups and their dead letters. Its topics are
-   * kept. The parameter {@code step} is for requests between servers.
+   * kept.
    */
   @DeleteMapping("/{name}")
   @MergedBy(JobMerges.DeleteMerge.class)
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  void delete(
-      @PathVariable String name,
-      @RequestParam(required = false) @Nullable ChangeStep step,
-      @RequestParam(required = false) @Nullable String reason) {
-    caller.recordReason(reason);
-    brokers.current().operations().jobs().prepareRemoval(name);
+  ResponseEntity<JobDeletion> delete(@PathVariable String name, JobDeletionOptions options) {
+    if (Boolean.TRUE.equals(options.preview())) {
+      return ResponseEntity.ok(previewDeletion(require(name)));
+    }
+    caller.recordReason(options.reason());
+    changes.prepareDeletion(
+        name,
+        () ->
+            brokers
+                .current()
+                .operations()
+                .jobs()
+                .find(name)
+                .ifPresent(it ->
+                    previewDeletion(it)
+                        .requireAsPreviewed(options.contentVersion(), options.expected())));
     StoredJob job = require(name);
-    if (step != ChangeStep.PAUSE) {
+    if (options.step() != ChangeStep.PAUSE) {
       changes.delete(job);
     }
+    return ResponseEntity.noContent().build();
+  }
+
+  private JobDeletion previewDeletion(StoredJob job) {
+    return new JobDeletion(
+        job.name(),
+        supervisor.status(brokers.current(), job).deadLetters(),
+        JobVersions.of(Optional.of(job)));
   }
 
   private JobStatus setStopped(String name, boolean stopped, @Nullable String reason) {

@@ -5,6 +5,7 @@ import io.escrowmq.server.rest.BrokerResponse;
 import io.escrowmq.server.rest.BrokerResponses;
 import io.escrowmq.server.rest.MergeFunction;
 import io.escrowmq.server.rest.ScatterGather;
+import io.escrowmq.server.rest.scope.ContentVersion;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.springframework.http.HttpStatus;
+import org.springframework.util.NumberUtils;
 
 /**
  * The merge functions of the routes for SQL jobs. They combine the responses of several brokers,
@@ -19,6 +21,7 @@ import org.springframework.http.HttpStatus;
  */
 final class JobMerges {
   private static final String STEP = "step";
+  private static final String CONTENT_VERSION = "contentVersion";
 
   private JobMerges() {}
 
@@ -60,41 +63,51 @@ final class JobMerges {
         return request.send(request.brokers().getFirst());
       }
       JobChange change = request.body(JobChange.class);
-      Collection<BrokerResponse> previews =
-          request.withBody(change.asPreview()).sendToAll(Map.of()).values();
-      return failure(previews)
+      Map<String, BrokerResponse> previews =
+          request.withBody(change.asPreview()).sendToAll(Map.of());
+      return failure(previews.values())
           .orElseGet(() -> {
             JobChangeResult result =
                 JobChangeResult.merge(
-                    previews.stream().map(it -> it.read(JobChangeResult.class)).toList(),
+                    previews.values().stream().map(it -> it.read(JobChangeResult.class)).toList(),
                     !change.previews());
             Optional<BrokerResponse> failure =
-                result.applied() && result.changed() ? runSteps(request, result) : Optional.empty();
-            return failure.orElseGet(() -> BrokerResponse.merged(result, previews));
+                result.applied() && result.changed()
+                    ? runSteps(request, result, previews)
+                    : Optional.empty();
+            return failure.orElseGet(() -> BrokerResponse.merged(result, previews.values()));
           });
     }
 
+    /**
+     * Each broker pauses and stores only the job that it has previewed, and the steps end at the
+     * first refusal. Of two concurrent changes, only the one that the first broker stores goes on.
+     */
     private static Optional<BrokerResponse> runSteps(
-        ScatterGather request, JobChangeResult agreed) {
+        ScatterGather request, JobChangeResult agreed, Map<String, BrokerResponse> previews) {
+      JobChange change = request.body(JobChange.class);
+      ContentVersion.require(
+          change.contentVersion(), String.valueOf(agreed.contentVersion()), "Job " + agreed.name());
       String epochs =
           agreed.deliveryEpochs().stream().map(String::valueOf).collect(Collectors.joining(","));
       for (ChangeStep step : ChangeStep.values()) {
-        Optional<BrokerResponse> failure =
-            failure(
-                request
-                    .sendToAll(
-                        Map.of(
-                            STEP,
-                            step.name(),
-                            "version",
-                            Long.toString(agreed.version()),
-                            "epochs",
-                            epochs))
-                    .values());
-        if (failure.isPresent()) {
-          return failure.map(it ->
-              it.withDetail(
-                  it.text("detail"), " The job is paused until the request is repeated."));
+        Map<String, String> parameters =
+            Map.of(STEP, step.name(), "version", Long.toString(agreed.version()), "epochs", epochs);
+        for (Map.Entry<String, BrokerResponse> preview : previews.entrySet()) {
+          String previewed =
+              step == ChangeStep.RESUME
+                  ? null
+                  : preview.getValue().read(JobChangeResult.class).contentVersion();
+          BrokerResponse response =
+              request.withBody(change.basedOn(previewed)).send(preview.getKey(), parameters);
+          if (!response.ok()) {
+            return Optional.of(
+                response.status() == HttpStatus.PRECONDITION_FAILED.value()
+                    ? response
+                    : response.withDetail(
+                        response.text("detail"),
+                        " The job is paused until the request is repeated."));
+          }
         }
       }
       return Optional.empty();
@@ -104,8 +117,45 @@ final class JobMerges {
   static final class DeleteMerge implements MergeFunction {
     @Override
     public BrokerResponse merge(ScatterGather request) {
-      return failure(withJob(request.sendToAll(Map.of(STEP, ChangeStep.PAUSE.name())).values()))
-          .orElseGet(() -> new MergeFunction.ShardDataChange().merge(request));
+      List<BrokerResponse> previews =
+          withJob(request.sendToAll(Map.of("preview", "true")).values());
+      return failure(previews)
+          .orElseGet(() -> {
+            List<JobDeletion> parts =
+                previews.stream().map(it -> it.read(JobDeletion.class)).toList();
+            JobDeletion sum =
+                new JobDeletion(
+                    parts.getFirst().name(),
+                    parts.stream().mapToLong(JobDeletion::deadLetters).sum(),
+                    JobVersions.ofAll(parts.stream().map(JobDeletion::contentVersion)));
+            return request.isPreview()
+                ? BrokerResponse.merged(sum, previews)
+                : delete(request, sum, parts);
+          });
+    }
+
+    private static BrokerResponse delete(
+        ScatterGather request, JobDeletion sum, List<JobDeletion> parts) {
+      // The brokers have validated the number in their previews.
+      Long expected =
+          request
+              .parameter("expected")
+              .map(it -> NumberUtils.parseNumber(it, Long.class))
+              .orElse(null);
+      sum.requireAsPreviewed(request.parameter(CONTENT_VERSION).orElse(null), expected);
+      // After an interrupted change, no broker has the combined version.
+      String version =
+          sum.contentVersion().equals(parts.getFirst().contentVersion())
+              ? sum.contentVersion()
+              : ContentVersion.ANY;
+      return failure(
+              withJob(
+                  request
+                      .sendToAll(Map.of(STEP, ChangeStep.PAUSE.name(), CONTENT_VERSION, version))
+                      .values()))
+          .orElseGet(() ->
+              MergeFunction.ShardDataChange.result(
+                  request.sendToAll(Map.of(CONTENT_VERSION, version)), request.method()));
     }
   }
 

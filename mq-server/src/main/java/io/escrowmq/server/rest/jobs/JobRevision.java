@@ -231,7 +231,8 @@ record JobRevision(BrokerServices broker, Optional<StoredJob> before, JobChange 
             .flatMap(List::stream)
             .map(OwnCommand::in)
             .toList(),
-        job.plan().deliveryEpochs());
+        job.plan().deliveryEpochs(),
+        JobVersions.of(before));
   }
 
   private static Stream<String> stores(Optional<StoredJob> job) {

@@ -12,6 +12,7 @@ import io.escrowmq.server.rest.RestCaller;
 import io.escrowmq.server.rest.ResultPage;
 import io.escrowmq.server.rest.SortedPageMerge;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ContentVersion;
 import io.escrowmq.server.rest.scope.ScopeResolver;
 import io.escrowmq.spi.protocol.quotas.QuotaEntity;
 import io.escrowmq.spi.protocol.quotas.QuotaKind;
@@ -86,8 +87,18 @@ record QuotaController(ScopeResolver scopes, RestCaller caller) {
    * @param type {@code user} or {@code topic}
    * @param name empty for the default
    * @param exists false if there is no user or topic of this name
+   * @param version changes with the limits
    */
-  record QuotaView(String type, String name, boolean exists, QuotaValues limits) {}
+  record QuotaView(String type, String name, boolean exists, QuotaValues limits, String version) {}
+
+  /**
+   * The options of a change.
+   *
+   * @param version if present, the change is refused with 412 unless the quota has this version;
+   *     {@code none} for a new quota
+   * @param reason the reason, which is kept in the audit log
+   */
+  record QuotaChangeOptions(@Nullable String version, @Nullable String reason) {}
 
   /** The configured quotas. */
   record QuotaList(List<QuotaView> quotas) {}
@@ -160,19 +171,16 @@ record QuotaController(ScopeResolver scopes, RestCaller caller) {
   @PutMapping("/defaults/{type}")
   @RequiresRole(Role.ADMIN)
   QuotaView putDefault(
-      @PathVariable String type,
-      @RequestBody QuotaValues limits,
-      @RequestParam(required = false) @Nullable String reason) {
-    return replace(entity(type, ""), limits, reason);
+      @PathVariable String type, @RequestBody QuotaValues limits, QuotaChangeOptions options) {
+    return replace(entity(type, ""), limits, options);
   }
 
   /** Removes the default limits of users or of topics. */
   @DeleteMapping("/defaults/{type}")
   @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void deleteDefault(
-      @PathVariable String type, @RequestParam(required = false) @Nullable String reason) {
-    remove(entity(type, ""), reason);
+  void deleteDefault(@PathVariable String type, QuotaChangeOptions options) {
+    remove(entity(type, ""), options);
   }
 
   /** Replaces the limits of one user ({@code users}) or one topic ({@code topics}). */
@@ -182,31 +190,31 @@ record QuotaController(ScopeResolver scopes, RestCaller caller) {
       @PathVariable String type,
       @PathVariable String name,
       @RequestBody QuotaValues limits,
-      @RequestParam(required = false) @Nullable String reason) {
-    return replace(entity(type, name), limits, reason);
+      QuotaChangeOptions options) {
+    return replace(entity(type, name), limits, options);
   }
 
   /** Removes the limits of one user or topic, to which the default then applies. */
   @DeleteMapping("/{type}/{name}")
   @RequiresRole(Role.ADMIN)
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  void delete(
-      @PathVariable String type,
-      @PathVariable String name,
-      @RequestParam(required = false) @Nullable String reason) {
-    remove(entity(type, name), reason);
+  void delete(@PathVariable String type, @PathVariable String name, QuotaChangeOptions options) {
+    remove(entity(type, name), options);
   }
 
-  private QuotaView replace(QuotaEntity entity, QuotaValues values, @Nullable String reason) {
-    caller.recordReason(reason);
+  private QuotaView replace(QuotaEntity entity, QuotaValues values, QuotaChangeOptions options) {
+    caller.recordReason(options.reason());
     ConfigurationScope scope = scopes.current();
     QuotaLimits limits = values.limits();
-    scope.change(ConfigurationEdit.put(CatalogKind.QUOTA, CatalogKind.nameOf(entity), limits));
+    scope.change(
+        List.of(
+            precondition(entity, options),
+            ConfigurationEdit.put(CatalogKind.QUOTA, CatalogKind.nameOf(entity), limits)));
     return view(scope, entity, limits);
   }
 
-  private void remove(QuotaEntity entity, @Nullable String reason) {
-    caller.recordReason(reason);
+  private void remove(QuotaEntity entity, QuotaChangeOptions options) {
+    caller.recordReason(options.reason());
     ConfigurationScope scope = scopes.current();
     if (scope.find(CatalogKind.QUOTA, CatalogKind.nameOf(entity)).isEmpty()) {
       throw ApiException.notFound(
@@ -214,7 +222,19 @@ record QuotaController(ScopeResolver scopes, RestCaller caller) {
           "There is no quota of " + entity.text(),
           "List the quotas with './mq quota list'.");
     }
-    scope.change(ConfigurationEdit.remove(CatalogKind.QUOTA, CatalogKind.nameOf(entity)));
+    scope.change(
+        List.of(
+            precondition(entity, options),
+            ConfigurationEdit.remove(CatalogKind.QUOTA, CatalogKind.nameOf(entity))));
+  }
+
+  private static ConfigurationEdit precondition(QuotaEntity entity, QuotaChangeOptions options) {
+    return ContentVersion.precondition(
+        CatalogKind.QUOTA,
+        CatalogKind.nameOf(entity),
+        options.version(),
+        ContentVersion::of,
+        "The quota of " + entity.text());
   }
 
   private QuotaView view(ConfigurationScope scope, QuotaEntity entity, QuotaLimits limits) {
@@ -224,7 +244,12 @@ record QuotaController(ScopeResolver scopes, RestCaller caller) {
               case USER -> scope.find(CatalogKind.USER, entity.name()).isPresent();
               case TOPIC -> scopes.topicExists(entity.name());
             };
-    return new QuotaView(entity.type().label(), entity.name(), exists, QuotaValues.of(limits));
+    return new QuotaView(
+        entity.type().label(),
+        entity.name(),
+        exists,
+        QuotaValues.of(limits),
+        ContentVersion.of(limits));
   }
 
   private static QuotaEntity entity(String type, String name) {

@@ -77,11 +77,15 @@ public record ConfigurationScope(
     return result;
   }
 
-  /** Changes each shard's value, and returns the first result. */
+  /** Changes each shard's value if the preconditions hold, and returns the first result. */
   public <V> Optional<V> update(
-      CatalogKind<V> kind, String name, UnaryOperator<Optional<V>> change) {
+      CatalogKind<V> kind,
+      String name,
+      UnaryOperator<Optional<V>> change,
+      ConfigurationEdit... preconditions) {
     List<V> results = new ArrayList<>();
-    change(
+    List<ConfigurationEdit> edits = new ArrayList<>(List.of(preconditions));
+    edits.add(
         new ConfigurationEdit.Update<>(
             kind,
             name,
@@ -90,6 +94,7 @@ public record ConfigurationScope(
               after.ifPresent(results::add);
               return after;
             }));
+    change(edits);
     return results.stream().findFirst();
   }
 

@@ -1,6 +1,5 @@
 package io.escrowmq.server.rest.topics;
 
-import io.escrowmq.spi.protocol.TopicChanges;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -9,13 +8,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param preview true to report the loss without changing anything
  * @param expected the maximum number of unread messages that may be lost, as in {@code unread} of
- *     the preview
+ *     the preview; none if absent
+ * @param version the version of the preview; the change is refused with 412 if the topic has
+ *     another
  * @param reason the reason, which is kept in the audit log
  * @param confirm true to apply a change that shortens the retention or changes compaction
  */
 record TopicChangeOptions(
     @Nullable Boolean preview,
     @Nullable Long expected,
+    @Nullable String version,
     @Nullable String reason,
     @Nullable Boolean confirm) {
 
@@ -24,6 +26,6 @@ record TopicChangeOptions(
   }
 
   long maxUnread() {
-    return Objects.requireNonNullElse(expected, TopicChanges.NO_LIMIT);
+    return Objects.requireNonNullElse(expected, 0L);
   }
 }

@@ -309,6 +309,7 @@ final class TopicController {
    * @param note any other effect of the change; absent if there is none
    * @param retention the part of the loss that a changed retention causes; absent if the retention
    *     stays the same
+   * @param version changes with the topic's settings and brokers; "none" for a new topic
    */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   record TopicLoss(
@@ -319,14 +320,15 @@ final class TopicController {
       @Nullable Integer readQueues,
       List<String> groups,
       @Nullable String note,
-      @Nullable RetentionLoss retention)
+      @Nullable RetentionLoss retention,
+      @Nullable String version)
       implements TopicAnswer {
 
     TopicChanges.Loss counts() {
       return new TopicChanges.Loss(messages, unread, delayed, inTransactions);
     }
 
-    TopicLoss withGroups(List<String> more) {
+    TopicLoss withGroupsAndVersion(List<String> more, String previewed) {
       return new TopicLoss(
           messages,
           unread,
@@ -335,7 +337,8 @@ final class TopicController {
           readQueues,
           Stream.concat(groups.stream(), more.stream()).distinct().sorted().toList(),
           note,
-          retention);
+          retention,
+          previewed);
     }
 
     /** Returns the total loss of several brokers, with a note about all of them. */
@@ -360,7 +363,8 @@ final class TopicController {
               .map(TopicLoss::retention)
               .filter(Objects::nonNull)
               .reduce(RetentionLoss::plus)
-              .orElse(null));
+              .orElse(null),
+          null);
     }
   }
 

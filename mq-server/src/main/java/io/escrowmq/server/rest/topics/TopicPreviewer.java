@@ -191,6 +191,7 @@ public final class TopicPreviewer {
             : null,
         List.of(),
         effect.note().orElse(null),
-        effect.retention().map(it -> retention.loss(it, before, effect.topic())).orElse(null));
+        effect.retention().map(it -> retention.loss(it, before, effect.topic())).orElse(null),
+        null);
   }
 }

@@ -2,20 +2,24 @@ package io.escrowmq.server.rest.topics;
 
 import io.escrowmq.broker.admin.ConfigurationEdit;
 import io.escrowmq.broker.catalog.CatalogKind;
+import io.escrowmq.broker.catalog.CatalogObject;
 import io.escrowmq.broker.topics.ReadableQueues;
 import io.escrowmq.broker.topics.TopicAttributes;
 import io.escrowmq.server.rest.ApiException;
 import io.escrowmq.server.rest.MessageLossGuard;
 import io.escrowmq.server.rest.NotFoundErrors;
 import io.escrowmq.server.rest.scope.ConfigurationScope;
+import io.escrowmq.server.rest.scope.ContentVersion;
 import io.escrowmq.server.retention.TopicRetentionAdmin;
 import io.escrowmq.spi.protocol.TopicChanges;
 import io.escrowmq.spi.protocol.TopicConfig;
 import io.escrowmq.spi.protocol.messages.MessageOrigin;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -118,11 +122,26 @@ final class TopicWriteService {
   }
 
   TopicController.TopicLoss previewUpdate(String name, TopicChangeRequest request) {
-    return previewer.update(edit(name, request, TopicChanges.NO_LIMIT)).withGroups(ownGroups(name));
+    String version = versionOf(scope.admin().find(CatalogKind.TOPIC, name));
+    return previewer
+        .update(edit(name, request, TopicChanges.NO_LIMIT))
+        .withGroupsAndVersion(ownGroups(name), version);
   }
 
   TopicController.TopicLoss previewDeletion(String name) {
-    return previewer.deletion(name).withGroups(ownGroups(name));
+    String version = versionOf(scope.admin().find(CatalogKind.TOPIC, name));
+    return previewer.deletion(name).withGroupsAndVersion(ownGroups(name), version);
+  }
+
+  /** A preview reads the version first, so that a change during the preview is a conflict too. */
+  private String versionOf(Optional<CatalogObject<TopicConfig>> stored) {
+    return stored
+        .map(it ->
+            ContentVersion.ofParts(
+                it.byShard().keySet(),
+                it.byShard().values().stream().map(ContentVersion::of).toList(),
+                scope.admin().placement(it.name())))
+        .orElse(ContentVersion.ABSENT);
   }
 
   private List<String> ownGroups(String topic) {
@@ -132,7 +151,10 @@ final class TopicWriteService {
   /** Creates or changes a topic. Each shard keeps the settings that the request omits. */
   Update update(String name, TopicChangeRequest request, TopicChangeOptions options) {
     SortedMap<Integer, TopicConfig> before = scope.byShard(CatalogKind.TOPIC, name);
-    ConfigurationEdit.TopicUpdate edit = edit(name, request, options.maxUnread());
+    // Only a shorter retention loses messages, and counting them needs all of the topic's brokers.
+    boolean counts = options.expected() != null || shortens(before.values(), request);
+    ConfigurationEdit.TopicUpdate edit =
+        edit(name, request, counts ? options.maxUnread() : TopicChanges.NO_LIMIT);
     if (options.expected() == null) {
       before.values().forEach(it -> requireConfirmation(it, request.applyTo(it), request, options));
     }
@@ -141,7 +163,8 @@ final class TopicWriteService {
       previewer.update(edit);
     }
     Optional<String> placement = previewer.placementNote(edit, before);
-    TopicChanges.Effect effect = apply(edit, options);
+    TopicChanges.Effect effect =
+        apply(edit, options, it -> counts || !shortens(it.byShard().values(), request));
     Optional<String> note =
         request.withWarning(effect.note().or(() -> readQueuesNote(request, effect.topic())));
     return new Update(
@@ -155,22 +178,53 @@ final class TopicWriteService {
       // Rejects an unknown topic, and failed messages whose origin is denied to the caller.
       previewer.deletion(name);
     }
-    apply(new ConfigurationEdit.Removal(CatalogKind.TOPIC, name, options.maxUnread()), options);
+    apply(
+        new ConfigurationEdit.Removal(CatalogKind.TOPIC, name, options.maxUnread()),
+        options,
+        _ -> true);
   }
 
-  private TopicChanges.Effect apply(ConfigurationEdit edit, TopicChangeOptions options) {
-    TopicChanges.Effect effect = scope.change(edit).effects().get(edit.name());
+  private boolean shortens(Collection<TopicConfig> stored, TopicChangeRequest request) {
+    return stored.stream().anyMatch(it -> retention.needsConfirmation(it, request.applyTo(it)));
+  }
+
+  /**
+   * Applies an edit of the topic that has the request's version.
+   *
+   * @param isAsPlanned whether the edit is still right for the topic as it is at the time of
+   *     writing
+   */
+  private TopicChanges.Effect apply(
+      ConfigurationEdit edit,
+      TopicChangeOptions options,
+      Predicate<CatalogObject<TopicConfig>> isAsPlanned) {
+    String subject = "Topic " + edit.name();
+    var precondition =
+        new ConfigurationEdit.Precondition<>(
+            CatalogKind.TOPIC,
+            edit.name(),
+            stored -> {
+              ContentVersion.require(options.version(), versionOf(stored), subject);
+              if (stored.filter(isAsPlanned.negate()).isPresent()) {
+                throw ContentVersion.conflict(subject);
+              }
+            });
+    TopicChanges.Effect effect =
+        scope.change(List.of(precondition, edit)).effects().get(edit.name());
     if (effect == null) {
       throw NotFoundErrors.topic(edit.name());
     }
-    MessageLossGuard.requireUnread(options.expected(), effect.loss().unread());
+    if (!effect.applied()) {
+      MessageLossGuard.require(
+          options.expected(), effect.loss().unread(), "messages that a group has not received yet");
+    }
     return effect;
   }
 
   /**
    * Rejects a change of the retention that can delete messages, unless the request has {@code
-   * confirm=true}. For compatibility with earlier releases, a retention that is set directly in
-   * {@code attributes} needs no confirmation.
+   * confirm=true}. A retention that is set directly in {@code attributes} needs only the
+   * confirmation of its unread messages.
    */
   private void requireConfirmation(
       TopicConfig before,

@@ -84,6 +84,9 @@ final class ConfigurationPlannerTest {
             addresses: [10.0.0.0/8]
       """;
 
+  private static final ConfigurationRequest CONFIRM =
+      new ConfigurationRequest(null, null, true, null, null, null);
+
   private final ManualTimeSource time = new ManualTimeSource();
   private final InMemoryStorage storage =
       InMemoryStorage.openInline(
@@ -139,11 +142,25 @@ final class ConfigurationPlannerTest {
   }
 
   private static ConfigurationRequest confirming(Map<String, Long> changes) {
-    return new ConfigurationRequest(null, null, null, changes, null);
+    return new ConfigurationRequest(null, null, null, changes, null, null);
   }
 
   private ConfigurationDiff apply(String yaml) {
     return plan(yaml, false).apply(confirming(Map.of()), time);
+  }
+
+  /** Returns the request of a client that has confirmed a preview. */
+  private ConfigurationRequest previewed(String yaml, boolean prune) {
+    List<ConfigurationChange> changes = plan(yaml, prune).preview().changes();
+    return new ConfigurationRequest(
+        yaml,
+        prune,
+        null,
+        changes.stream()
+            .collect(Collectors.toMap(ConfigurationChange::title, ConfigurationChange::unread)),
+        changes.stream()
+            .collect(Collectors.toMap(ConfigurationChange::object, ConfigurationChange::version)),
+        null);
   }
 
   private String export() {
@@ -166,6 +183,78 @@ final class ConfigurationPlannerTest {
     assertThat(plan(FILE, true).preview().changes()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "permissions: {}",
+        "quotas: {Topic:*: {bytes-in: 1MB}}",
+        "groups: {booking: {max-retries: 1}}",
+        "groups: {mailer: {}}"
+      })
+  void aFileUndoesNothingThatHasChangedSinceItsPreview(String otherChange) {
+    apply(FILE);
+    String file = FILE.replace("max-retries: 5", "max-retries: 6");
+    ConfigurationRequest request = previewed(file, false);
+    plan(otherChange, otherChange.startsWith("permissions")).apply(CONFIRM, time);
+    String before = export();
+
+    assertConflict(plan(file, false), request);
+    assertThat(export()).isEqualTo(before);
+  }
+
+  @Test
+  void aChangeBetweenPlanningAndWritingIsAConflictUnlessItIsTheSame() {
+    String file = "{topics: {t: {queues: 2}}, quotas: {Topic:a: {messages-in: 5}}}";
+    ConfigurationPlan overtaken = plan(file, false);
+    ConfigurationPlan repeated = plan(file, false);
+    apply("quotas: {Topic:a: {bytes-in: 1MB}}");
+
+    assertConflict(overtaken, CONFIRM);
+    assertThat(export()).contains("topics: {}", "bytes-in");
+    apply(file);
+    assertThat(repeated.apply(CONFIRM, time).complete()).isTrue();
+  }
+
+  private void assertConflict(ConfigurationPlan plan, ConfigurationRequest request) {
+    assertThatThrownBy(() -> plan.apply(request, time))
+        .isInstanceOfSatisfying(
+            ApiException.class, it -> assertThat(it.code()).isEqualTo("VERSION_CHANGED"));
+  }
+
+  @Test
+  void anObjectThatIsNewerThanThePreviewIsNoConflictAndIsNotPruned() {
+    apply("groups: {old: {}}");
+    String file = "groups: {wanted: {}}";
+    ConfigurationRequest request = previewed(file, true);
+    apply("groups: {automatic: {}}");
+
+    ConfigurationDiff done =
+        new ConfigurationPlanner(scope(), true)
+            .pruningOnly(request::covers)
+            .plan(file, sections())
+            .apply(request, time);
+
+    assertThat(done.unlisted()).containsExactly("groups/automatic");
+    assertThat(export()).contains("wanted", "automatic").doesNotContain("old");
+  }
+
+  @Test
+  void aShorterRetentionLosesAtMostTheConfirmedMessages() {
+    apply("topics: {orders: {queues: 1, retention: 90d}}");
+    send("orders", 0);
+    time.advance(Duration.ofHours(3));
+    send("orders", 0);
+    String file = "topics: {orders: {retention: 1h}}";
+    ConfigurationRequest request = previewed(file, false);
+    ConfigurationPlan planned = plan(file, false);
+    time.advance(Duration.ofHours(3));
+
+    assertThatThrownBy(() -> plan(file, false).apply(CONFIRM, time))
+        .hasMessageContaining("not confirmed");
+    assertThatThrownBy(() -> planned.apply(request, time)).hasMessageContaining("lose 2 unread");
+    assertThat(export()).contains("90d");
+  }
+
   @Test
   void everyKeyAndUnusualValueSurvivesAnExport() {
     apply(
@@ -186,8 +275,7 @@ final class ConfigurationPlannerTest {
         """);
     var stored = sections().stream().map(ConfigurationSection::stored).toList();
     String file = export();
-    plan("{topics: {}, groups: {}, quotas: {}, permissions: {}}", true)
-        .apply(new ConfigurationRequest(null, null, true, null, null), time);
+    plan("{topics: {}, groups: {}, quotas: {}, permissions: {}}", true).apply(CONFIRM, time);
 
     assertThat(apply(file).changes()).hasSize(9);
     assertThat(sections().stream().map(ConfigurationSection::stored).toList()).isEqualTo(stored);
@@ -316,7 +404,9 @@ final class ConfigurationPlannerTest {
         .hasMessageContaining("lose 2 unread");
     assertThat(export()).isEqualTo(FILE);
 
-    plan(file, true).apply(new ConfigurationRequest(null, null, true, null, null), time);
+    assertThatThrownBy(() -> plan(file, true).apply(CONFIRM, time))
+        .hasMessageContaining("2 unread messages, and was not confirmed");
+    plan(file, true).apply(previewed(file, true), time);
     assertThat(export())
         .isEqualTo("topics: {}\ngroups: {}\n" + FILE.substring(FILE.indexOf("quotas")));
   }
@@ -340,7 +430,7 @@ final class ConfigurationPlannerTest {
     assertThat(apply(file).notes()).singleElement().asString().contains("stay in force");
     assertThat(export()).contains("Topic:rates", "Topic:007");
     assertThat(apply(file).changes()).isEmpty();
-    plan(file, true).apply(new ConfigurationRequest(null, null, true, null, null), time);
+    plan(file, true).apply(CONFIRM, time);
     assertThat(export()).doesNotContain("Topic:rates");
   }
 
@@ -536,7 +626,7 @@ final class ConfigurationPlannerTest {
               + alphabet.charAt(random.nextInt(alphabet.length()))
               + FILE.substring(at + random.nextInt(2));
       if (isValid(file)) {
-        plan(file, true).apply(new ConfigurationRequest(null, null, true, null, null), time);
+        plan(file, true).apply(CONFIRM, time);
         assertThat(plan(file, true).preview().changes()).as(file).isEmpty();
         assertThat(plan(export(), true).preview().changes()).as(file).isEmpty();
       }

@@ -19,6 +19,7 @@ import io.escrowmq.spi.storage.testkit.InMemoryStorage;
 import io.escrowmq.spi.storage.testkit.ManualTimeSource;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -29,9 +30,11 @@ import tools.jackson.databind.json.JsonMapper;
 final class TopicWriteServiceTest {
 
   private static final JsonMapper JSON = new JsonMapper();
-  private static final TopicChangeOptions PLAIN = new TopicChangeOptions(null, null, null, null);
+  private static final TopicChangeOptions PLAIN =
+      new TopicChangeOptions(null, null, null, null, null);
 
-  private static final TopicChangeOptions CONFIRM = new TopicChangeOptions(null, null, null, true);
+  private static final TopicChangeOptions CONFIRM =
+      new TopicChangeOptions(null, null, null, null, true);
 
   private final ManualTimeSource time = new ManualTimeSource();
   private final InMemoryStorage storage =
@@ -142,6 +145,40 @@ final class TopicWriteServiceTest {
     assertThat(broker.topics().configured("orders")).isEmpty();
   }
 
+  @Test
+  void unreadMessagesGoOnlyWithTheirNumber() {
+    update("{'retention':{'maxAge':'90d'}}", PLAIN);
+    time.advance(Duration.ofHours(3));
+
+    assertRejected("CONFIRMATION_REQUIRED", () -> service.delete("orders", PLAIN));
+    assertRejected("CONFIRMATION_REQUIRED", () -> service.delete("orders", CONFIRM));
+    for (String shorter :
+        List.of("{'retention':{'maxAge':'1h'}}", "{'attributes':{'reserve.time':'1'}}")) {
+      assertRejected("CONFIRMATION_REQUIRED", () -> update(shorter, CONFIRM));
+      assertRejected("MORE_THAN_EXPECTED", () -> update(shorter, expecting(0)));
+    }
+    update("{'retention':{'maxAge':'1h'}}", expecting(1));
+    update("{'retention':{'maxAge':'2h'}}", PLAIN);
+  }
+
+  @Test
+  void aChangeOrDeletionFailsIfTheTopicHasChangedSinceItsPreview() {
+    TopicChangeOptions stale = previewed("{'queues':6}");
+    update("{'queues':8}", PLAIN);
+    assertRejected("VERSION_CHANGED", () -> update("{'queues':6}", stale));
+    assertRejected("VERSION_CHANGED", () -> service.delete("orders", stale));
+
+    TopicChangeOptions current = previewed("{'queues':6}");
+    service.create(request("{'name':'unrelated'}"));
+    update("{'queues':6}", current);
+    assertThat(orders().writeQueues()).isEqualTo(6);
+  }
+
+  private TopicChangeOptions previewed(String json) {
+    return new TopicChangeOptions(
+        null, 1L, service.previewUpdate("orders", request(json)).version(), null, null);
+  }
+
   private void assertRejected(String code, ThrowingCallable call) {
     TopicConfig before = orders();
     assertThatThrownBy(call)
@@ -158,7 +195,7 @@ final class TopicWriteServiceTest {
   }
 
   private static TopicChangeOptions expecting(long unread) {
-    return new TopicChangeOptions(null, unread, null, null);
+    return new TopicChangeOptions(null, unread, null, null, null);
   }
 
   private static TopicChangeRequest request(String json) {

@@ -260,7 +260,7 @@ final class LightClientIT extends LightContract {
     server.request(
         "POST",
         "/api/v1/groups/g-" + topic + "/offset-resets",
-        "{\"topic\":\"" + topic + "\",\"to\":\"LATEST\"}");
+        "{\"topic\":\"" + topic + "\",\"to\":\"LATEST\",\"expected\":1000}");
     client.send(Outgoing.to(topic, "next").orderedBy("one"));
 
     assertThat(next().text()).isEqualTo("next");

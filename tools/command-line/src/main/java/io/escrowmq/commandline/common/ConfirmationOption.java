@@ -1,6 +1,7 @@
 package io.escrowmq.commandline.common;
 
 import java.io.Console;
+import java.util.function.LongFunction;
 import picocli.CommandLine.Option;
 
 /**
@@ -36,6 +37,23 @@ public final class ConfirmationOption {
     }
     if (!"yes".equalsIgnoreCase(console.readLine("%s [yes/no] ", question))) {
       throw new CliException(ExitCode.FAILED, refusal, hint);
+    }
+  }
+
+  /**
+   * Runs a confirmed change with the most messages that it may lose: the previewed number, or
+   * {@link Long#MAX_VALUE} with {@code --yes}. The loss on a busy topic grows faster than a user
+   * can answer, so a refusal leads to a question without a number.
+   */
+  public <T> T withLimit(long previewed, LongFunction<T> change) {
+    try {
+      return change.apply(yes ? Long.MAX_VALUE : previewed);
+    } catch (CliException e) {
+      if (yes || !e.errorCode().equals("MORE_THAN_EXPECTED")) {
+        throw e;
+      }
+      require(e.getMessage() + ". Accept any number?", String.valueOf(e.getMessage()));
+      return change.apply(Long.MAX_VALUE);
     }
   }
 }

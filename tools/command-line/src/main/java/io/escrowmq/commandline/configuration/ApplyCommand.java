@@ -6,6 +6,7 @@ import io.escrowmq.commandline.rest.ReasonOption;
 import io.escrowmq.commandline.text.RestFields;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -40,8 +41,38 @@ public final class ApplyCommand implements Callable<Integer> {
     }
     DiffPrinter.print(diff, api.json ? api.err() : api.out());
     request.putAll(RestFields.of("reason", reason.text));
-    request.putAll(
-        confirmation.prompts() ? Map.of("confirmed", confirm(diff)) : Map.of("confirm", true));
+    Map<String, String> versions = new HashMap<>();
+    diff.path("changes")
+        .forEach(it ->
+            it.path("version")
+                .stringValueOpt()
+                .ifPresent(version -> versions.put(it.path("object").asString(), version)));
+    if (!versions.isEmpty()) {
+      request.put("versions", versions);
+    }
+    List<JsonNode> destructive =
+        diff.path("changes")
+            .valueStream()
+            .filter(it -> it.path("needsConfirmation").asBoolean())
+            .toList();
+    if (!destructive.isEmpty()) {
+      confirmation.require("apply these changes?", "nothing was changed");
+    }
+    // Each change has its own limit, unless the user accepts any number.
+    return confirmation.withLimit(
+        0,
+        least -> {
+          request.put(
+              "confirmed",
+              destructive.stream()
+                  .collect(
+                      Collectors.toMap(
+                          DiffPrinter::title, it -> Math.max(least, it.path("unread").asLong()))));
+          return apply(request, diff);
+        });
+  }
+
+  private int apply(Map<String, Object> request, JsonNode diff) {
     Map<String, JsonNode> applied = new LinkedHashMap<>();
     while (true) {
       ObjectNode result = (ObjectNode) api.send("PUT", FileOptions.PATH, request);
@@ -55,21 +86,5 @@ public final class ApplyCommand implements Callable<Integer> {
           .println(
               "applied %s of %s changes".formatted(applied.size(), diff.path("changes").size()));
     }
-  }
-
-  /**
-   * Asks for confirmation if any change needs it, and returns those changes with their unread
-   * messages.
-   */
-  private Map<String, Long> confirm(JsonNode diff) {
-    Map<String, Long> changes =
-        diff.path("changes")
-            .valueStream()
-            .filter(it -> it.path("needsConfirmation").asBoolean())
-            .collect(Collectors.toMap(DiffPrinter::title, it -> it.path("unread").asLong()));
-    if (!changes.isEmpty()) {
-      confirmation.require("apply these changes?", "nothing was changed");
-    }
-    return changes;
   }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /** Prints the differences between a configuration file and the server. */
-final class DiffPrinter {
+public final class DiffPrinter {
 
   private static final int MAX_UNLISTED = 10;
 
@@ -16,14 +16,15 @@ final class DiffPrinter {
     return change.path("action").asString() + " " + change.path("object").asString();
   }
 
-  static void print(JsonNode diff, PrintWriter out) {
+  /** Prints the members {@code changes}, {@code notes} and {@code unlisted} of a preview. */
+  public static void print(JsonNode diff, PrintWriter out) {
     for (JsonNode change : diff.path("changes")) {
       out.println(
           title(change)
               + (change.has("brokers") ? " on " + JsonText.joined(change.path("brokers")) : ""));
       change.path("removed").forEach(line -> out.println("  - " + line.asString()));
       change.path("added").forEach(line -> out.println("  + " + line.asString()));
-      if (change.path("messages").asLong() > 0) {
+      if (change.path("messages").asLong(0) > 0) {
         out.println(
             "  ! deletes %s messages, %s of them unread"
                 .formatted(change.path("messages"), change.path("unread")));

@@ -1,5 +1,6 @@
 package io.escrowmq.commandline.quotas;
 
+import io.escrowmq.commandline.common.CliException;
 import io.escrowmq.commandline.common.ParentCommand;
 import io.escrowmq.commandline.rest.AdminApiClient;
 import io.escrowmq.commandline.rest.LimitOption;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Lists and changes quotas through the REST API. */
 @Command(
@@ -34,6 +36,7 @@ public final class QuotaCommand extends ParentCommand {
 
   private static final String PATH = "/api/v1/quotas";
   private static final int MAX_PAGE = 500;
+  private static final int MAX_ATTEMPTS = 10;
 
   /**
    * Represents the option value {@code default}, which removes a limit. A real limit is never 0.
@@ -218,13 +221,36 @@ public final class QuotaCommand extends ParentCommand {
     if (options.fields().isEmpty()) {
       throw usageError("Name at least one limit, for example --messages-in 1000.");
     }
-    Map<String, Object> limits = storedLimits(api, entity);
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return merge(api, entity, options, reason);
+      } catch (CliException e) {
+        // The user has seen no limit, so the change applies to a concurrent change's result too.
+        if (!e.errorCode().equals("VERSION_CHANGED") || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static int merge(
+      AdminApiClient api, QuotaEntity entity, LimitOptions options, ReasonOption reason) {
+    JsonNode stored = stored(api, entity);
+    Map<String, Object> limits = new LinkedHashMap<>();
+    stored
+        .path("limits")
+        .properties()
+        .forEach(it -> limits.put(it.getKey(), it.getValue().asLong()));
     limits.putAll(options.fields());
     limits.values().removeIf(value -> value.equals(INHERITED));
+    String version = stored.isMissingNode() ? "none" : stored.path("version").asString(null);
+    String path =
+        path(entity)
+            + AdminApiClient.queryString(RestFields.of("version", version, "reason", reason.text));
     if (limits.isEmpty()) {
-      return delete(api, target, reason);
+      return remove(api, entity, path);
     }
-    JsonNode quota = api.send("PUT", path(entity, reason), limits);
+    JsonNode quota = api.send("PUT", path, limits);
     return api.print(quota, table().row(cells(quota).toArray()));
   }
 
@@ -234,7 +260,11 @@ public final class QuotaCommand extends ParentCommand {
       @ArgGroup(multiplicity = "1") EntityOptions target,
       @Mixin ReasonOption reason) {
     QuotaEntity entity = entityOf(target);
-    JsonNode _ = api.send("DELETE", path(entity, reason), null);
+    return remove(api, entity, path(entity) + reason.query());
+  }
+
+  private static int remove(AdminApiClient api, QuotaEntity entity, String path) {
+    JsonNode _ = api.send("DELETE", path, null);
     return api.done("Deleted the quota of " + entity.text() + ".");
   }
 
@@ -246,27 +276,23 @@ public final class QuotaCommand extends ParentCommand {
     }
   }
 
-  private static Map<String, Object> storedLimits(AdminApiClient api, QuotaEntity entity) {
-    Map<String, Object> limits = new LinkedHashMap<>();
-    for (JsonNode quota : api.get(PATH).path("quotas")) {
-      if (quota.path("type").asString().equals(entity.type().label())
-          && quota.path("name").asString().equals(entity.name())) {
-        quota
-            .path("limits")
-            .properties()
-            .forEach(it -> limits.put(it.getKey(), it.getValue().asLong()));
-      }
-    }
-    return limits;
+  private static JsonNode stored(AdminApiClient api, QuotaEntity entity) {
+    return api.get(PATH)
+        .path("quotas")
+        .valueStream()
+        .filter(it ->
+            it.path("type").asString().equals(entity.type().label())
+                && it.path("name").asString().equals(entity.name()))
+        .findFirst()
+        .orElse(MissingNode.getInstance());
   }
 
-  private static String path(QuotaEntity entity, ReasonOption reason) {
+  private static String path(QuotaEntity entity) {
     String type = entity.type().label() + "s";
     return PATH
         + (entity.isDefault()
             ? "/defaults/" + type
-            : "/" + type + "/" + AdminApiClient.encode(entity.name()))
-        + reason.query();
+            : "/" + type + "/" + AdminApiClient.encode(entity.name()));
   }
 
   private static ConsoleTable table() {

@@ -154,10 +154,16 @@ public final class SqlCommand extends ParentCommand {
         api,
         file,
         script -> {
+          Map<String, Object> body = options.body(script, options.preview);
           if (!options.preview && options.confirmation.prompts()) {
-            confirmLoss(api.send("PUT", job.path(""), options.body(script, true)), options);
+            JsonNode preview = api.send("PUT", job.path(""), options.body(script, true));
+            confirmLoss(preview, options);
+            preview
+                .path("contentVersion")
+                .stringValueOpt()
+                .ifPresent(it -> body.put("contentVersion", it));
           }
-          JsonNode answer = api.send("PUT", job.path(""), options.body(script, options.preview));
+          JsonNode answer = api.send("PUT", job.path(""), body);
           return api.print(answer, out -> printChange(out, answer));
         });
   }
@@ -321,13 +327,29 @@ public final class SqlCommand extends ParentCommand {
           "Deletes a job with its state, consumer groups and dead letters. Its topics are kept.")
   int delete(
       @Mixin AdminApiClient api, @Mixin JobOptions job, @Mixin ConfirmationOption confirmation) {
-    if (confirmation.prompts()) {
-      JsonNode letters = api.get(JOBS + "/" + AdminApiClient.encode(job.name)).path("deadLetters");
-      confirmation.require(
-          "Delete job %s with its state and %s dead letters?".formatted(job.name, letters.asLong()),
-          "job " + job.name + " was not deleted");
-    }
-    api.send("DELETE", job.path(""), null);
+    String path = JOBS + "/" + AdminApiClient.encode(job.name);
+    JsonNode preview = api.send("DELETE", path + "?preview=true", null);
+    long letters = preview.path("deadLetters").asLong();
+    confirmation.require(
+        "Delete job %s with its state and %s dead letters?".formatted(job.name, letters),
+        "job " + job.name + " was not deleted");
+    String version = preview.path("contentVersion").asString();
+    JsonNode _ =
+        confirmation.withLimit(
+            letters,
+            it ->
+                api.send(
+                    "DELETE",
+                    path
+                        + AdminApiClient.queryString(
+                            RestFields.of(
+                                "expected",
+                                it,
+                                "contentVersion",
+                                version,
+                                "reason",
+                                job.reason.text)),
+                    null));
     return api.done("Job " + job.name + " deleted.");
   }
 

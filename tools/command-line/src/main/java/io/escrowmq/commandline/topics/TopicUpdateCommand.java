@@ -76,9 +76,17 @@ public final class TopicUpdateCommand implements Callable<Integer> {
     if (confirm) {
       confirm(loss);
     }
-    String query =
-        AdminApiClient.queryString(RestFields.of("confirm", confirm, "reason", reason.text));
-    JsonNode answer = api.send("PUT", path + query, change);
+    Map<String, Object> query =
+        RestFields.of("version", loss.path("version").asString(null), "reason", reason.text);
+    JsonNode answer =
+        confirm
+            ? confirmation.withLimit(
+                loss.path("unread").asLong(),
+                expected -> {
+                  query.put("expected", expected);
+                  return api.send("PUT", path + AdminApiClient.queryString(query), change);
+                })
+            : api.send("PUT", path + AdminApiClient.queryString(query), change);
     return api.print(
         answer,
         out -> {

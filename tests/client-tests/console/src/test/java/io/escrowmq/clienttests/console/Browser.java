@@ -288,6 +288,13 @@ final class Browser implements AutoCloseable {
         });
   }
 
+  /** Waits until a field has this value. */
+  void awaitValue(String field, String value) {
+    patiently(
+        "see " + value + " in " + field,
+        () -> value.equals(visible(By.name(field)).getDomProperty("value")));
+  }
+
   /** Waits until the page no longer shows the text. */
   void seesNoMore(String text) {
     patiently("see no more " + text, () -> !text().contains(text));

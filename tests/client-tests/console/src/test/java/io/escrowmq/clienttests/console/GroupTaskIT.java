@@ -106,7 +106,7 @@ final class GroupTaskIT {
     await()
         .atMost(TIMEOUT)
         .until(() -> rest.get(200, "/groups/statement-printer").contains("\"members\":[]"));
-    rest.send(204, "DELETE", "/groups/statement-printer?expected=0", "");
+    rest.send(204, "DELETE", "/groups/statement-printer?expected=6", "");
     rest.send(404, "PUT", "/groups/statement-printer/paused", "{'paused':true}");
   }
 

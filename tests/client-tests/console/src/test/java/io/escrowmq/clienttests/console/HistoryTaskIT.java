@@ -54,7 +54,7 @@ final class HistoryTaskIT {
 
     assertDenialsApply(fixture);
 
-    rest.send(204, "DELETE", "/topics/night", "");
+    rest.send(204, "DELETE", "/topics/night?expected=" + Long.MAX_VALUE, "");
     await()
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(() ->

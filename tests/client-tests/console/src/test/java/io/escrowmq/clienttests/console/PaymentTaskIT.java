@@ -332,7 +332,7 @@ final class PaymentTaskIT {
             200,
             "POST",
             "/groups/wire-reports/offset-resets",
-            "{'topic':'wires','to':'%s','reason':'ticket 7'}".formatted(to));
+            "{'topic':'wires','to':'%s','expected':100,'reason':'ticket 7'}".formatted(to));
   }
 
   /** Repeats the search until the page has the texts, and takes a screenshot. */
